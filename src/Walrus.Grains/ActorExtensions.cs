@@ -118,6 +118,7 @@ public static class ActorExtensions
     {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
         services.AddSingleton<ClusterNodes>();
+        services.AddSingleton<ClusterRelease>();
         // Exceptions keep their type and message between silos, as do the database errors inside them. If a reply cannot be
         // serialized, the caller never gets it.
         services.Configure<ExceptionSerializationOptions>(static exceptions =>

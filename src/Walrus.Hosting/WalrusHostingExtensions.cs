@@ -19,6 +19,7 @@ using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
+using Walrus.Ledger.Releases;
 using Walrus.Node;
 using Walrus.Node.Challenges;
 using Walrus.Node.Lifecycle;
@@ -46,6 +47,8 @@ public static class WalrusHostingExtensions
         // The health board logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
+        if (parts.Nodes.Count > 0)
+            builder.Services.AddHostedService(services => ActivatorUtilities.CreateInstance<NodeStatements>(services, parts.StatesRelease));
         builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
@@ -93,6 +96,7 @@ public static class WalrusHostingExtensions
         silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);
         Dictionary<string, string> metadata =
             new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
+        metadata[ClusterRelease.MetadataKey] = Release.Current.ToString();
         if (gateway is not null)
         {
             metadata[ClusterGateways.MetadataKey] = gateway;

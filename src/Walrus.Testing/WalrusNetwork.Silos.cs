@@ -121,6 +121,7 @@ public sealed partial class WalrusNetwork
             Transport = owner?.Transport ?? _transport,
             Nodes = nodes,
             TakesDevelopmentControls = true,
+            StatesRelease = _options.StatesReleases,
             Scrub = _options.Scrub,
             Account = hasGateway ? _keys.Account(NetworkFounder.GatewayName(number)) : nodes[0].Node.Account,
             S3 = number == 0 ? S3.Parts : null,

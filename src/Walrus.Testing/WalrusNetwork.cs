@@ -78,6 +78,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
                 Gateways = options.Operators,
                 OrdersByCommittee = options is { Operators: > 1, StartsWithOneOrderer: false },
                 Development = true,
+                OpenNetwork = options.OpenNetwork,
             },
             _keys);
         Holder = new WalrusTestHolder(this, _keys.Account(NetworkFounder.DevelopmentAccount));

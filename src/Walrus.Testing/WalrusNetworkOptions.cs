@@ -33,6 +33,15 @@ public sealed record WalrusNetworkOptions
     /// <summary>Whether the first operator orders alone, and the others follow it, until the nodes vote for the committee.</summary>
     internal bool StartsWithOneOrderer { get; init; }
 
+    /// <summary>
+    /// Whether the network starts with the feature <c>OpenNetwork</c>, as a new network in production does. Otherwise it has the rules of
+    /// the public Walrus networks.
+    /// </summary>
+    public bool OpenNetwork { get; init; }
+
+    /// <summary>Whether the nodes state their release, as a server's do. Otherwise tests see no transactions for that.</summary>
+    internal bool StatesReleases { get; init; }
+
     /// <summary>Seeds every key and every <see cref="TestFault"/>, so that a run can be repeated.</summary>
     public ulong Seed { get; init; } = 1;
 

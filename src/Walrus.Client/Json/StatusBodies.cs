@@ -14,7 +14,8 @@ internal sealed record NetworkStatusBody(
     CapacityBody Capacity,
     [Description("Why there are no storage challenges; null if there are.")] string? NoChallenges,
     NodeStatusBody[] Nodes,
-    [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes)
+    [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes,
+    [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -36,7 +37,7 @@ internal sealed record NetworkStatusBody(
     {
         Processes = [.. Processes.Select(static process => process with
         {
-            Problems = [.. process.Problems.Select(static problem => problem with { Reason = null })],
+            Problems = [.. process.Problems.Select(static problem => problem.WithoutSecrets())],
         })],
     };
 }
@@ -88,7 +89,8 @@ internal sealed record NodeStatusBody(
     Amount CapacityBytes,
     [Description("Blobs that it is rebuilding; null if it does not answer.")] ulong? Repairs,
     [Description("null if it does not answer.")] ulong? BlocksBehind,
-    [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null)
+    [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
+    [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null)
 {
     public const string Up = "up", Down = "down", Recovering = "recovering";
 
@@ -120,9 +122,13 @@ internal sealed record ProcessStatusBody(
 internal sealed record FundsBody([Description("gateway or s3.")] string Account, Address Address, Amount Balance);
 
 internal sealed record ActiveProblemBody(
-    string Name, string? Node, [OmitNull, Description("Only for the server's own user, on loopback.")] string? Reason)
+    string Name, string? Node,
+    [OmitNull, Description("Only for the server's own user, on loopback, except for rules_outdated.")] string? Reason)
 {
     public string Describe() => Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
+
+    /// <summary>The reason of outdated rules stays: it has the command to run, and names only what is on the ledger.</summary>
+    public ActiveProblemBody WithoutSecrets() => Name == "rules_outdated" ? this : this with { Reason = null };
 }
 
 /// <summary><c>GET /v1/ledger/nodes</c>: all registered nodes, and what the next selection of a committee goes by.</summary>
@@ -134,8 +140,14 @@ internal sealed record StakingBody(
     [Description("The first epoch for which a change of stake counts.")] uint EffectiveEpoch,
     [Description("Time until that epoch begins, at least.")] ulong EffectiveInMs,
     Amount UsedBytes,
-    [Description("Candidates first, in the order that breaks ties.")] RegisteredNodeBody[] Nodes);
+    [Description("Candidates first, in the order that breaks ties.")] RegisteredNodeBody[] Nodes,
+    [AlwaysSent, Description("Whether the feature OpenNetwork is on, so that no cap limits a node's shards.")] bool? IsOpenNetwork = null,
+    [AlwaysSent, Description("The members that have to upgrade before release 1.1's features and parameters can be proposed.")]
+    string[]? LaggingNodes = null);
 
 internal sealed record RegisteredNodeBody(
     ObjectId Id, string Name, string Url, Address Account, bool IsRetired, int Shards, Amount CapacityBytes,
-    [Description("FROST that counts in the effective epoch.")] Amount Stake);
+    [Description("FROST that counts in the effective epoch.")] Amount Stake,
+    [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null,
+    [AlwaysSent, Description("Whether it gets no shards, whatever its stake, until its own account brings it back.")]
+    bool? IsAbsent = null);

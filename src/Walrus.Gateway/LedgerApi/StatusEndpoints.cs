@@ -8,6 +8,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Networks;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.LedgerApi;
@@ -47,7 +48,9 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
             effective.Value, isSelected ? untilEnd + duration : untilEnd, machine.UsedCapacity,
             [.. nodes.Select(node => new RegisteredNodeBody(
                 node.Id, node.Name, node.Url, node.Account, node.IsRetired, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0,
-                node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective)))]);
+                node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
+                machine.IsAbsent(node.Id)))],
+            machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)]);
 
         ulong Until(ulong time) => time - Math.Min(time, now);
     }

@@ -73,7 +73,8 @@ internal sealed class NetworkSurvey(
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
             return new NetworkStatusBody(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
-                new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes);
+                new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
+                ShardWarnings.Of(machine));
         });
     }
 
@@ -136,7 +137,8 @@ internal sealed class NetworkSurvey(
             : NodeStatusBody.Up;
         return new NodeStatusBody(
             node.Id, node.Name, node.Url, state, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0, planned.Find(node.Id)?.Weight ?? 0,
-            node.Votes.NodeCapacity, result.Health?.EventProgress.Pending, behind, problems is [] ? null : problems);
+            node.Votes.NodeCapacity, result.Health?.EventProgress.Pending, behind, problems is [] ? null : problems,
+            machine.ReleaseOf(node).ToString());
     }
 
     private async Task<bool> JournalAnswersAsync()

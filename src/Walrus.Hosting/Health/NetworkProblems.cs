@@ -6,15 +6,17 @@ using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
+using Walrus.Hosting.Nodes;
 using Walrus.Ledger;
 
 namespace Walrus.Hosting.Health;
 
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
-    HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock)
-    : BackgroundService
+    HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
+    ClusterNodes cluster, DevelopmentMode development) : BackgroundService
 {
     private const int NamedNodes = 4;
 
@@ -32,6 +34,9 @@ internal sealed class NetworkProblems(
     private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
     private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
 
+    // A node of this cluster that is starting answers a moment before the cluster knows it.
+    private static readonly Problem RulesOutdated = new("rules_outdated") { Grace = TwoProbes };
+
     /// <summary>Asks the nodes of other processes once. Those of this process report their own problems.</summary>
     internal async Task ProbeAsync(CancellationToken cancellationToken)
     {
@@ -45,6 +50,7 @@ internal sealed class NetworkProblems(
             cancellationToken);
         replica.Contact?.Note(results);
         ReportImpaired(results, height);
+        ReportRules(results);
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
         (int shards, int away) = replica.Read(machine =>
             (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
@@ -97,6 +103,13 @@ internal sealed class NetworkProblems(
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired);
         board.Report(NodesImpaired, isReported ? $"These nodes answer, but count as failed: {names}. `walrus status` shows more." : null);
+    }
+
+    /// <summary>An operator that runs all nodes and orders alone has no use for a vote on rules against strangers.</summary>
+    private void ReportRules(ProbeResult[] results)
+    {
+        bool hasOthers = replica.IsRefilled || results.Any(result => result.IsReachable && !cluster.Hosts(result.Node.Name));
+        board.Report(RulesOutdated, hasOthers && !development.IsOn ? replica.Read(OutdatedRules.Explain) : null);
     }
 
     private string? FindOldBlock(LedgerMachine machine)

@@ -41,7 +41,8 @@ internal sealed class ProcessProblems(
         board.Report(new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
         board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
         CatchUpProblems.Watch(board, replica);
-        board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.Trouble);
+        board.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
+        board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
         board.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
         if (services.GetService<SnapshotCertifier>() is { } certifier)
             board.Watch(new Problem("snapshot_failed"), () => certifier.Failure);

@@ -87,6 +87,9 @@ public sealed record ProcessParts
     /// <summary>Whether these nodes may be stopped and damaged by the development controls of any gateway of the cluster.</summary>
     public bool TakesDevelopmentControls { get; init; }
 
+    /// <summary>Whether these nodes state their release on the ledger.</summary>
+    internal bool StatesRelease { get; init; } = true;
+
     /// <summary>The account that pays for what this process does: storing, and the permissionless steps of epochs.</summary>
     public required Ed25519Account Account { get => Actors.Account; init => Actors = Actors with { Account = value }; }
 

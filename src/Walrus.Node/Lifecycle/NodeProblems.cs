@@ -82,6 +82,8 @@ internal sealed partial class NodeProblems(
             return "is not registered on the ledger. `walrus node add` adds it to the network.";
         if (node.Account != local.Account.Address)
             return "has other keys than the registered node of this name. Start it with that node's keys, or under another name.";
+        if (machine.IsAbsent(node.Id) && !node.IsRetired)
+            return "counts as absent, so it gets no shards in the next committee. It returns by itself once it has no other problem.";
         bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;
         return hasShards || node.IsRetired ? null : "has too little stake for a shard. `walrus node add` stakes enough.";
     }

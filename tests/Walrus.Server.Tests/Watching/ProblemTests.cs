@@ -206,7 +206,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     /// <summary>Every grace is over at once.</summary>
-    private sealed class HurriedTime : TimeProvider
+    internal sealed class HurriedTime : TimeProvider
     {
         private long _hours;
 

@@ -50,6 +50,7 @@ internal sealed class LedgerFollower(
             return false;
         if (record.Position > Position)
             throw new InvalidOperationException($"Journal entry {Position} is missing: {record.Position} came next.");
+        _machine?.RequireKnownRules();
         JournalEntry entry = BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span);
         switch (entry)
         {

@@ -38,7 +38,7 @@ public sealed partial class LedgerReplica
     internal bool MayBeOutdated => Contact is { IsBehind: true } or { IsConfirmed: false };
 
     /// <summary>Why this process cannot read or write its journal; null if it can.</summary>
-    internal string? JournalTrouble => Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble;
+    internal string? JournalTrouble => RequiredUpgrade ?? Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble;
 
     internal async Task WaitUntilCommitteeOrdersAsync(CancellationToken cancellationToken)
     {
@@ -139,7 +139,7 @@ public sealed partial class LedgerReplica
 
     private async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
-        await WaitForPositionAsync(await _journal.GetHeadAsync(cancellationToken), cancellationToken);
+        await ReachJournalAsync(cancellationToken);
         if (WaitForOthers is { } others)
             await others(cancellationToken);
         return OrdersByCommittee || Copier is not { } copier || await copier.CatchUpAsync(cancellationToken);

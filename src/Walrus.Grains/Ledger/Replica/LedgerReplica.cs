@@ -7,6 +7,7 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Errors;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -148,13 +149,18 @@ public sealed partial class LedgerReplica : BackgroundService
         while (true)
         {
             Task moved = NextMove();
-            if (_failure is { } failure)
-                ExceptionDispatchInfo.Throw(failure);
-            if (Position >= position)
+            if (HasReached(position))
                 return;
             _journal.Expect(position);
             await moved.WaitAsync(cancellation);
         }
+    }
+
+    private bool HasReached(long position)
+    {
+        if (_failure is { } failure)
+            ExceptionDispatchInfo.Throw(failure);
+        return Position >= position;
     }
 
     /// <summary>Completes at the next entry that is applied after this call.</summary>
@@ -295,6 +301,12 @@ public sealed partial class LedgerReplica : BackgroundService
                     await Task.Delay(PauseWhenUnreachable, _time, stoppingToken);
                 }
             }
+        }
+        catch (UpgradeRequiredException upgrade)
+        {
+            // The process stays up, and serves what it has.
+            Following.Fail(upgrade);
+            NoteUpgrade(upgrade);
         }
         catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
         {

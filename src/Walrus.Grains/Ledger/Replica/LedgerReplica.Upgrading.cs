@@ -1,0 +1,41 @@
+using Walrus.Ledger.Errors;
+
+namespace Walrus.Grains.Ledger;
+
+/// <content>Stopping at a block that only a later release can execute (control plane 8.5).</content>
+public sealed partial class LedgerReplica
+{
+    private volatile UpgradeRequiredException? _upgrade;
+
+    /// <summary>Why this release cannot execute the next block; null while it can. The state before that block stays readable.</summary>
+    internal string? RequiredUpgrade => _upgrade is { } upgrade && upgrade.Height > Read(static machine => machine.Head.Height)
+        ? upgrade.Message
+        : null;
+
+    /// <summary>
+    /// Records that the next block needs a later release. The report ends if a block of that height is executed after all, so a source
+    /// that has forged one cannot make it last.
+    /// </summary>
+    internal void NoteUpgrade(UpgradeRequiredException upgrade)
+    {
+        _upgrade = upgrade;
+        Announce();
+    }
+
+    /// <summary>Waits for the entries of the journal, and treats those that need a later release as unreadable.</summary>
+    /// <exception cref="IOException">This release will never apply them.</exception>
+    private async Task ReachJournalAsync(CancellationToken cancellationToken)
+    {
+        long head = await _journal.GetHeadAsync(cancellationToken);
+        while (true)
+        {
+            Task moved = NextMove();
+            if (HasReached(head))
+                return;
+            if (RequiredUpgrade is { } upgrade)
+                throw new IOException(upgrade);
+            _journal.Expect(head);
+            await moved.WaitAsync(cancellationToken);
+        }
+    }
+}

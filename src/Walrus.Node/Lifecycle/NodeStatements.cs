@@ -1,0 +1,134 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Placement;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Releases;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Node.Lifecycle;
+
+/// <summary>
+/// Tells the ledger what it has wrong about this process's nodes: the release that they run (control plane 8.5), and that they are absent
+/// (control plane 4.9). It sends nothing while the ledger is right.
+/// </summary>
+internal sealed partial class NodeStatements(
+    LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, ILedgerOrderer orderer, ClusterRelease cluster, bool statesRelease,
+    NetworkClock clock, ILogger<NodeStatements> logger) : BackgroundService
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+        await Task.WhenAll(nodes.All.Select(node => KeepTrueAsync(node, stoppingToken)));
+    }
+
+    private async Task KeepTrueAsync(LocalNode local, CancellationToken stopping)
+    {
+        ObjectId id = await WaitForRegistrationAsync(local, stopping);
+        // An aborted transaction may cost a fee, and would abort again at once.
+        Epoch? abortedIn = null;
+        while (true)
+        {
+            Task moved = wakeUps.Next();
+            if (replica.Read(machine => machine.Epoch == abortedIn ? null : FindCorrection(machine, local, id)) is null)
+            {
+                await moved.WaitAsync(stopping);
+                continue;
+            }
+
+            await replica.WaitUntilCurrentAsync(stopping);
+            if (await SendAsync(local, id, stopping) is { Status.AbortReason: { } reason })
+            {
+                abortedIn = replica.Read(static machine => machine.Epoch);
+                Log.Aborted(logger, local.Name, reason);
+            }
+
+            await Task.Delay(Pause, clock.Underlying, stopping);
+        }
+    }
+
+    private async Task<ObjectId> WaitForRegistrationAsync(LocalNode local, CancellationToken stopping)
+    {
+        while (true)
+        {
+            Task moved = wakeUps.Next();
+            if (replica.Read(machine => machine.Nodes().FirstOrDefault(IsLocal)) is { } node)
+                return node.Id;
+            await moved.WaitAsync(stopping);
+        }
+
+        bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
+    }
+
+    /// <summary>Returns the effects, or null if nothing is known to have been applied. The next look at the ledger decides.</summary>
+    private async Task<TransactionEffects?> SendAsync(LocalNode local, ObjectId id, CancellationToken stopping)
+    {
+        if (replica.Read(machine => Draft(machine, local, id)) is not { } transaction)
+            return null;
+        // Any process of the cluster may come to order the ledger, so the statement speaks for all of them.
+        if (transaction.Commands is [ChangeNodeProfile] && !cluster.IsCurrent)
+            return null;
+        try
+        {
+            LedgerSubmission submission = new(local.Account.Sign(transaction).ToBytes());
+            SubmissionReply reply = await orderer.SubmitAsync(submission).WaitAsync(stopping);
+            if (reply.Refusal is null)
+                return BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
+            Log.NotTold(logger, local.Name, reply.Refusal);
+        }
+        catch (Exception unknown) when (!stopping.IsCancellationRequested)
+        {
+            Log.NotTold(logger, local.Name, unknown.Message);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Takes the nonce from the same state as the profile. If the operator changes the profile meanwhile, the ledger refuses this
+    /// transaction, whereas an <see cref="AccountSubmitter"/> would sign it again and undo that change.
+    /// </summary>
+    private Transaction? Draft(LedgerMachine machine, LocalNode local, ObjectId id)
+    {
+        if (FindCorrection(machine, local, id) is not { } command)
+            return null;
+        Address account = local.Account.Address;
+        return new Transaction(machine.Network, account, machine.FindAccount(account)!.Nonce, machine.Epoch.Plus(1), [command]);
+    }
+
+    private Command? FindCorrection(LedgerMachine machine, LocalNode local, ObjectId id)
+    {
+        if (local.Stopped || local.HasForeignSlivers || machine.FindAccount(local.Account.Address) is not { Balance: > 0 })
+            return null;
+        StorageNode node = machine.FindNode(id)!;
+        bool isMember = machine.CurrentCommittee.Find(id) is not null;
+        // A member returns by attesting, which shows that it has its shards.
+        if (!isMember && machine.IsAbsent(id))
+            return local is { DiskFailure: null, FollowingFailure: null } && !node.IsRetired ? new TryJoinActiveSet(id) : null;
+
+        // The epoch waits for the attestation, which needs the same nonce.
+        bool isAwaited = isMember && node.LastSyncDone < machine.Epoch && machine.EpochStatus.StartMs is null;
+        if (!statesRelease || isAwaited || machine.ReleaseOf(node) == Release.Current)
+            return null;
+        return new ChangeNodeProfile(id, Release.Current.StateIn(node.Profile));
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Debug, "Node {Node} could not update its record on the ledger: {Reason}")]
+        public static partial void NotTold(ILogger logger, string node, string reason);
+
+        [LoggerMessage(
+            2, LogLevel.Warning, "The ledger has aborted an update of node {Node}'s record with {Reason}. The next epoch will try again.")]
+        public static partial void Aborted(ILogger logger, string node, string reason);
+    }
+}

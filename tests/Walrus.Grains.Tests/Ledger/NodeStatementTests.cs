@@ -1,0 +1,139 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Placement;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Releases;
+using Walrus.Node.Lifecycle;
+using Walrus.Testing;
+
+namespace Walrus.Grains.Tests.Ledger;
+
+/// <summary>Nodes keep the ledger's record of their release and their presence true.</summary>
+public sealed class NodeStatementTests
+{
+    private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12 };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Nodes_state_their_release_once_and_keep_the_rest_of_the_profile()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2, StatesReleases = true });
+        await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers().Count == 0));
+
+        WalrusTestNode node = network.Nodes[1];
+        NodeMetadata own = new("image", "project", "description", BlobAttributes.Empty.With("city", "Oslo"));
+        await node.SubmitAsync(new ChangeNodeProfile(node.Id, ProfileOf(network, 1) with { Metadata = own }));
+        await Until("it has stated again", () => HasStated(network, 1));
+        Assert.Equal(own with { Extra = own.Extra.With("walrus.release", "1.1") }, ProfileOf(network, 1).Metadata);
+
+        await network.RestartSiloAsync(1);
+        await network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Equal(4 + 2, CountProfileChanges(network));
+    }
+
+    [Fact]
+    public async Task A_statement_does_not_undo_a_change_that_overtakes_it()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
+        WalrusTestNode node = network.Nodes[0];
+        NodeProfile changed = ProfileOf(network, 0) with { Metadata = NodeMetadata.Empty with { Description = "new" } };
+        Overtaken orderer = new(
+            network.Services(0).GetRequiredService<ILedgerOrderer>(), () => node.SubmitAsync(new ChangeNodeProfile(node.Id, changed)));
+
+        using NodeStatements statements = await StartAsync(network, orderer);
+        await Until("it has stated", () => HasStated(network, 0));
+        Assert.Equal("new", ProfileOf(network, 0).Metadata.Description);
+        await statements.StopAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task A_node_waits_until_every_process_of_its_cluster_runs_the_release()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2 });
+        OldSilos metadata = new(network.Services(0).GetRequiredService<ISiloMetadataCache>());
+        ClusterRelease cluster = new(network.Services(0).GetRequiredService<ISiloStatusOracle>(), metadata);
+
+        using NodeStatements statements = await StartAsync(network, cluster);
+        await Until("it has looked twice", () => metadata.Questions >= 2);
+        Assert.False(HasStated(network, 0));
+        metadata.AreUpgraded = true;
+        await Until("it has stated", () => HasStated(network, 0));
+        await statements.StopAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task A_node_that_was_dropped_returns_by_itself_once_it_runs_again()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { OpenNetwork = true, StatesReleases = true });
+        WalrusTestNode node = network.Nodes[3];
+        await node.StopAsync();
+        await network.Clock.AdvanceEpochsAsync(6, Cancel);
+        Assert.Equal(0, node.Weight);
+
+        await node.StartAsync();
+        await network.Holder.PayAsync(network.Holder.Address, 1);
+        await Until("it is a candidate", () => network.Ledger.Read(machine => machine.StakeOf(node.Id) > 0));
+        await network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Equal(3, node.Weight);
+        // A network that has the feature from its genesis needs no statements.
+        Assert.Equal(0, CountProfileChanges(network));
+        await network.AssertConservedAsync();
+    }
+
+    private static NodeProfile ProfileOf(WalrusNetwork network, int node) =>
+        network.Ledger.Read(machine => machine.FindNode(network.Nodes[node].Id)!.Profile);
+
+    private static bool HasStated(WalrusNetwork network, int node) => Release.StatedIn(ProfileOf(network, node)) == Release.Current;
+
+    private static int CountProfileChanges(WalrusNetwork network) =>
+        network.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(static item => item.Body is NodeProfileChanged));
+
+    /// <summary>Makes the statements of the first node, with one dependency replaced.</summary>
+    private static async Task<NodeStatements> StartAsync(WalrusNetwork network, object replaced)
+    {
+        IServiceProvider services = network.Services(0);
+        LocalNodes first = new([services.GetRequiredService<LocalNodes>().All[0]]);
+        NodeStatements statements = ActivatorUtilities.CreateInstance<NodeStatements>(services, first, replaced, true);
+        await statements.StartAsync(Cancel);
+        return statements;
+    }
+
+    /// <summary>Lets something else happen before the first submission.</summary>
+    private sealed class Overtaken(ILedgerOrderer orderer, Func<Task> overtake) : ILedgerOrderer
+    {
+        private readonly Lazy<Task> _overtaken = new(overtake);
+
+        public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+        {
+            await _overtaken.Value;
+            return await orderer.SubmitAsync(submission);
+        }
+
+        public Task StartAsync(CancellationToken cancellation) => orderer.StartAsync(cancellation);
+
+        public Task<long> AdvanceClockAsync(TimeSpan by) => orderer.AdvanceClockAsync(by);
+    }
+
+    /// <summary>Silos that name no release until they are upgraded.</summary>
+    private sealed class OldSilos(ISiloMetadataCache upgraded) : ISiloMetadataCache
+    {
+        private int _questions;
+
+        public int Questions => Volatile.Read(ref _questions);
+
+        public bool AreUpgraded { get; set; }
+
+        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress)
+        {
+            Interlocked.Increment(ref _questions);
+            return AreUpgraded ? upgraded.GetSiloMetadata(siloAddress) : SiloMetadata.Empty;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Hosting.Health;
+using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Transport;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Journals;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Watching;
+
+/// <summary>A process says when the network's rules are older than its release, and when they are newer.</summary>
+public sealed class ReleaseProblemTests
+{
+    private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12 };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Independent_operators_are_told_each_step_towards_the_new_rules()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
+        Assert.Null(await FindOutdatedAsync(network, isDevelopment: true));
+        await StateAsync(network, "1.1", network.Nodes.Take(2));
+        Assert.Contains("Upgrade node-2, node-3 to release 1.1, then run", await FindOutdatedAsync(network), StringComparison.Ordinal);
+
+        await StateAsync(network, "1.1", network.Nodes.Skip(2));
+        Assert.Contains("Run `walrus node enable-feature OpenNetwork", await FindOutdatedAsync(network), StringComparison.Ordinal);
+
+        TransactionEffects proposed = await ProposeAsync(network, Feature.OpenNetwork);
+        ObjectId proposal = proposed.Events.Select(static item => item.Body).OfType<ChangeProposed>().Single().ProposalId;
+        Assert.Contains($"`walrus node vote {proposal}", await FindOutdatedAsync(network), StringComparison.Ordinal);
+
+        foreach (WalrusTestNode node in network.Nodes)
+            await node.SubmitAsync(new VoteOnChange(node.Id, proposal, Support: true));
+        await network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Null(await FindOutdatedAsync(network));
+    }
+
+    [Fact]
+    public async Task An_operator_of_all_nodes_that_orders_alone_is_not_warned()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
+        Assert.Null(await FindOutdatedAsync(network));
+    }
+
+    [Fact]
+    public async Task A_process_stops_at_a_block_of_a_later_release_and_keeps_what_it_has()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
+        await StateAsync(network, "7.2", network.Nodes);
+        await Assert.ThrowsAsync<LedgerRefusedException>(() => ProposeAsync(network, (Feature)900));
+        await using MemoryLedgerJournal journal = await CopyAsLaterReleaseAsync(network.Journal);
+        NetworkClock clock = new(TimeProvider.System, network.Services(0).GetRequiredService<NetworkClock>().GetUtcNow());
+        using LedgerReplica replica = new(journal, new LedgerFounding(network.Genesis, new BlsAggregateVerifier()), clock);
+
+        await replica.StartAsync(Cancel);
+        IOException behind = await Assert.ThrowsAsync<IOException>(() => replica.CatchUpAsync(Cancel));
+        await replica.ExecuteTask!;
+        ulong height = replica.Read(static machine => machine.Head.Height);
+        Assert.Matches($"cannot execute block {height + 1}: .* Upgrade to release 7.2.$", behind.Message);
+        Assert.False(replica.HasFailed);
+        await Assert.ThrowsAsync<LedgerBehindException>(() => replica.RequireCaughtUpAsync(Cancel));
+
+        ActiveProblem problem = Assert.Single(await FindProblemsAsync(network.Services(0), replica));
+        Assert.Equal(new ActiveProblem(new Problem("upgrade_required"), behind.Message), problem);
+    }
+
+    private static async Task StateAsync(WalrusNetwork network, string release, IEnumerable<WalrusTestNode> nodes)
+    {
+        NodeMetadata metadata = NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("walrus.release", release) };
+        foreach (WalrusTestNode node in nodes)
+        {
+            NodeProfile profile = network.Ledger.Read(machine => machine.FindNode(node.Id)!.Profile);
+            await node.SubmitAsync(new ChangeNodeProfile(node.Id, profile with { Metadata = metadata }));
+        }
+    }
+
+    private static Task<TransactionEffects> ProposeAsync(WalrusNetwork network, Feature feature) =>
+        network.Nodes[0].SubmitAsync(new ProposeChange(network.Nodes[0].Id, new GovernedChange.Activate(feature), new Epoch(0)));
+
+    /// <summary>A later release would have accepted the proposal, and so have found other events in its block.</summary>
+    private static async Task<MemoryLedgerJournal> CopyAsLaterReleaseAsync(ILedgerJournal original)
+    {
+        MemoryLedgerJournal copy = new();
+        await copy.AcquireWriterAsync(Cancel);
+        await foreach (JournalRecord record in original.ReadAsync(0, Cancel))
+        {
+            JournalEntry entry = BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span);
+            if (entry is JournalEntry.Appended { Block: var block } && HasProposal(block))
+                entry = new JournalEntry.Appended(block with { Header = block.Header with { EventRoot = block.Header.Previous } });
+            await copy.AppendAsync(record.Position, [BcsFormat.ToBytes(entry)], Cancel);
+        }
+
+        return copy;
+
+        static bool HasProposal(Block block) => block.Transactions.Any(static signed => signed.Transaction.Commands is [ProposeChange]);
+    }
+
+    private static async Task<string?> FindOutdatedAsync(WalrusNetwork network, bool isDevelopment = false)
+    {
+        IServiceProvider services = network.Services(0);
+        using HealthBoard board = CreateBoard(services);
+        using NetworkProblems problems =
+            ActivatorUtilities.CreateInstance<NetworkProblems>(services, board, new LocalNodes([]), new DevelopmentMode(isDevelopment));
+        await problems.ProbeAsync(Cancel);
+        return board.Check().FirstOrDefault(static active => active.Problem.Name == "rules_outdated")?.Reason;
+    }
+
+    private static async Task<IReadOnlyList<ActiveProblem>> FindProblemsAsync(IServiceProvider services, LedgerReplica replica)
+    {
+        using HealthBoard board = CreateBoard(services);
+        ActorParts own = services.GetRequiredService<ActorParts>();
+        ProcessParts parts = new()
+        {
+            Founding = own.Founding,
+            Journal = own.Journal,
+            Checkpoints = own.Checkpoints,
+            Clock = own.Clock,
+            Transport = services.GetRequiredService<INodeTransport>(),
+            Nodes = [],
+            Account = own.Account,
+        };
+        await ActivatorUtilities.CreateInstance<ProcessProblems>(services, board, replica, parts).StartAsync(Cancel);
+        return board.Check();
+    }
+
+    private static HealthBoard CreateBoard(IServiceProvider services) =>
+        new(new ProblemTests.HurriedTime(), services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+}
