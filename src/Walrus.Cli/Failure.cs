@@ -2,6 +2,7 @@ using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Parameters;
 using Walrus.Core.Platforms;
+using Walrus.Ledger.Errors;
 
 namespace Walrus.Cli;
 
@@ -19,6 +20,7 @@ internal sealed record Failure(string Message, string Next)
     {
         CommandFailedException failed => new Failure(failed.Message, failed.Next),
         BlobTooLargeException tooLarge => new Failure(tooLarge.Message, ShardsFor(tooLarge.Size, "--n-shards")),
+        UpgradeRequiredException later => new Failure(later.Message, "Nothing is known to be wrong with the ledger."),
         ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of another kind. Fetch it again."),
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),

@@ -9,6 +9,7 @@ using Walrus.Core.Files;
 using Walrus.Core.Parameters;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
@@ -53,6 +54,7 @@ internal static class GenesisCommand
             "--gateways", "N",
             "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
         Option<string> development = Flag.Create("--development", "Fund a development account, too.");
+        Option<string> open = Flag.Create("--open-network", "Start a development network with the feature OpenNetwork, as all others do.");
         Option<string> ordering = QuantityOption(
             "--ordering", "WHO", "Who orders the ledger: operator or committee; operator if not given, committee with --operator.",
             static text => text is "operator" or "committee", "operator or committee");
@@ -62,7 +64,7 @@ internal static class GenesisCommand
             "5ms to 10s");
         Command command = new("genesis", "Writes a network's genesis file, from new keys or from its operators' public files.")
         {
-            output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development, ordering, operators, skew,
+            output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development, open, ordering, operators, skew,
         };
         command.Validators.Add(result => RequireOneSource(result, operators, keys, [keys, nodes, urls, capacity, gateways, development]));
         command.SetAction(parsed =>
@@ -80,6 +82,7 @@ internal static class GenesisCommand
                 Capacity = checked(Capacity(parsed, capacity) * nodeUrls.Count),
                 Gateways = (int)parsed.Number(gateways, 1),
                 Development = parsed.Has(development),
+                OpenNetwork = parsed.Has(open),
                 OrdersByCommittee = parsed.GetValue(ordering) is { } who ? who == "committee" : files.Length > 0,
             };
             RequirePossible(plan, files, parsed.GetValue(output)!);
@@ -133,6 +136,8 @@ internal static class GenesisCommand
         DurableFile.Create(output, BcsFormat.ToBytes(genesis));
         if (ChallengeSettings.Of(genesis).ExplainAbsence() is { } reason)
             warnings.WriteLine($"Warning: {reason}");
+        if (ShardWarnings.Of(genesis) is { } rounding)
+            warnings.WriteLine($"Warning: {rounding} Raise --n-shards.");
         FieldReport report = new FieldReport()
             .Add("networkId", NetworkId.Of(genesis).ToString())
             .Add("nodes", (long)genesis.Nodes.Length)

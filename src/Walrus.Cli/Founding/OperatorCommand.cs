@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Founding;
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Founding;
 
 namespace Walrus.Cli.Founding;
@@ -21,9 +22,10 @@ internal static class OperatorCommand
         Option<string> output =
             new Option<string>("--out") { Description = "Public file to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Option<string> capacity = GenesisCommand.CapacityOption();
+        Option<string> owner = StakeOwnerOption();
         Command command = new("init", "Makes an operator's keys, and the public file for `walrus genesis --operator`.")
         {
-            keys, name, url, output, capacity,
+            keys, name, url, output, capacity, owner,
         };
         command.SetAction(parsed =>
         {
@@ -36,6 +38,8 @@ internal static class OperatorCommand
             bool isNew = !HasKey(folder, node);
             OperatorFile made = OperatorFile.Create(
                 new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));
+            if (parsed.GetValue(owner) is { } given)
+                made = made with { StakeOwner = Address.Parse(given) };
             // An older key may have voted.
             if (isNew)
                 VotingPermit.Write(folder, node);
@@ -68,6 +72,12 @@ internal static class OperatorCommand
 
     private static Option<string> KeysOption() =>
         new("--keys") { Description = "Folder of the key files.", HelpName = "DIR", Required = true };
+
+    private static Option<string> StakeOwnerOption() => new Option<string>("--stake-owner")
+    {
+        Description = "The account that owns a founder's stake, so that its key need not be on the server; the node's if not given.",
+        HelpName = "ADDRESS",
+    }.AcceptAddress();
 
     private static Option<string> NameOption() =>
         new("--name") { Description = "Name of the operator's node.", HelpName = "NAME", Required = true };

@@ -19,6 +19,12 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
     private const int MaxBytes = 64 << 10;
     private const ulong S3Balance = 100_000_000_000_000;
 
+    // An account without WAL cannot sign.
+    private const ulong StakeOwnerBalance = 1_000_000_000_000;
+
+    /// <summary>The account that owns the node's first stake; null for the node's own, whose key is on the server.</summary>
+    public Address? StakeOwner { get; init; }
+
     /// <summary>Makes the keys that are missing. A node with an https URL gets a network key.</summary>
     public static OperatorFile Create(KeyRing keys, string name, Uri url, long capacity)
     {
@@ -40,22 +46,20 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         OperatorFile[] operators = [.. files.OrderBy(static file => file.Node.Name, StringComparer.Ordinal)];
         ulong share = Genesis.Supply / (ulong)operators.Length, stake = share / 10 * 9;
         SortedDictionary<Address, ulong> balances = new() { [operators[0].Gateway] = Genesis.Supply % (ulong)operators.Length };
-        foreach (OperatorFile file in operators)
-        {
-            ulong rest = share - stake - GenesisDefaults.NodeBalance - S3Balance;
-            foreach ((Address account, ulong amount) in
-                new[] { (file.Node.Account, GenesisDefaults.NodeBalance), (file.S3, S3Balance), (file.Gateway, rest) })
-                balances[account] = balances.GetValueOrDefault(account) + amount;
-        }
+        foreach ((Address account, ulong amount) in operators.SelectMany(file => file.Divide(share - stake)))
+            balances[account] = balances.GetValueOrDefault(account) + amount;
 
         Genesis usual = GenesisDefaults.Create(
             name, (ushort)shards, (ulong)epoch.TotalMilliseconds, [.. operators.Select(static file => file.Node)], treasury: default);
-        return usual.With(GovernedParameter.CommitteeOrdering, 1) with
+        Genesis shared = usual with
         {
             Foundation = null,
             Accounts = [.. balances.Select(static account => new GenesisAccount(account.Key, account.Value))],
             Nodes = [.. usual.Nodes.Select(node => node with { Stake = stake })],
         };
+        foreach ((int index, OperatorFile file) in operators.Index())
+            shared = file.StakeOwner is { } owner ? shared.WithStakeOwner(index, owner) : shared;
+        return shared.With(GovernedParameter.CommitteeOrdering, 1).With(Feature.OpenNetwork);
     }
 
     /// <exception cref="CommandFailedException">It is not an operator's file, or its proof of possession is wrong.</exception>
@@ -69,15 +73,19 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
             string Text(string name) => json.RootElement.TryGetProperty(name, out JsonElement value) && value.ToString() is { } text
                 ? text
                 : throw new FormatException($"It has no {name}.");
+            Address Account(string name) => Address.Parse(Text(name)) is var address && !GenesisMarks.IsReserved(address)
+                ? address
+                : throw new FormatException($"Its {name} is a reserved address.");
             NodeIdentity node = new(
-                Text("name"), Address.Parse(Text("account")), BlsPublicKey.Parse(Convert.FromBase64String(Text("publicKey"))),
+                Text("name"), Account("account"), BlsPublicKey.Parse(Convert.FromBase64String(Text("publicKey"))),
                 Convert.FromBase64String(Text("proofOfPossession")), Convert.FromBase64String(Text("networkKey")), Text("url"),
                 ulong.Parse(Text("capacity"), System.Globalization.CultureInfo.InvariantCulture));
             if (!new LedgerOptions().Possession.IsProven(new(node.Account, node.BlsKey), new Epoch(0), node.ProofOfPossession.Span))
                 throw new FormatException("Its proof of possession does not match its key and account.");
+            Address? owner = json.RootElement.TryGetProperty("stakeOwner", out _) ? Account("stakeOwner") : null;
             return NetworkOptions.Find(node.Url) is null
                 ? throw new FormatException("Its url does not begin with http:// or https://.")
-                : new OperatorFile(node, Address.Parse(Text("gatewayAccount")), Address.Parse(Text("s3Account")));
+                : new OperatorFile(node, Account("gatewayAccount"), Account("s3Account")) { StakeOwner = owner };
         }
         catch (Exception bad)
             when (bad is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
@@ -102,9 +110,21 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
             json.WriteBase64String("networkKey", Node.NetworkKey.Span);
             json.WriteString("gatewayAccount", Gateway.ToString());
             json.WriteString("s3Account", S3.ToString());
+            if (StakeOwner is { } owner)
+                json.WriteString("stakeOwner", owner.ToString());
             json.WriteEndObject();
         }
 
         DurableFile.Create(path, [.. bytes.ToArray(), (byte)'\n']);
+    }
+
+    /// <summary>The gateway gets what the operator's other accounts do not need.</summary>
+    private IEnumerable<GenesisAccount> Divide(ulong unstaked)
+    {
+        List<GenesisAccount> accounts = [new(Node.Account, GenesisDefaults.NodeBalance), new(S3, S3Balance)];
+        if (StakeOwner is { } owner)
+            accounts.Add(new GenesisAccount(owner, StakeOwnerBalance));
+        ulong rest = accounts.Aggregate(unstaked, static (left, account) => left - account.Balance);
+        return accounts.Append(new GenesisAccount(Gateway, rest));
     }
 }

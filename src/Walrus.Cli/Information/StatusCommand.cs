@@ -76,11 +76,11 @@ internal static class StatusCommand
             .WriteText(output);
 
         output.WriteLine();
-        TextTable nodes = new("NODE", "STATE", "SHARDS", "CAPACITY", "REPAIRS", "BLOCKS BEHIND", "URL");
+        TextTable nodes = new("NODE", "STATE", "SHARDS", "CAPACITY", "REPAIRS", "BLOCKS BEHIND", "URL", "RELEASE");
         foreach (NodeStatusBody node in status.Nodes)
         {
-            string capacity = HumanText.Size(node.CapacityBytes), behind = $"{node.BlocksBehind}";
-            nodes.Add(node.Name, node.DescribeState(), node.DescribeShards(), capacity, $"{node.Repairs}", behind, node.Url);
+            string capacity = HumanText.Size(node.CapacityBytes), behind = $"{node.BlocksBehind}", release = node.Release ?? "";
+            nodes.Add(node.Name, node.DescribeState(), node.DescribeShards(), capacity, $"{node.Repairs}", behind, node.Url, release);
         }
 
         nodes.WriteTo(output);
@@ -101,8 +101,11 @@ internal static class StatusCommand
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
         IReadOnlyList<(string Where, string What)> problems = status.ListProblems();
-        if (problems.Count > 0)
+        string[] warnings = status.Warnings ?? [];
+        if (problems.Count + warnings.Length > 0)
             output.WriteLine();
+        foreach (string warning in warnings)
+            output.WriteLine($"Warning: {warning}".Visible());
         foreach ((string where, string what) in problems)
             output.WriteLine($"{where}: {what}".Visible());
         if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))

@@ -73,6 +73,8 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         AccountSession treasury = owner.RequireTreasury();
         RegisteredNodeBody? known = FindRegistered(url, name);
         name ??= known?.Name ?? FindFreeName();
+        if (known is { IsAbsent: true, Stake.Value: > 0 })
+            return await ReportAsync(known.Id, $"{name} has stake already, and returns once its server runs; nothing was changed.");
         if (known is not null && market.Forecast().GetValueOrDefault(known.Id) > 0)
             return await ReportAsync(known.Id, $"{name} is part of the network already; nothing was changed.");
 

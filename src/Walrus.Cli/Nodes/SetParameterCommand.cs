@@ -5,11 +5,13 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
 using Walrus.Client.Json;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
@@ -89,10 +91,22 @@ internal static class SetParameterCommand
     private static CommandFailedException NoVoters() =>
         new("These keys belong to no node with shards.", "Name your key folder with --keys.");
 
+    /// <summary>The ledger would abort the proposal as unknown, without saying who holds it back.</summary>
+    private static void RequireAgreement(StakingBody network, GovernedChange change)
+    {
+        if (ReleaseAgreement.IsKnownToFirstRelease(change) || network.LaggingNodes is [])
+            return;
+        string lagging = network.LaggingNodes is { } names ? string.Join(", ", names.Order(StringComparer.Ordinal)) : "this gateway";
+        throw new CommandFailedException(
+            $"This change needs release {Release.OfOpenNetwork} on every member, and still waits for {lagging.Visible()}.",
+            "Nothing was changed. A node states its release by itself, once every process of its cluster has been upgraded.");
+    }
+
     private static async Task<IReport> ProposeAsync(
         NodeOperator owner, GovernedChange change, bool needsQuorum, CancellationToken cancellationToken)
     {
         ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
+        RequireAgreement(market.Body, change);
         RegisteredNodeBody[] voters = VotersOf(owner, market);
         (int shards, int all) = (voters.Sum(static node => node.Shards), market.Body.Shards);
         if (!needsQuorum && shards == 0)

@@ -38,23 +38,28 @@ internal sealed class ShardMarket(StakingBody body)
     /// <summary>The shards of each node with stake, after the next selection.</summary>
     public Dictionary<ObjectId, int> Forecast()
     {
-        RegisteredNodeBody[] staked = [.. body.Nodes.Where(static node => node.Stake > 0)];
-        int[] shards = staked.Length == 0 ? [] : Apportionment.Apportion([.. staked.Select(static node => node.Stake.Value)], body.Shards);
+        RegisteredNodeBody[] staked = [.. body.Nodes.Where(static node => node.Stake > 0 && node.IsAbsent != true)];
+        int[] shards = staked.Length == 0 ? [] : Apportion([.. staked.Select(static node => node.Stake.Value)]);
         return staked.Zip(shards).ToDictionary(static pair => pair.First.Id, static pair => pair.Second);
     }
 
-    /// <summary>The shards of a node if it had this stake. An id that the ledger does not know is a new node.</summary>
+    /// <summary>The shards of a node if it had this stake, and were not absent. An unknown id is a new node.</summary>
     public int ShardsWith(ObjectId node, ulong stake)
     {
-        List<(ObjectId Id, ulong Stake)> stakes = [.. body.Nodes.Select(other => (other.Id, other.Id == node ? stake : other.Stake.Value))];
+        List<(ObjectId Id, ulong Stake)> stakes =
+        [
+            .. from other in body.Nodes
+               where other.Id == node || other.IsAbsent != true
+               select (other.Id, other.Id == node ? stake : other.Stake.Value),
+        ];
         if (body.Nodes.All(other => other.Id != node))
             stakes.Add((node, stake));
         stakes.RemoveAll(static entry => entry.Stake == 0);
         int index = stakes.FindIndex(entry => entry.Id == node);
-        return index < 0 ? 0 : Apportionment.Apportion([.. stakes.Select(static entry => entry.Stake)], body.Shards)[index];
+        return index < 0 ? 0 : Apportion([.. stakes.Select(static entry => entry.Stake)])[index];
     }
 
-    /// <summary>The shards that all WAL would give a node; the ledger caps each node's share.</summary>
+    /// <summary>The shards that all WAL would give a node; the ledger may cap each node's share.</summary>
     public int MaxShardsOf(ObjectId node) => ShardsWith(node, Supply);
 
     /// <summary>The least stake, in whole WAL, with which a node gets so many shards; null if no stake does, because of the cap.</summary>
@@ -75,6 +80,8 @@ internal sealed class ShardMarket(StakingBody body)
     /// <summary>Says what a stake that was just added to a node earns it, and what its next shard costs.</summary>
     public string DescribeGain(RegisteredNodeBody node, ulong added)
     {
+        if (node.IsAbsent == true)
+            return $"{node.Name} is absent, so no stake earns it a shard until its server runs again.";
         int shards = ShardsWith(node.Id, node.Stake), gain = shards - ShardsWith(node.Id, node.Stake - Math.Min(added, node.Stake));
         string earns = gain == 0
             ? $"This stake earns {node.Name} no shard; it will have {shards} of {body.Shards}."
@@ -83,4 +90,8 @@ internal sealed class ShardMarket(StakingBody body)
             ? $"{earns} One more shard takes another {HumanText.Wal((needed - node.Stake + OneWal - 1) / OneWal * OneWal)}."
             : $"{earns} No node may have more.";
     }
+
+    private int[] Apportion(ulong[] stakes) => body.IsOpenNetwork == true
+        ? Apportionment.ApportionWithoutCap(stakes, body.Shards)
+        : Apportionment.Apportion(stakes, body.Shards);
 }

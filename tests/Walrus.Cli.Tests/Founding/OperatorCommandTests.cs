@@ -1,7 +1,14 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Walrus.Cli.Tests.Support;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Ledger;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Tests.Founding;
 
@@ -23,6 +30,7 @@ public sealed class OperatorCommandTests : IDisposable
         Assert.Equal(bytes, File.ReadAllBytes(_folder.Of("second")));
         Genesis genesis = BcsFormat.FromBytes<Genesis>(bytes);
         Assert.Null(genesis.Foundation);
+        Assert.True(new LedgerMachine(genesis, new CertificateVerifier()).IsActive(Feature.OpenNetwork));
         Assert.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1), genesis.Parameters);
         Assert.All(genesis.Nodes, static node => Assert.Equal((Genesis.Supply / 3 / 10 * 9, false), (node.Stake, node.NetworkKey.IsEmpty)));
     }
@@ -42,6 +50,32 @@ public sealed class OperatorCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_founders_stake_can_belong_to_a_key_outside_the_key_folder()
+    {
+        Address owner = Address.Parse("0x" + string.Concat(Enumerable.Range(1, 32).Select(static number => $"{number:x2}")));
+        Assemble("genesis", [Init("b", "--stake-owner", $"{owner}"), Init("a")]).AssertDone();
+
+        LedgerMachine machine = new(BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(_folder.Of("genesis"))), new CertificateVerifier());
+        StakedWal stake = Assert.IsType<StakedWal>(machine.FindObject(Assert.Single(machine.OwnedObjects(owner))));
+        Assert.Equal("b", machine.FindNode(stake.Node)!.Name);
+        Assert.Equal([1, 0], machine.Genesis.Nodes.Select(node => machine.OwnedObjects(node.Account).Count()));
+        Transaction withdrawal = new(machine.Network, owner, 0, machine.Epoch, [new RequestWithdrawal(stake.Id)]);
+        Assert.True(machine.Simulate(withdrawal, nowMs: 1).Status.IsOk);
+    }
+
+    [Theory]
+    [InlineData("walrus-cloud/genesis-feature/1..")]
+    [InlineData("walrus/stake/1..................")]
+    public void An_operator_cannot_smuggle_a_mark_into_the_genesis(string mark)
+    {
+        string file = Init("a");
+        JsonNode forged = JsonNode.Parse(File.ReadAllText(file))!;
+        forged["s3Account"] = "0x" + Convert.ToHexStringLower(Encoding.ASCII.GetBytes(mark));
+        File.WriteAllText(file, forged.ToJsonString());
+        Assemble("genesis", [file]).AssertFails(1, "Its s3Account is a reserved address");
+    }
+
+    [Fact]
     public void Only_a_new_key_or_the_operator_permits_a_vote_without_a_record()
     {
         string file = Init("a"), permit = Path.Combine(_folder.Of("a"), "a.may-vote");
@@ -56,11 +90,11 @@ public sealed class OperatorCommandTests : IDisposable
         Assert.True(File.Exists(permit));
     }
 
-    private string Init(string name)
+    private string Init(string name, params string[] options)
     {
         string file = _folder.Of($"{name}.json");
-        CliRun.Of("operator", "init", "--keys", _folder.Of(name), "--name", name, "--url", $"https://{name}.test", "--out", file)
-            .AssertDone();
+        string[] init = ["operator", "init", "--keys", _folder.Of(name), "--name", name, "--url", $"https://{name}.test", "--out", file];
+        CliRun.Of([.. init, .. options]).AssertDone();
         return file;
     }
 

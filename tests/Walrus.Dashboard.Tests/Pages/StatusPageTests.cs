@@ -10,6 +10,7 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
         Assert.Equal(10, page.FindAll("[aria-labelledby=storage] tbody tr").Count);
+        Assert.Equal("1.0", page.Find("[data-label=Release]").TextContent);
         Assert.Matches(@"node, gateway[\s\S]*gateway .* WAL", page.Find("[aria-labelledby=processes] tbody tr").TextContent);
         Assert.Contains("survive", page.Find("header").TextContent, StringComparison.Ordinal);
     }

@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Walrus.Cli.Tests.Support;
+using Walrus.Core.Bcs;
+using Walrus.Ledger;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
+using Walrus.Testing;
+
+namespace Walrus.Cli.Tests.Nodes;
+
+/// <summary>What the command says and does about releases, and about the rules for an open network.</summary>
+public sealed class OpenNetworkTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_feature_is_refused_with_the_names_of_the_members_that_lag_and_then_voted_in()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40 });
+        WalrusNetwork network = await live.GetAsync();
+        string[] enable = ["node", "enable-feature", "OpenNetwork", "--keys", live.WriteKeys()];
+        await StateAsync(network, 0, 2);
+        (await live.RunAsync(enable)).AssertFails(1, "needs release 1.1 on every member, and still waits for node-1, node-3.");
+        string status = (await live.RunAsync("status")).Out;
+        Assert.Matches(@"node-0 .* 1\.1\r?\nnode-1 .* 1\.0\r?\n", status);
+
+        await StateAsync(network, 1, 3);
+        (await live.RunAsync(enable)).AssertDone();
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.OpenNetwork)));
+    }
+
+    [Fact]
+    public async Task An_absent_node_is_named_and_no_stake_is_promised_its_shards()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, OpenNetwork = true });
+        WalrusNetwork network = await live.GetAsync();
+        await network.Nodes[3].StopAsync();
+        await network.Clock.AdvanceEpochsAsync(4, Cancel);
+
+        string status = (await live.RunAsync("status")).Out;
+        Assert.Matches("Warning: Absent, .*: node-3.", status);
+        Assert.Matches(@"Warning: A node with a third .*: node-\d \(14 of 40\).", status);
+        CliRun added = await live.RunAsync("node", "add", "http://node-3.test", "--keys", live.WriteKeys());
+        Assert.Contains("returns once its server runs; nothing was changed", added.Out, StringComparison.Ordinal);
+        CliRun staked = await live.RunAsync(
+            "stake", "--wallet", await live.CreateWalletAsync(), "--node-ids", $"{network.Nodes[3].Id}", "--amounts", "1");
+        Assert.Contains("node-3 is absent, so no stake earns it a shard", staked.Out + staked.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_forecast_of_the_command_has_no_cap_where_the_ledger_has_none()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 7, Shards = 70, OpenNetwork = true });
+        WalrusNetwork network = await live.GetAsync();
+        await network.Holder.StakeAsync(network.Nodes[0], 1_900_000_000_000_000_000);
+        CliRun report = await live.RunAsync("node", "add", "http://node-0.test", "--keys", live.WriteKeys(), "--json");
+        int planned = JsonDocument.Parse(report.Out).RootElement.GetProperty("plannedShards").GetInt32();
+        await network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Equal(network.Nodes[0].Weight, planned);
+        Assert.InRange(planned, 21, 70);
+    }
+
+    [Theory]
+    [InlineData("36", "", true, false)]
+    [InlineData("35", "", true, true)]
+    [InlineData("35", "--development", false, false)]
+    [InlineData("35", "--development --open-network", true, true)]
+    public void A_new_network_has_the_feature_unless_it_is_for_development(string shards, string flags, bool isOpen, bool warns)
+    {
+        using TemporaryFolder folder = new();
+        string[] arguments = ["genesis", "--out", folder.Of("genesis"), "--keys", folder.Of("keys"), "--nodes", "4", "--n-shards", shards];
+        CliRun run = CliRun.Of([.. arguments, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        Genesis genesis = BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(folder.Of("genesis")));
+        Assert.Equal(isOpen, new LedgerMachine(genesis, new Core.Messages.CertificateVerifier()).IsActive(Feature.OpenNetwork));
+        Assert.Equal(warns, run.Error.Contains("4 nodes share 35 shards", StringComparison.Ordinal));
+    }
+
+    private static async Task StateAsync(WalrusNetwork network, params int[] nodes)
+    {
+        NodeMetadata metadata = NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("walrus.release", "1.1") };
+        foreach (WalrusTestNode node in nodes.Select(index => network.Nodes[index]))
+        {
+            NodeProfile profile = network.Ledger.Read(machine => machine.FindNode(node.Id)!.Profile);
+            await node.SubmitAsync(new ChangeNodeProfile(node.Id, profile with { Metadata = metadata }));
+        }
+    }
+}
