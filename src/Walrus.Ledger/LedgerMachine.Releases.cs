@@ -22,15 +22,23 @@ public sealed partial class LedgerMachine
     /// <exception cref="UpgradeRequiredException">A later release's feature is on, or its parameter is set.</exception>
     internal void RequireKnownRules()
     {
-        if (FindUnknownRule(_state.Markets.Governance.Value) is { } rule)
-            throw new UpgradeRequiredException(Head.Height + 1, ReleaseAgreement.Agreed(_state), $"the network has {rule}");
+        if (FindRequiredUpgrade() is { } upgrade)
+            throw upgrade;
     }
 
-    /// <summary>Call this when a block's header differs from the one that its transactions give here, before blaming its source.</summary>
-    /// <param name="claimed">The block.</param>
-    /// <param name="own">What <see cref="Prepare"/> made of its transactions.</param>
+    internal UpgradeRequiredException? FindRequiredUpgrade() => FindUnknownRule(_state.Markets.Governance.Value) is { } rule
+        ? new UpgradeRequiredException(Head.Height + 1, ReleaseAgreement.Agreed(_state), $"the network has {rule}")
+        : null;
+
+    /// <summary>Executes the transactions of a block that was made elsewhere. If the headers differ, its source is to blame.</summary>
     /// <exception cref="UpgradeRequiredException">A later release explains the difference.</exception>
-    internal void RequireKnownProposals(Block claimed, PreparedBlock own) => RequireKnownProposals(claimed, own.Draft.State);
+    internal PreparedBlock PrepareClaimed(Block claimed)
+    {
+        PreparedBlock own = Prepare(claimed.Transactions, claimed.Header.TimestampMs);
+        if (own.Produced.Block.Header != claimed.Header)
+            RequireKnownProposals(claimed, own.Draft.State);
+        return own;
+    }
 
     /// <summary>A later release first shows in a proposal that it accepts and this one aborts, once all members have stated it.</summary>
     private void RequireKnownProposals(Block claimed, LedgerState after)

@@ -38,6 +38,9 @@ public enum Suite
     /// <summary>Independent operators that fail or lie.</summary>
     Operators,
 
+    /// <summary>Independent operators under strangers who do their worst.</summary>
+    Strangers,
+
     /// <summary>Rolling upgrades from every earlier release.</summary>
     Upgrades,
 

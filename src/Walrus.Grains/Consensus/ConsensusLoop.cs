@@ -198,7 +198,7 @@ internal sealed class ConsensusLoop(
             case Output.DoubleVote evidence:
                 watch.NoteDoubleVote(evidence);
                 break;
-            case Output.Rejected(NodeId from, string reason) when !height.IsOver:
+            case Output.Rejected(NodeId from, string reason) when !height.IsOver && replica.RequiredUpgrade is null:
                 _rejectedAt[from] = _time.GetTimestamp();
                 watch.NoteRejected(from, reason);
                 break;

@@ -14,6 +14,11 @@ internal sealed class BlobLoad(OperatorNetwork network)
     private readonly ConcurrentDictionary<BlobId, byte[]> _acknowledged = new();
     private int _failures;
 
+    public int Failures => _failures;
+
+    /// <summary>When each acknowledged store ended, as a timestamp of the stopwatch, and how long it took.</summary>
+    public ConcurrentQueue<(long Ended, TimeSpan Took)> Times { get; } = new();
+
     public override string ToString() => $"{_acknowledged.Count} stores were acknowledged, and {_failures} failed";
 
     /// <summary>Stores a blob every few seconds at each of these operators.</summary>
@@ -32,7 +37,9 @@ internal sealed class BlobLoad(OperatorNetwork network)
         try
         {
             _acknowledged[(await at.Blobs.StoreAsync(bytes, epochs: 50)).BlobId] = bytes;
-            if (Stopwatch.GetElapsedTime(started) is var took && took > SlowStore)
+            TimeSpan took = Stopwatch.GetElapsedTime(started);
+            Times.Enqueue((Stopwatch.GetTimestamp(), took));
+            if (took > SlowStore)
                 network.Note($"A store at {at.Name} took {took.TotalSeconds:F1} s.");
             return null;
         }

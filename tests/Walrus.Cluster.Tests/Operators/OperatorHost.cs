@@ -7,6 +7,12 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
+/// <summary>The programs of one release.</summary>
+internal sealed record Release(string[] Server, string Command)
+{
+    public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
+}
+
 /// <summary>An operator as <c>docs/run/operators.md</c> sets it up: one process, with its files in its host's folder.</summary>
 internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
 {
@@ -20,6 +26,9 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
 
     public string GatewayUrl => $"http://{host.Address}:{HostCluster.GatewayPort}";
 
+    /// <summary>What its next start and its next command run.</summary>
+    public Release Release { get; set; } = Release.Current;
+
     /// <summary>Null until the first start.</summary>
     public HostService? Service { get; private set; }
 
@@ -30,7 +39,7 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
     /// <summary>Runs a script in the host's folder, where <c>walrus</c> talks to this operator's gateway.</summary>
     public Task<string> RunAsync(string script) => host.RunAsync($$"""
         export WALRUS_URL={{GatewayUrl}}
-        walrus() { dotnet {{Path.Combine(AppContext.BaseDirectory, "walrus.dll")}} "$@"; }
+        walrus() { dotnet {{Release.Command}} "$@"; }
         {{script}}
         """);
 
@@ -39,7 +48,7 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
         RunAsync($"walrus operator init --keys keys --name {Name} --url {NodeUrl} --capacity 10GB --out {Name}.json --json");
 
     /// <summary>Starts the operator's server, and waits until it is ready.</summary>
-    public Task StartAsync(params string[] moreOptions) => StartAsync(HostCluster.Server,
+    public Task StartAsync(params string[] moreOptions) => StartAsync(Release.Server,
     [
         "--genesis", "genesis.bin", "--keys", "keys", "--node-name", Name, "--node-port", $"{HostCluster.NodeBasePort}",
         "--public-url", NodeUrl, "--node-tls", "true", .. moreOptions,

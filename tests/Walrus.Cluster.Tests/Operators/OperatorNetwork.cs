@@ -12,6 +12,8 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
 
     public HostNetwork Hosts => hosts;
 
+    public TestHost Client => client;
+
     public IReadOnlyList<OperatorHost> Operators => _operators;
 
     /// <summary>The machine's load average over the last minute.</summary>
@@ -33,10 +35,10 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
     }
 
     /// <summary>Founds and starts a network of 100 shards. The first operator assembles the genesis from all public files.</summary>
-    public async Task FoundAsync(int operators, string epoch)
+    public async Task FoundAsync(int operators, string epoch, Release? release = null)
     {
         while (_operators.Count < operators)
-            await AddAsync();
+            (await AddAsync()).Release = release ?? Release.Current;
         await Task.WhenAll(_operators.Select(static each => each.InitAsync()));
         OperatorHost founder = _operators[0];
         foreach (OperatorHost other in _operators.Skip(1))

@@ -23,11 +23,23 @@ internal static class ReleasedServer
             $"The history has no commit {commit}: this test needs a whole clone (git fetch --unshallow).",
             "git", "-C", Repository.Root, "archive", "--output", archive, commit);
         await RunAsync($"The source of {commit} cannot be unpacked.", "tar", "-xf", archive, "-C", folder);
-        await RunAsync(
-            $"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"),
-            "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
+        await CompileAsync(commit, Path.Combine(folder, "src", "Walrus.Server"));
         return program;
     }
+
+    /// <summary>The <c>walrus</c> command of a commit.</summary>
+    public static async Task<string> BuildCommandAsync(string commit)
+    {
+        await BuildAsync(commit);
+        string project = Path.Combine(Repository.Root, "artifacts", "releases", commit, "src", "Walrus.Cli");
+        string program = Path.Combine(project, "bin", "Release", "net10.0", "walrus.dll");
+        if (!File.Exists(program))
+            await CompileAsync(commit, project);
+        return program;
+    }
+
+    private static Task CompileAsync(string commit, string project) =>
+        RunAsync($"{commit} does not build.", "dotnet", "build", project, "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
 
     private static async Task RunAsync(string failure, string program, params string[] arguments)
     {

@@ -20,7 +20,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
 
     private readonly FakeTimeProvider _time = new();
     private readonly MemoryLedgerJournal _journal = new();
-    private readonly LedgerFounding _founding = new(Cast.GenesisWith(TimeSpan.FromHours(1)), new BlsAggregateVerifier());
+    private readonly LedgerFounding _founding = new(Cast.GenesisWith(TimeSpan.FromHours(1), isOpen: true), new BlsAggregateVerifier());
     private readonly LedgerReplica _replica;
     private readonly TransactionPool _pool;
     private JournalWriter _writer = null!;
@@ -130,8 +130,37 @@ public sealed class TransactionPoolTests : IAsyncLifetime
         Assert.False(newcomer.IsCompleted);
     }
 
-    private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) =>
-        new TransactionBuilder().Add(new BurnWal(amount)).Sign(_writer.Machine.Network, account, nonce, new Epoch(2));
+    [Fact]
+    public void A_higher_bid_replaces_a_waiting_transaction_and_outlasts_cheaper_ones()
+    {
+        SignedTransaction higher = Sign(Bob, 0, new BurnWal(2), maxFee: 20 * Cast.Wal);
+        Forward(Bob, 0);
+        Assert.True(_pool.AddForwarded(higher));
+        Assert.False(_pool.AddForwarded(Sign(Bob, 0)));
+
+        for (ulong nonce = 0; nonce < 8; nonce++)
+            _pool.AddForwarded(Sign(Eve, nonce, new BurnWal(1), maxFee: Cast.Wal));
+        Forward(Ann, 0, 1, 2, 3, 4, 5, 6, 7);
+
+        Assert.Equal((8, 6), (Ready().Count(Ann.Address.Equals), Ready().Count(Eve.Address.Equals)));
+        Assert.Contains(higher, _pool.SelectBlock(1 << 20));
+    }
+
+    [Fact]
+    public async Task A_duty_that_would_fail_is_refused_with_its_reason_and_blocks_no_nonce()
+    {
+        Assert.Equal(Reason.EWrongEpochState, (await Submit(Sign(Ann, 0, new InitiateEpochChange()))).Refusal);
+
+        _pool.AddForwarded(Sign(Bob, 0, new InitiateEpochChange()));
+        Assert.False(_pool.HasReady);
+        Forward(Bob, 0);
+        Assert.Equal([Sign(Bob, 0).Digest], _pool.SelectBlock(1 << 20).Select(static signed => signed.Digest));
+    }
+
+    private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) => Sign(account, nonce, new BurnWal(amount));
+
+    private SignedTransaction Sign(Ed25519Account account, ulong nonce, Command command, ulong? maxFee = null) =>
+        new TransactionBuilder { MaxFee = maxFee }.Add(command).Sign(_writer.Machine.Network, account, nonce, new Epoch(2));
 
     private Task<SubmissionReply> Submit(SignedTransaction signed) => _pool.SubmitAsync(signed, fence: null);
 

@@ -22,7 +22,8 @@ internal static class Cast
     private static readonly ConcurrentDictionary<string, BlsSecretKey> ProtocolKeys = [];
     private static readonly Genesis Founded = Found();
 
-    public static Genesis GenesisWith(TimeSpan epoch) => Founded with { EpochDurationMs = (ulong)epoch.TotalMilliseconds };
+    public static Genesis GenesisWith(TimeSpan epoch, bool isOpen) =>
+        (isOpen ? Founded.With(Feature.OpenNetwork) : Founded) with { EpochDurationMs = (ulong)epoch.TotalMilliseconds };
 
     public static Ed25519Account AccountOf(string name) => Accounts.GetOrAdd(name, Keys.Account);
 
@@ -52,7 +53,7 @@ internal static class Cast
             Capacity = 1L << 40,
             Gateways = Operators,
             OrdersByCommittee = true,
-            Development = false,
+            Development = true,
         };
         Genesis equal = NetworkFounder.Found(plan, Keys);
         ulong stakeOfShard = equal.Nodes[0].Stake * Members / 101;

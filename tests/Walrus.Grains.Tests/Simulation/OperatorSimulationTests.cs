@@ -19,6 +19,8 @@ public sealed class OperatorSimulationTests
         new(A_stranger_sends_forged_registrations),
         new(Small_members_claim_high_heights),
         new(A_member_wakes_all_but_the_proposer),
+        new(A_stranger_sends_large_aborts),
+        new(A_stranger_stakes_with_dust_and_with_absent_members) { Epoch = TimeSpan.FromSeconds(4) },
     ];
 
     public static TheoryData<string> Names => [.. Stories.Select(static story => story.Name)];
@@ -41,17 +43,30 @@ public sealed class OperatorSimulationTests
         Parallel.For(range[0], range[0] + range[1], seed => Play(seed));
     }
 
+    /// <summary>The pool, the proposer's budget and the fetcher need no vote.</summary>
+    [Fact]
+    public void The_first_five_stories_hold_under_the_rules_of_release_1_0()
+    {
+        foreach (int seed in Enumerable.Range(0, 5))
+            Play(seed, isOpen: false);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(6)]
+    public void The_others_fail_without_the_feature(int seed) => Assert.Throws<InvalidOperationException>(() => Play(seed, isOpen: false));
+
     [Fact]
     public void A_seed_always_gives_the_same_run() => Assert.Equal(Play(0), Play(0));
 
     private static Story StoryOf(int seed) => Stories[seed % Stories.Length];
 
-    private static List<Bytes32> Play(int seed)
+    private static List<Bytes32> Play(int seed, bool isOpen = true)
     {
         Story story = StoryOf(seed);
         try
         {
-            using Simulator world = new(seed, Cast.GenesisWith(story.Epoch));
+            using Simulator world = new(seed, Cast.GenesisWith(story.Epoch, isOpen));
             story.Play(world);
             Finish(world);
             return world.Chain;
@@ -107,7 +122,8 @@ public sealed class OperatorSimulationTests
 
     private static void A_member_wakes_all_but_the_proposer(Simulator world)
     {
-        world.RunUntil("the network is idle", limitMs: 20_000, () => world.Running.All(static each => each.Pool.Count == 0) && world.Chain.Count > 0);
+        world.RunUntil("the network is idle", limitMs: 20_000, () =>
+            world.Chain.Count > 0 && world.Running.All(static each => each.Pool.Count == 0));
         world.Run(2000);
         string proposer = Status(world).Proposer;
         int decided = world.Chain.Count;
@@ -118,6 +134,33 @@ public sealed class OperatorSimulationTests
             Assert.DoesNotContain(proposer, Status(world).RecentBlocks.SelectMany(static block => block.FailedProposers));
     }
 
+    private static void A_stranger_sends_large_aborts(Simulator world)
+    {
+        ulong before = BalanceOf(world, Cast.Stranger(1).Address);
+        new Stranger(world).FloodWithBytes();
+        PayPromptly(world, durationMs: 1500);
+        Assert.InRange(BalanceOf(world, Cast.Stranger(1).Address), 0ul, before - 10_000);
+    }
+
+    /// <summary>The small members never attest, so they leave. No stake brings them back, and dust gets none of their shards.</summary>
+    private static void A_stranger_stakes_with_dust_and_with_absent_members(Simulator world)
+    {
+        Stranger stranger = new(world);
+        StartPaying(world);
+        stranger.RegisterDust();
+        world.RunUntil("the small members have left", limitMs: 60_000, () => CountMembers() == Cast.Operators);
+        Assert.Equal(Cast.Members + 9, world.Read(static machine => machine.Nodes().Count));
+
+        stranger.StakeWith(world.IdOf(Cast.Members - 1));
+        Epoch later = world.Read(static machine => machine.Epoch.Plus(2));
+        world.RunUntil("two epochs have passed", limitMs: 30_000, () => world.Read(machine => machine.Epoch >= later));
+        Assert.Equal(Cast.Operators, CountMembers());
+
+        int CountMembers() => world.Read(static machine => machine.CurrentCommittee.Members.Count);
+    }
+
+    private static ulong BalanceOf(Simulator world, Address account) => world.Read(machine => machine.FindAccount(account)?.Balance ?? 0);
+
     private static ConsensusBody Status(Simulator world) => world.Running.First().Watch.Describe()!;
 
     private static void StartPaying(Simulator world) => Array.ForEach(world.Operators, static each => each.Pays = true);
@@ -127,8 +170,7 @@ public sealed class OperatorSimulationTests
         StartPaying(world);
         world.Run(durationMs);
         StopPaying(world, PaymentMs);
-        Assert.All(world.Operators.SelectMany(static each => each.Payments), static it => Assert.InRange(it.DoneMs - it.SentMs, 0, PaymentMs));
-        Assert.All(world.Operators, static each => Assert.NotEmpty(each.Payments));
+        Assert.All(world.Operators, static each => Assert.InRange(each.Payments.Max(), 0, PaymentMs));
     }
 
     private static void StopPaying(Simulator world, long limitMs)
@@ -152,8 +194,7 @@ public sealed class OperatorSimulationTests
         ulong height = (ulong)world.Chain.Count;
         world.RunUntil("all have caught up", limitMs: 15_000, () =>
             world.Running.All(each => each.Read(static machine => machine.Head.Height) >= height));
-        Assert.All(world.Operators, each =>
-            Assert.Equal((ulong)each.Payments.Count, world.Read(machine => machine.FindAccount(each.Payee)?.Balance ?? 0)));
+        Assert.All(world.Operators, each => Assert.Equal((ulong)each.Payments.Count, BalanceOf(world, each.Payee)));
         Assert.All(world.Running, static each => Assert.Empty(each.Watch.Describe()?.DoubleVotes ?? []));
     }
 

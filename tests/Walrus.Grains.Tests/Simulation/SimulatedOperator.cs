@@ -10,6 +10,7 @@ using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
@@ -56,8 +57,8 @@ internal sealed class SimulatedOperator
 
     public Address Payee { get; }
 
-    /// <summary>When each payment was sent and answered.</summary>
-    public List<(long SentMs, long DoneMs)> Payments { get; } = [];
+    /// <summary>How long each payment took, in milliseconds.</summary>
+    public List<long> Payments { get; } = [];
 
     public bool IsWaiting => _gateway.Waiting is TransferWal;
 
@@ -76,7 +77,7 @@ internal sealed class SimulatedOperator
         if (_gateway.Poll(process) is (TransferWal, long sentMs, var failure))
         {
             Assert.True(failure is null, $"A payment of {Node.Name} failed with {failure}.");
-            Payments.Add((sentMs, _world.Time.NowMs));
+            Payments.Add(_world.Time.NowMs - sentMs);
             _nextPaymentMs = _world.Time.NowMs + _world.Random.Next(PauseMs);
         }
 
@@ -119,7 +120,7 @@ internal sealed class SimulatedOperator
                 return null;
             SubmissionReply reply = sent.Reply.Result;
             (_signed, _sent) = (null, null);
-            if (reply.Refusal is Walrus.Ledger.Errors.Reason.EWrongNonce or Walrus.Ledger.Errors.Reason.EExpiredTransaction)
+            if (reply.Refusal is Reason.EWrongNonce or Reason.EExpiredTransaction)
                 return null;
             Waiting = null;
             return (command, _sinceMs, reply.Refusal ?? BcsFormat.FromBytes<TransactionEffects>(reply.Effects).Status.AbortReason);

@@ -45,7 +45,7 @@ internal sealed class Stranger(Simulator world)
     /// <summary>Sends aborting transactions of almost the largest size.</summary>
     public void FloodWithBytes() => Repeat(periodMs: 500, () =>
     {
-        RegisterNode large = Register("large", proof: 0, description: new string('x', 120_000));
+        RegisterNode large = Register("large", FakeBls.WrongProof, description: new string('x', 120_000));
         Forward([.. Enumerable.Range(0, 2).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);
     });
 
@@ -74,7 +74,8 @@ internal sealed class Stranger(Simulator world)
     public void WakeAllButProposer()
     {
         NodeId member = world.IdOf(Cast.Members - 1);
-        int position = world.Read(machine => machine.CurrentCommittee.Members.Index().Single(m => m.Item.Node == member.ToObjectId()).Index);
+        List<ObjectId> members = world.Read(static machine => machine.CurrentCommittee.Members.Select(static it => it.Node).ToList());
+        int position = members.IndexOf(member.ToObjectId());
         string proposer = world.Running.First().Watch.Describe()!.Proposer;
         Vote vote = new((ulong)world.Chain.Count + 1, Round: 0, Step.Prevote, Value: null, position, new byte[BlsSignature.Length]);
         foreach (SimulatedOperator each in world.Operators.Where(each => each.Node.Name != proposer))

@@ -36,8 +36,7 @@ public sealed class LaterReleaseTests
     {
         _ledger.State("7.2", 0, 1, 2);
         Block block = Differing(_ledger.Sign(_ledger.NodeAccounts[3], _ledger.Statement(_ledger.NodeId(3), "7.2")), Proposal());
-        PreparedBlock own = Machine.Prepare(block.Transactions, block.Header.TimestampMs);
-        Assert.Throws<UpgradeRequiredException>(() => Machine.RequireKnownProposals(block, own));
+        Assert.Throws<UpgradeRequiredException>(() => Machine.PrepareClaimed(block));
     }
 
     [Fact]

@@ -72,6 +72,13 @@ public sealed class HostService
     public Task KillAsync() => EndAsync("KILL");
 
     /// <summary>Sends a signal, such as <c>KILL</c> for a crash that is followed by a restart.</summary>
+    /// <summary>The most memory that the running process has had.</summary>
+    public async Task<long> GetPeakBytesAsync()
+    {
+        string kibibytes = await Host.RunAsync($"awk '/^VmHWM/ {{ print $2 }}' /proc/{await _run.ProcessId.Task}/status");
+        return 1024 * long.Parse(kibibytes, System.Globalization.CultureInfo.InvariantCulture);
+    }
+
     public async Task SignalAsync(string signal)
     {
         Run run = _run;

@@ -6,7 +6,9 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Transactions;
 
@@ -37,7 +39,7 @@ internal sealed class HeightBlocks(
     public Input.BlockBuilt? Build(Output.BuildBlock request)
     {
         List<SignedTransaction> transactions = pool.SelectBlock(ConsensusLimits.TransactionBytes, keepsBudget: true);
-        if (Execute(transactions, (ulong)request.TimestampMs)?.Block is not { } block)
+        if (Execute(machine => machine.Prepare(transactions, (ulong)request.TimestampMs))?.Block is not { } block)
             return null;
         Digest header = block.Header.ComputeHash().ToDigest();
         byte[] body = BcsFormat.ToBytes(block);
@@ -107,7 +109,7 @@ internal sealed class HeightBlocks(
     {
         foreach (SignedTransaction signed in block.Transactions)
             pool.Recognize(signed);
-        Block? executed = Execute(block.Transactions, block.Header.TimestampMs)?.Block;
+        Block? executed = Execute(machine => machine.PrepareClaimed(block))?.Block;
         return executed?.Header == block.Header && executed.Transactions.Length == block.Transactions.Length;
     }
 
@@ -129,14 +131,26 @@ internal sealed class HeightBlocks(
         if (omitted.Length == 0)
             return false;
         HashSet<TransactionDigest> steps = [.. omitted.Select(static queue => queue[^1].Digest)];
-        ProducedBlock? longer = Execute([.. block.Transactions, .. omitted.SelectMany(static queue => queue)], block.Header.TimestampMs);
-        return longer?.Outcomes.Any(outcome => steps.Contains(outcome.Digest) && outcome.Effects?.Status == TransactionStatus.Ok) == true;
+        SignedTransaction[] all = [.. block.Transactions, .. omitted.SelectMany(static queue => queue)];
+        ProducedBlock? longer = Execute(machine => machine.Prepare(all, block.Header.TimestampMs));
+        return longer?.Outcomes.Any(outcome => steps.Contains(outcome.Digest) && outcome.Effects is { Status.IsOk: true }) == true;
 
         static (Address, ulong) PlaceOf(SignedTransaction signed) => (signed.Transaction.Sender, signed.Transaction.Nonce);
     }
 
-    private ProducedBlock? Execute(IReadOnlyList<SignedTransaction> transactions, ulong timestampMs) =>
-        replica.Execute(machine => machine.Head.Height + 1 == context.Height ? machine.Prepare(transactions, timestampMs).Produced : null);
+    /// <summary>Returns null if the height is over, or if only a later release can execute the block.</summary>
+    private ProducedBlock? Execute(Func<LedgerMachine, PreparedBlock> prepare)
+    {
+        try
+        {
+            return replica.Execute(machine => machine.Head.Height + 1 == context.Height ? prepare(machine).Produced : null);
+        }
+        catch (UpgradeRequiredException upgrade)
+        {
+            replica.NoteUpgrade(upgrade);
+            return null;
+        }
+    }
 
     private int WeightOfRoundsBefore(int round) => Enumerable.Range(0, Math.Min(round, context.Validators.Count))
         .Sum(earlier => context.Validators.Members[context.Rotation.ProposerOf(earlier)].Weight);

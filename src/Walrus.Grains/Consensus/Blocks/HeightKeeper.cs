@@ -35,6 +35,7 @@ internal sealed class HeightKeeper(
             look(machine);
             return Facts.Of(machine, options.IdleBlock);
         });
+        replica.CheckRules();
         BlockHeader head = facts.Head;
         ValidatorSet validators = _last?.Validators.Epoch == facts.Committee.Epoch.Value ? _last.Validators : ValidatorsOf(facts.Committee);
         Seal? seal = await FindSealAsync(head.Height, cancellationToken);

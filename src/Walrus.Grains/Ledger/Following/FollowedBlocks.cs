@@ -40,7 +40,7 @@ internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : I
 
     private PreparedBlock Execute(Block block)
     {
-        PreparedBlock prepared = writer.Machine.Prepare(block.Transactions, block.Header.TimestampMs);
+        PreparedBlock prepared = writer.Machine.PrepareClaimed(block);
         return prepared.Produced.Block.Header == block.Header
             ? prepared
             : throw new LedgerDivergedException(block.Header.Height, "its transactions give another header");

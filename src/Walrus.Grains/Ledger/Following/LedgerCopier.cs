@@ -102,6 +102,10 @@ internal sealed class LedgerCopier : BackgroundService
             {
                 // Another process of this operator writes the shared journal, and the replica follows it.
             }
+            catch (UpgradeRequiredException upgrade)
+            {
+                _replica.NoteUpgrade(upgrade);
+            }
             catch (Exception failure) when (failure is IOException or StorageException && !_replica.HasFailed)
             {
                 _replica.Copying.Fail(failure);
@@ -135,6 +139,7 @@ internal sealed class LedgerCopier : BackgroundService
     {
         while (!_replica.Read(Until))
         {
+            _replica.CheckRules();
             long asked = _time.GetTimestamp();
             ulong before = Height;
             try

@@ -280,7 +280,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         if (entry.Nonce < account.NextNonce)
             return;
         entry.Bid = machine.BidOf(entry.Signed.Transaction);
-        entry.IsFailingDuty = entry.Nonce == account.NextNonce && machine.IsFailingDuty(entry.Signed.Transaction, NowMs(machine));
+        entry.IsFailingDuty = entry.Nonce == account.NextNonce
+            && machine.IsFailingDuty(entry.Signed.Transaction, NowMs(machine), triesCommonSteps: entry.Reply is not null);
     }
 
     private void KeepWaiting(PoolEntry entry)

@@ -22,6 +22,13 @@ public sealed partial class LedgerReplica
         Announce();
     }
 
+    /// <summary>Records whether a later release's rules are on. Its blocks may not even decode, so call this before reading one.</summary>
+    internal void CheckRules()
+    {
+        if (RequiredUpgrade is null && Read(static machine => machine.FindRequiredUpgrade()) is { } upgrade)
+            NoteUpgrade(upgrade);
+    }
+
     /// <summary>Waits for the entries of the journal, and treats those that need a later release as unreadable.</summary>
     /// <exception cref="IOException">This release will never apply them.</exception>
     private async Task ReachJournalAsync(CancellationToken cancellationToken)

@@ -1,0 +1,142 @@
+using System.Diagnostics.CodeAnalysis;
+using Walrus.Client.Founding;
+using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Cluster.Tests.Operators;
+
+/// <summary>Does to the test's own operators what anybody with some WAL and access to the nodes' ports can do.</summary>
+internal sealed class Stranger : IDisposable
+{
+    public const ulong Wal = 1_000_000_000;
+
+    private const int Flood = 2048, Polls = 600, DustNodes = 9;
+    private static readonly NodeVotes Votes = new(StoragePrice: 100, WritePrice: 2000, ReadPrice: 0, NodeCapacity: 1L << 40);
+
+    private readonly OperatorNetwork _network;
+    private readonly KeyRing _keys = new(folder: null, seed: 23);
+    private readonly HttpClient _nodes;
+    private readonly Ed25519Account _pairings, _bytes, _dust;
+    private readonly Ed25519Account[] _gaps;
+
+    [SuppressMessage("Security", "CA5359", Justification = "A stranger does not care whose node answers.")]
+    public Stranger(OperatorNetwork network)
+    {
+        _network = network;
+        SocketsHttpHandler sockets = network.Client.CreateHandler();
+        sockets.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        _nodes = new HttpClient(sockets);
+        (_pairings, _bytes, _dust) = (_keys.Account("pairings"), _keys.Account("bytes"), _keys.Account("dust"));
+        _gaps = [.. Enumerable.Range(0, 4).Select(index => _keys.Account($"gap-{index}"))];
+    }
+
+    /// <summary>An operator that stays up.</summary>
+    private LedgerClient Ledger => _network.Operators[0].Ledger;
+
+    /// <summary>Takes this many WAL from an account: a few for dust and gaps, and half of the rest for each flood.</summary>
+    public Task FundAsync(Ed25519Account payer, ulong wal)
+    {
+        TransactionBuilder payments = new TransactionBuilder().Add(new TransferWal(_dust.Address, (DustNodes + 1) * Wal));
+        Array.ForEach(_gaps, gap => payments.Add(new TransferWal(gap.Address, Wal)));
+        ulong half = (wal - DustNodes - 1 - 4) * Wal / 2;
+        payments.Add(new TransferWal(_pairings.Address, half)).Add(new TransferWal(_bytes.Address, half));
+        return new AccountClient(Ledger, payer).SubmitAsync(payments);
+    }
+
+    /// <summary>The WAL that its two floods have left.</summary>
+    public async Task<double> GetBalanceAsync() =>
+        (double)((await Ledger.GetAccountAsync(_pairings.Address)).Balance + (await Ledger.GetAccountAsync(_bytes.Address)).Balance) / Wal;
+
+    /// <summary>Registers nine nodes that never run, and stakes 1 WAL with each.</summary>
+    public async Task RegisterDustAsync()
+    {
+        Epoch epoch = (await Ledger.GetInfoAsync()).Epoch;
+        TransactionBuilder commands = new();
+        foreach (string name in Enumerable.Range(0, DustNodes).Select(static index => $"dust-{index}"))
+        {
+            ReadOnlyMemory<byte> proof = ProofOfPossession.Prove(_keys.Protocol(name), epoch, _dust.Address).Bytes;
+            commands.Add(Register(name, proof), out ObjectArgument node).Add(new StakeWal(node, Wal));
+        }
+
+        await new AccountClient(Ledger, _dust).SubmitAsync(commands);
+    }
+
+    /// <summary>Floods all nodes until the end, and offers so much for each forged registration and forty times that for a large one.</summary>
+    public Task RunAsync(ulong maxFee, CancellationToken ending)
+    {
+        ReadOnlyMemory<byte> wrong = ProofOfPossession.Prove(_keys.Protocol("other"), new Epoch(0), _dust.Address).Bytes;
+        RegisterNode forged = Register("forged", wrong), large = Register("large", wrong, new string('x', 120_000));
+        return Task.WhenAll(
+        [
+            .. _gaps.Select(gap => RepeatAsync(() => SendAsync(gap, ahead: 1, Flood, new BurnWal(1), maxFee: null), ending)),
+            RepeatAsync(() => SendAsync(_pairings, ahead: 0, Flood, forged, maxFee), ending),
+            RepeatAsync(() => SendAsync(_bytes, ahead: 0, count: 30, large, 40 * maxFee), ending),
+            .. _network.Operators.Select(each => HoldPollsAsync(each, ending)),
+        ]);
+    }
+
+    public void Dispose()
+    {
+        _nodes.Dispose();
+        Array.ForEach([_pairings, _bytes, _dust, .. _gaps], static account => account.Dispose());
+    }
+
+    /// <summary>A pool forgets a forwarded transaction after ten seconds.</summary>
+    private static async Task RepeatAsync(Func<Task> step, CancellationToken ending)
+    {
+        using PeriodicTimer pace = new(TimeSpan.FromSeconds(9));
+        do
+            await step();
+        while (await pace.WaitForNextTickAsync(CancellationToken.None) && !ending.IsCancellationRequested);
+    }
+
+    /// <summary>A node may be down, or refuse.</summary>
+    private static async Task TryAsync(Task<HttpResponseMessage> request)
+    {
+        await ((Task)request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (request.IsCompletedSuccessfully)
+            (await request).Dispose();
+    }
+
+    private RegisterNode Register(string name, ReadOnlyMemory<byte> proof, string description = "") => new(
+        new NodeProfile(name, $"http://{name}.invalid", default, new NodeMetadata("", "", description, BlobAttributes.Empty)),
+        _keys.Protocol(name).PublicKey,
+        proof,
+        CommissionBp: 0,
+        Votes);
+
+    private async Task SendAsync(Ed25519Account account, ulong ahead, int count, Command command, ulong? maxFee)
+    {
+        LedgerInfo info = await Ledger.GetInfoAsync();
+        ulong first = (await Ledger.GetAccountAsync(account.Address)).Nonce + ahead;
+        TransactionBuilder commands = new TransactionBuilder { MaxFee = maxFee }.Add(command);
+        foreach (int[] batch in Enumerable.Range(0, count).Chunk(256))
+        {
+            BcsWriter body = new();
+            foreach (int index in batch)
+                body.Bytes(commands.Sign(new NetworkId(info.NetworkId), account, first + (ulong)index, info.Epoch.Plus(1)).ToBytes());
+            await Task.WhenAll(_network.Operators.Select(async each =>
+            {
+                using ReadOnlyMemoryContent content = new(body.Written);
+                await TryAsync(_nodes.PostAsync(new Uri($"{each.NodeUrl}/v1/consensus/transactions"), content));
+            }));
+        }
+    }
+
+    private Task HoldPollsAsync(OperatorHost at, CancellationToken ending) => RepeatAsync(
+        async () =>
+        {
+            Uri next = new($"{at.NodeUrl}/v1/consensus/decisions/{(await Ledger.GetInfoAsync()).HeadHeight + 1}?wait=true");
+            await Task.WhenAll(Enumerable.Range(0, Polls).Select(_ => TryAsync(_nodes.GetAsync(next, ending))));
+        },
+        ending);
+}

@@ -1,0 +1,120 @@
+using System.Text.Json;
+using Walrus.Cluster.Tests.Operators;
+
+namespace Walrus.Cluster.Tests.Upgrades;
+
+/// <summary>Four operators of release 1.0.0 upgrade one at a time under load, and vote for the rules of an open network.</summary>
+[Suite(Suite.Upgrades)]
+public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
+{
+    private const string FirstRelease = "cdbf60f0", Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
+
+    private OperatorNetwork _network = null!;
+    private Release _old = null!;
+
+    private IReadOnlyList<OperatorHost> Operators => _network.Operators;
+
+    public async ValueTask InitializeAsync()
+    {
+        _old = new Release(["dotnet", await ReleasedServer.BuildAsync(FirstRelease)], await ReleasedServer.BuildCommandAsync(FirstRelease));
+        _network = await OperatorNetwork.CreateAsync(output);
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task The_feature_waits_for_the_last_operator_and_old_clients_keep_working()
+    {
+        await _network.FoundAsync(operators: 4, epoch: "40s", _old);
+        BlobLoad load = new(_network);
+        string early = await StoreWithOldClientAsync(Operators[0], "early");
+        using CancellationTokenSource ending = new();
+        Task storing = load.RunAsync([Operators[0], Operators[3]], ending.Token);
+        try
+        {
+            foreach (OperatorHost each in Operators.Take(3))
+                await UpgradeAsync(each);
+            await AssertOldReleaseTakesPartAsync(Operators[3]);
+            string refusal = await Operators[0].RunAsync($"! {Propose} 2>&1");
+            Assert.Contains(Operators[3].Name, refusal, StringComparison.Ordinal);
+
+            await UpgradeAsync(Operators[3]);
+            await VoteAsync();
+        }
+        finally
+        {
+            await ending.CancelAsync();
+        }
+
+        await storing;
+        Assert.Null(await load.TryStoreAsync(Operators[1]));
+        await load.ReadAllAsync(Operators[2]);
+        await ReadWithOldClientAsync(Operators[0], early, "early");
+        await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "late"), "late");
+        _network.Note($"{load}. {await Operators[1].RunAsync("walrus verify ledger $WALRUS_URL --genesis genesis.bin")}");
+    }
+
+    [Fact]
+    public async Task Old_clients_work_on_a_new_network()
+    {
+        await _network.FoundAsync(operators: 4, epoch: "1h");
+        await UntilFeesAsync();
+        await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "new"), "new");
+    }
+
+    private async Task UpgradeAsync(OperatorHost each)
+    {
+        await each.Service!.StopAsync();
+        each.Release = Release.Current;
+        await each.StartAsync();
+        await _network.UntilAsync($"{each.Name} has stated its release", async () =>
+        {
+            JsonElement nodes = JsonElement.Parse(await each.RunAsync("curl -s $WALRUS_URL/v1/ledger/nodes"));
+            return nodes.TryGetProperty("nodes", out JsonElement all) && all.EnumerateArray().Any(node =>
+                node.GetProperty("name").GetString() == each.Name && node.GetProperty("release").GetString() == "1.1");
+        });
+    }
+
+    private async Task AssertOldReleaseTakesPartAsync(OperatorHost old)
+    {
+        ulong since = (await Operators[0].GetConsensusAsync()).Height;
+        await _network.UntilAsync("the old release has proposed a block, and has taken one of the new", async () =>
+        {
+            var blocks = (await old.GetConsensusAsync()).RecentBlocks;
+            string[] proposers = [.. from block in blocks where block.Height > since select block.Proposer];
+            return proposers.Contains(old.Name) && proposers.Any(name => name != old.Name);
+        });
+    }
+
+    private async Task VoteAsync()
+    {
+        // A proposal closes with its epoch.
+        var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
+        await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
+        JsonElement proposal = JsonElement.Parse(await Operators[0].RunAsync(Propose)).GetProperty("proposal");
+        await Task.WhenAll(Operators.Skip(1).Take(2).Select(each => each.RunAsync($"walrus node vote {proposal} --keys keys")));
+        await UntilFeesAsync();
+    }
+
+    private Task UntilFeesAsync() =>
+        _network.UntilAsync("fees are charged", async () => (await Operators[0].Ledger.GetInfoAsync()).Fees is not null);
+
+    /// <summary>The old command signs the store itself, with the gateway's key.</summary>
+    private async Task<string> StoreWithOldClientAsync(OperatorHost at, string file)
+    {
+        string stored = await at.RunAsync($"""
+            head -c 50000 /dev/urandom >{file}
+            dotnet {_old.Command} store {file} --epochs 50 --permanent --wallet keys/gateway.account.key --json
+            """);
+        JsonElement result = JsonElement.Parse(stored)[0].GetProperty("blobStoreResult");
+        return result.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!;
+    }
+
+    private Task<string> ReadWithOldClientAsync(OperatorHost at, string blob, string file) => at.RunAsync($"""
+        set -e
+        dotnet {_old.Command} read --out {file}.read -- {blob}
+        cmp {file} {file}.read
+        until curl -sf -o {file}.proof $WALRUS_URL/v1/ledger/proofs/{blob}; do sleep 1; done
+        dotnet {_old.Command} verify proof {file}.proof --genesis genesis.bin --blob-id={blob}
+        """);
+}
