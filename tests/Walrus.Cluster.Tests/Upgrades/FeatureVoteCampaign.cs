@@ -114,7 +114,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         set -e
         dotnet {_old.Command} read --out {file}.read -- {blob}
         cmp {file} {file}.read
-        until curl -sf -o {file}.proof $WALRUS_URL/v1/ledger/proofs/{blob}; do sleep 1; done
+        until curl -sf -o {file}.proof $WALRUS_URL/v1/ledger/proofs/blobs/{blob}; do sleep 1; done
         dotnet {_old.Command} verify proof {file}.proof --genesis genesis.bin --blob-id={blob}
         """);
 }

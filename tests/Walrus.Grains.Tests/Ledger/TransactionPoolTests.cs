@@ -149,7 +149,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     [Fact]
     public async Task A_duty_that_would_fail_is_refused_with_its_reason_and_blocks_no_nonce()
     {
-        Assert.Equal(Reason.EWrongEpochState, (await Submit(Sign(Ann, 0, new InitiateEpochChange()))).Refusal);
+        Assert.Equal(Reason.ENextCommitteeIsEmpty, (await Submit(Sign(Ann, 0, new InitiateEpochChange()))).Refusal);
 
         _pool.AddForwarded(Sign(Bob, 0, new InitiateEpochChange()));
         Assert.False(_pool.HasReady);
