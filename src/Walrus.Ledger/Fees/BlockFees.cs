@@ -40,7 +40,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         };
     }
 
-    /// <summary>Sets the meters, and with them the prices of the next block.</summary>
+    /// <summary>Sets the excesses, and with them the prices of the next block.</summary>
     public void Close()
     {
         block.Fees.Excess.Value = new Excesses(

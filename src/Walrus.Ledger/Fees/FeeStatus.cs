@@ -16,8 +16,8 @@ internal sealed record FeeStatus(
     ulong StatePrice,
     ulong FloorPrice,
     ulong DefaultMaxFee,
-    Meter Units,
-    Meter State,
+    Load Units,
+    Load State,
     ulong Budget,
     ulong RecentUnits)
 {

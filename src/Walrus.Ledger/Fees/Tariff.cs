@@ -24,21 +24,21 @@ internal sealed class Tariff
         Excesses excess = state.Fees.Excess.Value;
         ulong units = state.Parameter(GovernedParameter.TargetUnitsPerDay);
         ulong bytes = state.Parameter(GovernedParameter.TargetStateBytesPerDay);
-        Units = new Meter(units, units / UnitAllowanceParts, excess.Units);
-        State = new Meter(bytes, bytes / StateAllowanceParts, excess.StateBytes);
-        Renewals = new Meter(units / RenewalTargetParts, units / RenewalAllowanceParts, excess.RenewalBytes);
+        Units = new Load(units, units / UnitAllowanceParts, excess.Units);
+        State = new Load(bytes, bytes / StateAllowanceParts, excess.StateBytes);
+        Renewals = new Load(units / RenewalTargetParts, units / RenewalAllowanceParts, excess.RenewalBytes);
         Floor = state.Parameter(GovernedParameter.FeeFloorPrice);
         DefaultMaxFee = state.Parameter(GovernedParameter.DefaultMaxFeeFrost);
         UnitPrice = Units.Price(Floor, units / UnitDoublingParts);
         StatePrice = State.Price(Floor, bytes / StateDoublingParts);
     }
 
-    public Meter Units { get; }
+    public Load Units { get; }
 
-    public Meter State { get; }
+    public Load State { get; }
 
     /// <summary>Bytes of renewals. They have no price of their own: beyond the allowance they wait.</summary>
-    public Meter Renewals { get; }
+    public Load Renewals { get; }
 
     public ulong Floor { get; }
 

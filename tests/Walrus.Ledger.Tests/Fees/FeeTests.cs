@@ -187,16 +187,16 @@ public sealed class FeeTests
     [InlineData(2000, 40UL << 10)]
     [InlineData(1_000_000, ulong.MaxValue)]
     public void The_price_doubles_with_each_step_beyond_the_allowance(ulong excess, ulong price) =>
-        Assert.Equal(price, new Meter(TargetPerDay: 1, Allowance: 1000, excess).Price(floor: 40, doubling: 100));
+        Assert.Equal(price, new Load(TargetPerDay: 1, Allowance: 1000, excess).Price(floor: 40, doubling: 100));
 
     [Fact]
     public void Short_blocks_drain_as_much_as_one_long_block()
     {
-        Meter meter = new(TargetPerDay: FeeBench.DayMs / 10, Allowance: 0, Excess: 500);
+        Load load = new(TargetPerDay: FeeBench.DayMs / 10, Allowance: 0, Excess: 500);
 
         for (ulong ms = 0; ms < 1000; ms++)
-            meter = meter with { Excess = meter.ExcessAfter(ms, ms + 1, used: 0) };
+            load = load with { Excess = load.ExcessAfter(ms, ms + 1, used: 0) };
 
-        Assert.Equal(400UL, meter.Excess);
+        Assert.Equal(400UL, load.Excess);
     }
 }

@@ -4,7 +4,7 @@ namespace Walrus.Ledger.Fees;
 /// <param name="TargetPerDay">How much may be used in a day without raising the price.</param>
 /// <param name="Allowance">The excess up to which the price stays at the floor.</param>
 /// <param name="Excess">How far use is ahead of the target.</param>
-internal readonly record struct Meter(ulong TargetPerDay, ulong Allowance, ulong Excess)
+internal readonly record struct Load(ulong TargetPerDay, ulong Allowance, ulong Excess)
 {
     private const ulong DayMs = 86_400_000;
     private const ulong MostDoublings = 64;
