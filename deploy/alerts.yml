@@ -136,6 +136,13 @@ groups:
         annotations:
           summary: All capacity is sold in {{ printf "%.0f" $value }} days.
 
+      - alert: WalrusFeesHigh
+        expr: walrus_fee_surge > 100
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Transactions pay {{ printf "%.0f" $value }} times the floor price.
+
       - alert: WalrusS3FundsLow
         expr: walrus_s3_funded_time_seconds < 14 * 86400
         for: 5m

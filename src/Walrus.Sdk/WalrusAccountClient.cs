@@ -88,6 +88,7 @@ public sealed class WalrusAccountClient
 
     internal async Task<TransactionDigest> SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken)
     {
+        commands.MaxFee = _gateway.Options.MaxFee;
         await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {

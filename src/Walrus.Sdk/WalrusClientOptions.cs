@@ -36,6 +36,12 @@ public sealed record WalrusClientOptions
     /// <summary>The most that the <see cref="Account"/> pays to read one blob, in FROST (billionths of a WAL).</summary>
     public ulong MaxReadCost { get; set; }
 
+    /// <summary>
+    /// The highest fee that the <see cref="Account"/> pays to extend, delete or label a blob, in FROST; null for the network's default.
+    /// A network without the feature <c>OpenNetwork</c> refuses a transaction that names one.
+    /// </summary>
+    public ulong? MaxFee { get; set; }
+
     /// <summary>The number of attempts at a request that fails for a transient reason.</summary>
     public int MaxAttempts { get; set; } = 4;
 

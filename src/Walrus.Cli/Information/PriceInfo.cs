@@ -26,6 +26,7 @@ internal static class PriceInfo
         new FieldReport()
             .Add("storage", $"{HumanText.Wal(network.Info.StoragePrice)} per MiB of encoded size and epoch")
             .Add("writing", $"{HumanText.Wal(network.Info.WritePrice)} per MiB of encoded size, once")
+            .Add("fees", network.Info.Fees is { } fees ? $"about {HumanText.Wal(fees.StoreFee)} per store now" : null)
             .WriteText(output);
         TextTable table = new("BLOB", "ENCODED", "STORAGE PER EPOCH");
         foreach (long size in Examples(parameters))
@@ -40,6 +41,8 @@ internal static class PriceInfo
         RedStuffParameters parameters = Gateway.ParametersOf(network.Info);
         json.WriteNumber("storagePricePerUnitSize", network.Info.StoragePrice);
         json.WriteNumber("writePricePerUnitSize", network.Info.WritePrice);
+        if (network.Info.Fees is { } fees)
+            json.WriteNumber("storeFee", fees.StoreFee.Value);
         json.WriteStartArray("encodingDependentPriceInfo");
         json.WriteStartObject();
         long marginal = RedStuffParameters.StorageUnit;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Cli.Network;
 
 /// <summary>An account at a gateway for the length of one command.</summary>
-internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
+internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ulong? maxFee = null)
 {
     private readonly AccountClient _client = new(gateway.Ledger, account);
 
@@ -28,8 +28,11 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
     }
 
     /// <inheritdoc cref="SubmitAsync(IEnumerable{Command}, CancellationToken)"/>
-    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken) =>
-        _client.SubmitAsync(transaction, cancellationToken);
+    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken)
+    {
+        transaction.MaxFee = maxFee;
+        return _client.SubmitAsync(transaction, cancellationToken);
+    }
 }
 
 /// <summary>Looks into what a transaction did.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Errors;
 
@@ -6,6 +7,8 @@ namespace Walrus.Cli.Network;
 /// <summary>Says why the ledger refused a transaction, and what its user can do.</summary>
 internal static class LedgerFailure
 {
+    private const string NothingSpent = "Nothing was spent.";
+
     private const string OtherObject =
         "`walrus list-blobs` and `walrus list-staked-wal` show what the account owns, `walrus info committee` shows the storage nodes. "
         + "For another account, use --wallet.";
@@ -13,10 +16,20 @@ internal static class LedgerFailure
     private const string MoreWal = "Add WAL to the account with `walrus send-wal`, or `walrus get-wal` on a development network. "
         + "Or choose another account with --wallet.";
 
+    private const string HigherFee = "`walrus info price` shows the fees. Try again later, or allow more with --max-fee.";
+
+    private static readonly (string Why, string Next) Unknown =
+        ("it does not allow this at the moment", "Check the options of the command, or try again later.");
+
     private static readonly Dictionary<string, (string Why, string Next)> Known = new(StringComparer.Ordinal)
     {
         [Reason.EInsufficientBalance] = ("the account does not have enough WAL", MoreWal),
         ["ACCOUNT_NOT_FOUND"] = ("the account has never received WAL", MoreWal),
+        [Reason.EFeeTooLow] = ("the fee is above the most that the transaction pays", HigherFee),
+        [Reason.EFeeBelowFloor] = ("the highest fee is less than the network ever charges", HigherFee),
+        [Reason.EFeesNotActive] = ("the network has no fees", "Leave out --max-fee."),
+        [Reason.EBlockFull] = ("its blocks are full", "Try again in a few seconds."),
+        [Reason.EDutyFailed] = ("the step was taken already, or is not possible now", "`walrus info epoch` shows the state of the epoch."),
         [Reason.EStorageExceeded] = ("the network does not have enough free space", "Try fewer epochs, or try again later."),
         [Reason.EInvalidBlobId] =
             ("the blob id does not match the root hash and the size", "Copy all three from the output of `walrus encode`."),
@@ -56,13 +69,16 @@ internal static class LedgerFailure
     /// The failure of a command whose transaction was refused. Scripts find the ledger's own name of the reason in parentheses.
     /// </summary>
     public static CommandFailedException Explain(TransactionAbortedException refused) =>
-        Find(refused.Reason)
-        ?? Explain(refused.Reason, "it does not allow this at the moment", "Check the options of the command, or try again later.");
+        Explain(refused.Reason, Known.GetValueOrDefault(refused.Reason, Unknown), Spent(refused));
+
+    /// <summary>What an aborted transaction has cost, as a sentence.</summary>
+    public static string Spent(TransactionAbortedException refused) =>
+        refused.Fee == 0 ? NothingSpent : $"Only the fee of {HumanText.Wal(refused.Fee)} was spent.";
 
     /// <summary>The failure that a reason means, or null if it is not one that users meet.</summary>
     public static CommandFailedException? Find(string reason) =>
-        Known.TryGetValue(reason, out (string Why, string Next) known) ? Explain(reason, known.Why, known.Next) : null;
+        Known.TryGetValue(reason, out (string Why, string Next) known) ? Explain(reason, known, NothingSpent) : null;
 
-    private static CommandFailedException Explain(string reason, string why, string next) =>
-        new($"The ledger refused the transaction: {why} ({reason}).", $"Nothing was spent. {next}");
+    private static CommandFailedException Explain(string reason, (string Why, string Next) words, string spent) =>
+        new($"The ledger refused the transaction: {words.Why} ({reason}).", $"{spent} {words.Next}");
 }

@@ -22,16 +22,18 @@ internal static class NetworkCommand
         return command;
     }
 
-    /// <summary>Gives a command --wallet and --url, and the work that it does for an account.</summary>
+    /// <summary>Gives a command --wallet, --max-fee and --url, and the work that it does for an account.</summary>
     public static Command Signs(
         this Command command, CommandConsole console, Func<AccountSession, ParseResult, CancellationToken, Task<IReport>> work)
     {
         Option<string> wallet = AccountKey.Option();
+        Option<string> maxFee = WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
         command.Options.Add(wallet);
+        command.Options.Add(maxFee);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
-            return await work(new AccountSession(gateway, account), parsed, cancellationToken);
+            return await work(new AccountSession(gateway, account, parsed.Frost(maxFee)), parsed, cancellationToken);
         });
     }
 }

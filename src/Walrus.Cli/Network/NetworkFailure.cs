@@ -73,6 +73,7 @@ internal static class StoreRefusal
         Reason.EInsufficientBalance =>
             "Nothing was spent. The gateway pays for what it stores: its operator has to add WAL to its account. "
             + "Or choose another gateway with --url.",
+        Reason.EFeeTooLow or Reason.EBlockFull => $"Try again later. {PaidForSpace}",
         Reason.EStorageExceeded => "Nothing was spent. Try fewer epochs, or try again later.",
         _ when refused.Message.Contains("token", StringComparison.OrdinalIgnoreCase) =>
             "Nothing was spent. Each file needs a token of its own that allows this store: "

@@ -33,7 +33,7 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
         LedgerStorage storage = new(space.Resolve(effects.Digest), registered.Epoch, registered.EndEpoch, encoded);
         LedgerBlob blob =
             new(registered.ObjectId, Blob, (ulong)Size, registered.Epoch, CertifiedEpoch: null, Deletable, storage, Attributes: []);
-        return new Registered(blob, effects.Cost.Storage + effects.Cost.Write, effects.Digest);
+        return new Registered(blob, effects.Cost.Storage + effects.Cost.Write + effects.Cost.Other, effects.Digest);
     }
 }
 

@@ -27,50 +27,48 @@ internal static class ExtendCommand
                 ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
                 uint count = (uint)parsed.Number(epochs, 0);
                 NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
-                StorageExtended extended = await (parsed.Has(shared)
+                TransactionEffects effects = await (parsed.Has(shared)
                     ? ExtendSharedAsync(session, id, count, cancellationToken)
                     : ExtendOwnAsync(session, id, count, cancellationToken));
-                return ToReport(id, extended, count, network);
+                return ToReport(id, effects, count, network);
             });
     }
 
-    private static async Task<StorageExtended> ExtendOwnAsync(
+    private static async Task<TransactionEffects> ExtendOwnAsync(
         AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
-            TransactionEffects effects = await session.SubmitAsync([new ExtendBlob(id, epochs)], cancellationToken);
-            return effects.Event<StorageExtended>();
+            return await session.SubmitAsync([new ExtendBlob(id, epochs)], cancellationToken);
         }
         catch (TransactionAbortedException other) when (other.Reason == Reason.ENotOwner)
         {
             throw new CommandFailedException(
                 $"The blob object is shared, or belongs to another account ({other.Reason}).",
-                "Nothing was spent. To extend a shared blob, use --shared. For another account, use --wallet.");
+                $"{LedgerFailure.Spent(other)} To extend a shared blob, use --shared. For another account, use --wallet.");
         }
     }
 
-    private static async Task<StorageExtended> ExtendSharedAsync(
+    private static async Task<TransactionEffects> ExtendSharedAsync(
         AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
-            TransactionEffects effects = await session.SubmitAsync([new ExtendSharedBlob(id, epochs)], cancellationToken);
-            return effects.Event<StorageExtended>();
+            return await session.SubmitAsync([new ExtendSharedBlob(id, epochs)], cancellationToken);
         }
         catch (TransactionAbortedException poor) when (poor.Reason == Reason.EInsufficientBalance)
         {
             throw new CommandFailedException(
                 $"The shared blob does not have enough funds ({poor.Reason}).",
-                $"Nothing was spent. Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
+                $"{LedgerFailure.Spent(poor)} Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
         }
     }
 
-    private static Report ToReport(ObjectId id, StorageExtended extended, uint epochs, NetworkDetails network) => new(
+    private static Report ToReport(ObjectId id, TransactionEffects effects, uint epochs, NetworkDetails network) => new(
         output => new FieldReport()
             .Add("object id", id.ToString())
-            .Add("stored until", HumanText.Start(network, extended.EndEpoch))
-            .Add("cost", HumanText.Wal(extended.Cost))
+            .Add("stored until", HumanText.Start(network, effects.Event<StorageExtended>().EndEpoch))
+            .Add("cost", HumanText.Wal(effects.Event<StorageExtended>().Cost + effects.Cost.Other))
             .WriteText(output),
         json => new FieldReport().Add("epochsExtended", (long)epochs).WriteJson(json));
 }

@@ -14,8 +14,9 @@ namespace Walrus.Cli.Storing;
 /// <param name="BlobId">Its blob id.</param>
 /// <param name="Size">Its bytes.</param>
 /// <param name="EncodedSize">Bytes that the network would keep.</param>
-/// <param name="Cost">FROST.</param>
-internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong EncodedSize, ulong Cost)
+/// <param name="Cost">FROST for storing and writing.</param>
+/// <param name="Fee">About what the store's transactions would pay now, in FROST; null where they are free.</param>
+internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong EncodedSize, ulong Cost, ulong? Fee)
 {
     /// <summary>Computes it. Nothing is sent.</summary>
     public static DryRun Of(string path, IBlobSource source, LedgerInfo network, uint epochs, CommandConsole console)
@@ -24,7 +25,7 @@ internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong Enco
         VerifiedBlobMetadata metadata = new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(source, Work.Options(progress));
         ulong encoded = (ulong)metadata.Parameters.EncodedLength(source.Length);
         ulong cost = Pricing.Storage(network.StoragePrice, encoded, epochs) + Pricing.WriteFee(network.WritePrice, encoded);
-        return new DryRun(path, metadata.BlobId, (ulong)source.Length, encoded, cost);
+        return new DryRun(path, metadata.BlobId, (ulong)source.Length, encoded, cost, network.Fees?.StoreFee.Value);
     }
 
     public static Report Report(IReadOnlyList<DryRun> runs) => new(
@@ -33,7 +34,8 @@ internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong Enco
             TextTable table = new("FILE", "BLOB ID", "SIZE", "ENCODED", "COST");
             foreach (DryRun run in runs)
                 table.Add(
-                    run.Path, run.BlobId.ToString(), HumanText.Size(run.Size), HumanText.Size(run.EncodedSize), HumanText.Wal(run.Cost));
+                    run.Path, run.BlobId.ToString(), HumanText.Size(run.Size), HumanText.Size(run.EncodedSize),
+                    HumanText.Wal(run.Cost + (run.Fee ?? 0)));
             table.WriteTo(output);
         },
         json =>
@@ -52,6 +54,8 @@ internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong Enco
         json.WriteNumber("unencodedSize", Size);
         json.WriteNumber("encodedSize", EncodedSize);
         json.WriteNumber("storageCost", Cost);
+        if (Fee is { } fee)
+            json.WriteNumber("fee", fee);
         json.WriteString("encodingType", nameof(EncodingType.RS2));
         json.WriteEndObject();
     }

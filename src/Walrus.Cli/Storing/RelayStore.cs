@@ -71,8 +71,8 @@ internal sealed class RelayStore(
         try
         {
             ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);
-            (LedgerBlob blob, ObjectId? shared) = await CertifyAsync(registered.Blob, certificate, order, cancellationToken);
-            return RelayReceipt.OfBlob(blob, shared, registered.Cost, known is null ? order.Epochs : null);
+            (LedgerBlob blob, ObjectId? shared, ulong fee) = await CertifyAsync(registered.Blob, certificate, order, cancellationToken);
+            return RelayReceipt.OfBlob(blob, shared, registered.Cost + fee, known is null ? order.Epochs : null);
         }
         catch (Exception failure) when (NetworkFailure.ExplainAny(failure) is { } explained)
         {
@@ -132,7 +132,7 @@ internal sealed class RelayStore(
             .UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellationToken);
     }
 
-    private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(
+    private async Task<(LedgerBlob Blob, ObjectId? Shared, ulong Fee)> CertifyAsync(
         LedgerBlob blob, ConfirmationCertificate certificate, StoreOrder order, CancellationToken cancellationToken)
     {
         LedgerInfo now = await gateway.Ledger.GetInfoAsync(cancellationToken);
@@ -143,6 +143,6 @@ internal sealed class RelayStore(
             commands.Add(new ShareBlob(blob.Id));
         TransactionEffects effects = await _session.SubmitAsync(commands, cancellationToken);
         ObjectId? shared = order.Share ? effects.Event<BlobShared>().SharedObjectId : null;
-        return (blob with { CertifiedEpoch = effects.Event<BlobCertified>().Epoch }, shared);
+        return (blob with { CertifiedEpoch = effects.Event<BlobCertified>().Epoch }, shared, effects.Cost.Other);
     }
 }

@@ -24,7 +24,8 @@ internal sealed record LedgerInfoBody(
     CommitteeBody Committee,
     [Unread, OmitNull] CommitteeBody? PreviousCommittee,
     [OmitNull] CommitteeBody? NextCommittee,
-    HeadBody Head)
+    HeadBody Head,
+    [OmitNull, Description("Absent where transactions pay no fees.")] FeesBody? Fees = null)
 {
     public LedgerInfo ToInfo() => new(
         ObjectId.Parse(NetworkId).Bytes, new Epoch(Epoch), EpochState, (int)NShards,
@@ -32,6 +33,7 @@ internal sealed record LedgerInfoBody(
         Head.Height, [.. Committee.Members.Select(static member => member.ToMember())])
     {
         ReadPrice = Prices.ReadPricePerMib?.Value ?? 0,
+        Fees = Fees,
     };
 
     public NetworkDetails ToDetails() => new(
@@ -44,6 +46,15 @@ internal sealed record LedgerInfoBody(
 }
 
 internal sealed record PricesBody(Amount StoragePricePerUnit, Amount WritePricePerUnit, [AlwaysSent] Amount? ReadPricePerMib);
+
+internal sealed record FeesBody(
+    [Description("FROST for a million units in the next block.")] Amount UnitPrice,
+    [Description("FROST for a million bytes of state in the next block.")] Amount StatePrice,
+    [Description("Both prices on a quiet network.")] Amount FloorPrice,
+    [Description("About what one store pays now, in FROST.")] Amount StoreFee,
+    [Description("The highest fee of a transaction that names none, in FROST.")] Amount DefaultMaxFee,
+    [Description("Units that paying transactions may use in one block.")] ulong BlockUnits,
+    [Description("What they used on average in the last blocks.")] ulong RecentBlockUnits);
 
 internal sealed record CapacityBody(Amount TotalBytes, Amount UsedBytes);
 

@@ -26,7 +26,9 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
             try
             {
                 TransactionEffects effects = await ledger.SubmitAsync(transaction, cancellation).ConfigureAwait(false);
-                return effects.Status.AbortReason is { } abort ? throw new TransactionAbortedException(abort) : effects;
+                return effects.Status.AbortReason is { } abort
+                    ? throw new TransactionAbortedException(abort) { Fee = effects.Cost.Other }
+                    : effects;
             }
             catch (LedgerApiException refused) when (refused.Reason == Reason.EWrongNonce && attempt < Attempts)
             {

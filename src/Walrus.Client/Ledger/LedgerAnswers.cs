@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
@@ -21,6 +22,9 @@ public sealed record LedgerInfo(
 {
     /// <summary>FROST per MiB read.</summary>
     public ulong ReadPrice { get; init; }
+
+    /// <summary>What transactions pay; null where they are free.</summary>
+    internal FeesBody? Fees { get; init; }
 }
 
 /// <summary>A member of the committee.</summary>

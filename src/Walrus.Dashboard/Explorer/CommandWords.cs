@@ -19,6 +19,9 @@ public static class CommandWords
     /// <summary>A transaction in one line: its sender, its main command, and the number of others.</summary>
     internal static Phrase Summarize(Transaction transaction, Command? main = null)
     {
+        if (transaction.Commands.IsEmpty)
+            return $"{transaction.Sender} sends an empty transaction";
+
         // Buying storage is the first step of a store, but not its point.
         main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob)
             ?? transaction.Commands[0];

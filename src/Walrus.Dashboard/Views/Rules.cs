@@ -13,6 +13,7 @@ public static class Rules
         ArgumentNullException.ThrowIfNull(ledger);
         return from parameter in ledger.Parameters
                where parameter.Bounds.Parameter != GovernedParameter.ChallengeLanes
+               where ledger.Fees.IsCharged || !IsOfFees(parameter.Bounds.Parameter)
                select (NameOf(parameter.Bounds.Parameter), ValueOf(parameter.Bounds.Parameter, parameter.Value));
     }
 
@@ -23,6 +24,9 @@ public static class Rules
         GovernedChange.Activate activate => $"Feature {activate.Feature} is enabled",
         _ => throw new ArgumentException($"Unknown kind of change: {change?.GetType().Name}.", nameof(change)),
     };
+
+    private static bool IsOfFees(GovernedParameter parameter) =>
+        parameter is >= GovernedParameter.FeeFloorPrice and <= GovernedParameter.TargetStateBytesPerDay;
 
     private static string NameOf(GovernedParameter parameter) => parameter switch
     {
@@ -38,6 +42,10 @@ public static class Rules
         GovernedParameter.ChallengeRounds => "Maximum rounds per challenge",
         GovernedParameter.CommitteeOrdering => "Ledger ordered by",
         GovernedParameter.ClockOffsetMillis => "Ledger clock offset",
+        GovernedParameter.FeeFloorPrice => "Lowest fee, per million units",
+        GovernedParameter.DefaultMaxFeeFrost => "Default limit of a fee",
+        GovernedParameter.TargetUnitsPerDay => "Target for units, per day",
+        GovernedParameter.TargetStateBytesPerDay => "Target for new state, per day",
         _ => parameter.ToString(),
     };
 
@@ -51,6 +59,9 @@ public static class Rules
         GovernedParameter.CommitteeOrdering => value == 0 ? "one operator" : "the committee",
         GovernedParameter.ChallengeCommitMicros => $"{Words.Number((long)value)} µs",
         GovernedParameter.ChallengeRounds => value == 0 ? "off" : Words.Number((long)value),
+        GovernedParameter.FeeFloorPrice => Words.Price(value),
+        GovernedParameter.DefaultMaxFeeFrost => Words.Wal(value),
+        GovernedParameter.TargetStateBytesPerDay => Words.Bytes(value),
         _ => Words.Number((long)value),
     };
 }

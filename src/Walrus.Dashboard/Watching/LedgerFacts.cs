@@ -8,6 +8,7 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
@@ -79,6 +80,9 @@ public sealed record LedgerFacts
     /// <summary>Prices of the epoch.</summary>
     public required LedgerPrices Prices { get; init; }
 
+    /// <summary>What transactions pay, and how full blocks are.</summary>
+    internal FeeStatus Fees { get; init; } = FeeStatus.Free;
+
     /// <summary>Governed parameters with their values.</summary>
     public required ImmutableArray<(GovernedParameterBounds Bounds, ulong Value)> Parameters { get; init; }
 
@@ -124,6 +128,7 @@ public sealed record LedgerFacts
             Supply = machine.Supply,
             Burned = machine.Burned,
             Prices = machine.Prices,
+            Fees = machine.Fees,
             Parameters = [.. GovernedParameters.All.Select(bounds => (bounds, machine.Parameter(bounds.Parameter)))],
             Proposals = [.. machine.Proposals().Select(proposal => (proposal, machine.Tally(proposal.Id)!))],
             Scheduled = machine.ScheduledChanges,

@@ -35,7 +35,11 @@ internal static class LedgerJson
         Of(machine.CurrentCommittee, machine),
         machine.PreviousCommittee is { } previous ? Of(previous, machine) : null,
         machine.NextCommittee is { } next ? Of(next, machine) : null,
-        new HeadBody(machine.Head.Height, Hex(machine.Head.Hash), Time(machine.Head.Header.TimestampMs)));
+        new HeadBody(machine.Head.Height, Hex(machine.Head.Hash), Time(machine.Head.Header.TimestampMs)),
+        machine.Fees is { IsCharged: true } fees
+            ? new FeesBody(
+                fees.UnitPrice, fees.StatePrice, fees.FloorPrice, fees.StoreFee, fees.DefaultMaxFee, fees.Budget, fees.RecentUnits)
+            : null);
 
     /// <summary>An account with a page of its objects; null if it was never sent anything.</summary>
     public static AccountBody? FindAccount(LedgerMachine machine, Address address, ObjectId? after, int limit)

@@ -84,7 +84,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
     private static RefusalException Refused(string reason) => reason == SubmissionRefusals.JournalFull ? NoRoom() : Refusals.Ledger(
         reason switch
         {
-            SubmissionRefusals.ResourceExhausted => ErrorStatus.ResourceExhausted,
+            SubmissionRefusals.ResourceExhausted or Reason.EFeeTooLow or Reason.EBlockFull => ErrorStatus.ResourceExhausted,
             Reason.EInvalidSignature or Reason.EUnknownCommand or Reason.ETransactionTooLarge or Reason.EWrongNetwork =>
                 ErrorStatus.InvalidArgument,
             _ => ErrorStatus.FailedPrecondition,

@@ -165,7 +165,7 @@ internal sealed partial class Publisher(
         return step.Epochs == 0 ? unchanged
             : Created(
                 blob.Id, shared: null, new ResourceOperation.ReuseAndExtend(store.EncodedLength, step.Epochs, WasCertified: true),
-                effects.Cost.Storage);
+                CostOf(effects));
     }
 
     private async Task<StoreStep?> RegisterAsync(StoreTicket store, StoreStep.Register step, PaymentFence fence)
@@ -178,7 +178,7 @@ internal sealed partial class Publisher(
         return new StoreStep.Certify(
             effects.Created[^1],
             step.Space is null ? new ResourceOperation.FromScratch(size, request.Epochs) : new ResourceOperation.ReuseStorage(size),
-            effects.Cost.Storage + effects.Cost.Write);
+            CostOf(effects));
 
         Task<TransactionEffects?> RegisterAsPlannedAsync() => step.Space is { } owned
             ? RegisterInAsync(new TransactionBuilder(), owned)
@@ -251,8 +251,11 @@ internal sealed partial class Publisher(
         if (request.Receiver is { } receiver)
             commands.Add(new TransferObject(step.Object, receiver));
         TransactionEffects effects = await _submitter.SubmitOnceAsync(commands, ledger.SubmitAsync);
-        return Created(step.Object, request.Share ? effects.Created[^1] : null, step.Operation, step.Cost + effects.Cost.Storage);
+        return Created(step.Object, request.Share ? effects.Created[^1] : null, step.Operation, step.Cost + CostOf(effects));
     }
+
+    /// <summary>A store gives no WAL away, so its other cost is its fee.</summary>
+    private static ulong CostOf(TransactionEffects effects) => effects.Cost.Storage + effects.Cost.Write + effects.Cost.Other;
 
     private StoreStep.Done Created(ObjectId id, ObjectId? shared, ResourceOperation operation, ulong cost)
     {

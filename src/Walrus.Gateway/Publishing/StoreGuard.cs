@@ -70,6 +70,7 @@ internal static class LedgerRefusalEnvelope
     {
         // There is no room now: on the network, or among the transactions that wait.
         Reason.EStorageExceeded or SubmissionRefusals.ResourceExhausted => ErrorStatus.ResourceExhausted,
+        Reason.EFeeTooLow or Reason.EBlockFull => ErrorStatus.ResourceExhausted,
         Reason.EInvalidEpochsAhead or Reason.ETooFarInFuture => ErrorStatus.InvalidArgument,
         Reason.ENotAuthorized or Reason.ENotOwner => ErrorStatus.PermissionDenied,
         Reason.EBlobDenied => ErrorStatus.UnavailableForLegalReasons,
@@ -86,7 +87,8 @@ internal static class LedgerRefusalEnvelope
     {
         Reason.EStorageExceeded => "the network does not have enough free space for these epochs",
         Reason.EInsufficientBalance => "the publisher's account does not have enough WAL to pay for this blob",
-        SubmissionRefusals.ResourceExhausted => "too many transactions wait for the ledger; try again later",
+        Reason.EFeeTooLow => "the ledger is busy, and its fee is above what the publisher pays; try again later",
+        SubmissionRefusals.ResourceExhausted or Reason.EBlockFull => "too many transactions wait for the ledger; try again later",
         SubmissionRefusals.JournalFull => "the disk of the ledger's journal is full; nothing can be stored until there is room",
         _ => $"the ledger refused the publisher's transaction: {reason}",
     };

@@ -15,7 +15,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Signs and submits the transactions of one account, with nonces from the account's grain. Several may be in flight. One whose outcome is
-/// unknown is sent again byte for byte; one that was refused for its nonce, or for a full queue, is signed again.
+/// unknown is sent again byte for byte; one that was refused for its nonce, for lack of room or for a high fee is signed again.
 /// </summary>
 public sealed class AccountSubmitter
 {
@@ -107,7 +107,7 @@ public sealed class AccountSubmitter
             }
 
             // Refused means in no block, now or later: signing again cannot apply it twice.
-            bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted;
+            bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted or Reason.EFeeTooLow or Reason.EBlockFull;
             if (!mayPass || _time.GetElapsedTime(started) > Limit)
                 throw new LedgerRefusedException(refusal);
             await Task.Delay(RetryPause, _time, cancellationToken);

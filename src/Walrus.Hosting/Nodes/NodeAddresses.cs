@@ -118,7 +118,8 @@ internal sealed class NodeAddresses(
     }
 
     private static bool MayPass(Exception failure) => failure is LedgerSilentException
-        or LedgerRefusedException { Reason: Reason.EExpiredTransaction or Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted };
+        or LedgerRefusedException { Reason: Reason.EExpiredTransaction or Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted }
+        or LedgerRefusedException { Reason: Reason.EFeeTooLow or Reason.EBlockFull };
 
     /// <summary>The profile that the node should have; null if it has it.</summary>
     private static NodeProfile? FindChange(HostedNode hosted, StorageNode known)

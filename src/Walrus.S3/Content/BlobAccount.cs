@@ -56,6 +56,9 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
 
     public BlobObject? FindHeld(ObjectId id) => Find(id) is { CertifiedEpoch: not null } blob && blob.End > Epoch ? blob : null;
 
+    /// <summary>Whether the ledger charges fees, and would extend this object at the floor price.</summary>
+    public bool IsDueForRenewal(ObjectId id) => replica.Read(machine => machine.Fees.IsCharged && machine.IsDueForRenewal(id));
+
     /// <summary>Whether the blob can be read, whichever account pays for it.</summary>
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 

@@ -53,13 +53,17 @@ internal sealed partial class BlobMaintenance(
         await account.CatchUpAsync(cancellationToken);
         long units = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values).Units;
         ulong affordable = Math.Max(account.EpochsCovered(units) / 2 ?? ulong.MaxValue, 1);
-        IEnumerable<Command> extensions =
+        IEnumerable<ExtendBlob> extensions =
             from row in ending
             let blob = account.FindHeld(row.Object)
             let end = row.LockedEpoch is { } locked ? terms.EndFor(locked) : account.Epoch.Plus(account.MaxEpochs)
             where blob is not null && (blob.Deletable ? blob.End <= renewal.Deletable : blob.End < end)
             select new ExtendBlob(blob.Id, (uint)Math.Min(affordable, end.Value - blob.End.Value));
-        await account.SubmitAsync([.. extensions], cancellationToken);
+
+        // Nobody can outbid a transaction that has only renewals. The other extensions come with the next batch.
+        ExtendBlob[] all = [.. extensions];
+        ExtendBlob[] due = [.. all.Where(extension => account.IsDueForRenewal(extension.Blob.Resolve(default)))];
+        await account.SubmitAsync(due.Length > 0 ? due : all, cancellationToken);
         await CopyFromLedgerAsync(ending.ConvertAll(static row => row.Object), cancellationToken);
         return ending.Count;
     }

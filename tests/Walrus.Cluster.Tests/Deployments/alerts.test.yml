@@ -177,6 +177,19 @@ tests:
           - exp_labels: {severity: warning, instance: 'gateway:31415'}
             exp_annotations: {summary: All capacity is sold in 12 days.}
 
+  - name: Fees rise for a moment, then for long
+    interval: 1m
+    input_series:
+      - {series: 'walrus_fee_surge{instance="gateway:31415"}', values: 4096x5 1x5 512x20}
+    alert_rule_test:
+      - alertname: WalrusFeesHigh
+        eval_time: 11m
+      - alertname: WalrusFeesHigh
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 'gateway:31415'}
+            exp_annotations: {summary: Transactions pay 512 times the floor price.}
+
   - name: S3 recovers from short trouble, then runs out of funds
     interval: 1m
     input_series:

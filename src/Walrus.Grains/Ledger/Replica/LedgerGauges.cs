@@ -5,6 +5,7 @@ using Walrus.Grains.Epochs;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Fees;
 
 namespace Walrus.Grains.Ledger;
 
@@ -33,10 +34,25 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
         Observe(meter, "walrus.capacity.left", "d", "Time until all capacity is sold, if sales continue as in the last week.",
             machine => _forecast.DaysLeft(machine.UsedCapacity, machine.TotalCapacity));
         meter.CreateObservableGauge("walrus.epoch.phase", Phases, unit: null, "1 for the phase that the epoch is in, 0 for the others.");
+        ObserveFees(meter);
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private void ObserveFees(Meter meter)
+    {
+        ObserveFee("walrus.fee.store", "{frost}", "About what one store pays in fees.", static fees => fees.StoreFee);
+        ObserveFee("walrus.fee.unit_price", "{frost}", "The price of a million units.", static fees => fees.UnitPrice);
+        ObserveFee("walrus.fee.state_price", "{frost}", "The price of a million bytes of state.", static fees => fees.StatePrice);
+        ObserveFee("walrus.fee.surge", "{times}", "The higher of both prices, as a multiple of the floor.",
+            static fees => (double)Math.Max(fees.UnitPrice, fees.StatePrice) / fees.FloorPrice);
+        ObserveFee("walrus.fee.block_use", "{share}", "The share of the budget for paying transactions that the last blocks used.",
+            static fees => (double)fees.RecentUnits / fees.Budget);
+
+        void ObserveFee(string name, string unit, string description, Func<FeeStatus, double> value) =>
+            Observe(meter, name, unit, description, machine => machine.Fees is { IsCharged: true } fees ? value(fees) : 0);
+    }
 
     private void Observe(Meter meter, string name, string unit, string description, Func<LedgerMachine, double> value) =>
         meter.CreateObservableGauge(

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Walrus.Cli.Tests.Support;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
+using Walrus.Testing;
+
+namespace Walrus.Cli.Tests.Accounts;
+
+public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_network_without_fees_shows_none_and_refuses_a_highest_fee()
+    {
+        string wallet = await free.CreateWalletAsync();
+
+        Assert.False((await free.RunAsync("info", "price", "--json")).Json().TryGetProperty("storeFee", out _));
+        (await free.RunAsync("send-wal", "--to", $"{default(Address)}", "--amount", "1", "--wallet", wallet, "--max-fee", "1"))
+            .AssertFails(1, "the network has no fees (EFeesNotActive)");
+    }
+
+    [Fact]
+    public async Task Costs_include_fees_and_senders_can_limit_them()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = LiveNetwork.Shards });
+        WalrusNetwork network = await StartChargingAsync(live);
+        string wallet = await live.CreateWalletAsync();
+        string file = _folder.Write("file", "pays a fee"u8.ToArray());
+
+        ulong estimate = (await live.RunAsync("info", "price", "--json")).Json().GetProperty("storeFee").GetUInt64();
+        JsonElement dry = (await live.RunAsync("store", file, "--dry-run", "--epochs", "5", "--json")).Json()[0];
+        Assert.Equal((176UL, 176UL), (estimate, dry.GetProperty("fee").GetUInt64()));
+        ulong storage = dry.GetProperty("storageCost").GetUInt64();
+        await StoreAsync(live, file, wallet, storage);
+        string id = await StoreAsync(live, file, wallet, storage, "--upload-relay", "http://relay.test");
+
+        string[] extend = ["extend", "--blob-obj-id", id, "--wallet", wallet, "--epochs-extended"];
+        Assert.Contains("114 FROST", (await live.RunAsync([.. extend, "1", "--max-fee", "0.001"])).Out, StringComparison.Ordinal);
+        (await live.RunAsync([.. extend, "1", "--max-fee", "0.000000001"])).AssertFails(1, "(EFeeBelowFloor)", "Nothing was spent");
+        (await live.RunAsync([.. extend, "99"])).AssertFails(1, "(EInvalidEpochsAhead)", "Only the fee of 14 FROST was spent");
+
+        await CheckClientAsync(network);
+        await network.Clock.AdvanceEpochsAsync(1);
+        await network.AssertConservedAsync();
+    }
+
+    /// <summary>Stores a file, whose reported cost must be its storage and the fees that the ledger burned meanwhile.</summary>
+    private static async Task<string> StoreAsync(LiveNetwork live, string file, string wallet, ulong storage, params string[] way)
+    {
+        WalrusNetwork network = await live.GetAsync();
+        ulong burned = network.Ledger.Read(static machine => machine.Burned);
+
+        CliRun run = await live.RunAsync(["store", file, "--epochs", "5", "--wallet", wallet, "--force", "--json", .. way]);
+
+        JsonElement created = run.Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");
+        ulong fees = network.Ledger.Read(static machine => machine.Burned) - burned;
+        Assert.NotEqual(0UL, fees);
+        Assert.Equal(storage + fees, created.GetProperty("cost").GetUInt64());
+        return created.GetProperty("blobObject").GetProperty("id").GetString()!;
+    }
+
+    private static async Task CheckClientAsync(WalrusNetwork network)
+    {
+        WalrusAccount account = await network.CreateAccountAsync();
+        using WalrusClient stingy = network.CreateClient(new WalrusClientOptions { Account = account, MaxFee = 1 });
+        using WalrusClient willing = network.CreateClient(new WalrusClientOptions { Account = account, MaxFee = 1000 });
+        WalrusBlob blob = await willing.StoreAsync("of a client"u8.ToArray());
+
+        WalrusException refused = await Assert.ThrowsAsync<WalrusException>(() => stingy.Account.SetAttributeAsync(blob, "a", "b"));
+
+        Assert.Contains("EFeeBelowFloor", refused.Message, StringComparison.Ordinal);
+        await willing.Account.SetAttributeAsync(blob, "a", "c");
+        Assert.Equal("c", (await willing.Account.GetAttributesAsync(blob))["a"]);
+    }
+
+    private static async Task<WalrusNetwork> StartChargingAsync(LiveNetwork live)
+    {
+        WalrusNetwork network = await live.GetAsync();
+        Dictionary<ObjectId, WalrusTestNode> nodes = network.Nodes.ToDictionary(static node => node.Id);
+        GovernedChange[] changes =
+            [new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), new GovernedChange.Activate(Feature.OpenNetwork)];
+        foreach (GovernedChange change in changes)
+            await JointVote.AdoptAsync([.. nodes.Keys], change, (node, command) => nodes[node].SubmitAsync(command));
+        await network.Clock.AdvanceEpochsAsync(2);
+        return network;
+    }
+}
