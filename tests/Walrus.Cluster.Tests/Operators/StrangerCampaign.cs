@@ -68,7 +68,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         try
         {
             await _network.UntilAsync("a store costs more than a client of 1.0 offers", async () =>
-                (await Witness.Ledger.GetInfoAsync()).Fees is { } fees && fees.StoreFee > 4 * fees.DefaultMaxFee);
+                (await Witness.Ledger.GetInfoAsync()).Fees is { } fees && fees.StoreFee.Value > 4 * fees.DefaultMaxFee.Value);
             long began = Stopwatch.GetTimestamp();
             TransactionEffects effects =
                 await new AccountClient(Witness.Ledger, owner).SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(blob, 1)));

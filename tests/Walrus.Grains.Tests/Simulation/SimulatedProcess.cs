@@ -85,7 +85,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public Task<SubmissionReply> Submit(SignedTransaction signed)
     {
-        Task<SubmissionReply> reply = Pool.SubmitAsync(signed, fence: null, Read(machine => machine.FindRefusal(signed.Transaction)));
+        Task<SubmissionReply> reply = Pool.SubmitAsync(signed, fence: null);
         PlanTurn(0);
         return reply;
     }

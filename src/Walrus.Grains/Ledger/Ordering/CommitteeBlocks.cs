@@ -15,12 +15,10 @@ internal sealed class CommitteeBlocks(
     public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
         // The sender may have got its money, or seen the new epoch, at an operator that is a block ahead.
-        if (FindRefusal() is not null)
+        if (replica.Read(machine => machine.FindRefusal(signed.Transaction)) is not null)
             await replica.RequireCaughtUpAsync();
         certificates.CheckAhead(signed);
-        return await pool.SubmitAsync(signed, fence, FindRefusal());
-
-        string? FindRefusal() => replica.Read(machine => machine.FindRefusal(signed.Transaction));
+        return await pool.SubmitAsync(signed, fence);
     }
 
     /// <summary>Records that this operator consents to the move. Its nodes then vote for it.</summary>

@@ -31,7 +31,7 @@ internal sealed class OwnBlocks : IBlockSource
         LedgerSequencerOptions options)
     {
         (_writer, _replica, _certificates, _checks, _clock, _options) = (writer, replica, certificates, checks, clock, options);
-        _pool = new TransactionPool(replica, clock, options) { Added = () => _news.Writer.TryWrite(true) };
+        _pool = new TransactionPool(replica, clock, options) { IsSole = true, Added = () => _news.Writer.TryWrite(true) };
         _pool.Settle();
     }
 

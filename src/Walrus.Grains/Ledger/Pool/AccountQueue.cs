@@ -15,8 +15,6 @@ internal sealed class AccountQueue
     /// <summary>The nonce that the ledger takes next.</summary>
     public ulong NextNonce { get; private set; }
 
-    public bool IsEmpty => _byNonce.Count == 0;
-
     /// <summary>How many wait for an earlier nonce that has not arrived.</summary>
     public int Early => _byNonce.Count - (int)(_firstGap - NextNonce);
 
@@ -61,7 +59,7 @@ internal sealed class AccountQueue
         {
             PoolEntry entry = _byNonce[nonce];
             ulong fee = entry.Bid.Lane == Lane.Paid ? entry.Bid.Fee : 0;
-            if (entry.IsStuck || fee > left)
+            if (entry.IsStuck || entry.IsFenced || fee > left)
                 yield break;
             left -= fee;
             yield return entry;
@@ -103,6 +101,11 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     public TaskCompletionSource<SubmissionReply>? Reply { get; set; }
 
     public PaymentFence? Fence { get; init; }
+
+    public bool HasPassed { get; set; }
+
+    /// <summary>Whether it has yet to pass its fence.</summary>
+    public bool IsFenced => Fence is not null && !HasPassed;
 
     /// <summary>When it last arrived.</summary>
     public long Renewed { get; set; }

@@ -32,6 +32,12 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     private readonly Room _own = new(), _forwarded = new();
     private Exception? _closed;
 
+    /// <summary>
+    /// Whether it serves a sole orderer. Then no other process can put a transaction into a block, and this replica may be about to take up
+    /// a block that the sender has seen.
+    /// </summary>
+    public bool IsSole { get; init; }
+
     /// <summary>Called when a transaction has come in.</summary>
     public Action? Added { get; set; }
 
@@ -44,13 +50,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     public bool HasReady => Locked(() => _accounts.Values.Any(static account => account.Ready().Any()));
 
     /// <summary>Takes one of this operator's transactions, and answers once this process has its block.</summary>
-    /// <param name="signed">The transaction.</param>
-    /// <param name="fence">Its condition.</param>
-    /// <param name="refusal">Why the ledger would refuse it, if the caller knows. It counts only if the transaction is new.</param>
     /// <exception cref="TimeoutException">It is in no block yet, but it still may get into one.</exception>
-    public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence, string? refusal = null)
+    public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        Task<SubmissionReply> reply = Change(machine => AddOwn(machine, signed, fence, refusal));
+        Task<SubmissionReply> reply = Change(machine => AddOwn(machine, signed, fence));
         if (!reply.IsCompleted)
             Added?.Invoke();
         return reply;
@@ -66,8 +69,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         }
 
         PoolEntry entry = NewEntry(machine, signed, fence: null);
-        return machine.FindRefusal(signed.Transaction) is null && Add(machine, entry) is null
-            && QueueOf(entry) is var account && account.Holds(entry) && !account.IsEarly(entry.Nonce);
+        return Add(machine, entry) is null && QueueOf(entry).Holds(entry) && !QueueOf(entry).IsEarly(entry.Nonce);
     });
 
     /// <summary>Lets a transaction of a proposed block skip the check of its signature, if it has passed that here.</summary>
@@ -122,7 +124,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             DropIfOver(machine, entry);
         foreach (PoolEntry entry in _entries.Values)
             KeepWaiting(entry);
-        foreach ((Address sender, _) in _accounts.Where(static account => account.Value.IsEmpty))
+        foreach (AccountQueue account in _accounts.Values)
+            PassFences(account, account.NextNonce);
+        HashSet<Address> waiting = [.. _entries.Values.Select(static entry => entry.Signed.Transaction.Sender)];
+        foreach (Address sender in _accounts.Keys.Where(sender => !waiting.Contains(sender)))
             _accounts.Remove(sender);
         return true;
     });
@@ -158,7 +163,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         Renewed = _time.GetTimestamp(),
     };
 
-    private Task<SubmissionReply> AddOwn(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence, string? refusal)
+    private Task<SubmissionReply> AddOwn(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence)
     {
         if (_closed is not null)
             return Task.FromException<SubmissionReply>(_closed);
@@ -169,7 +174,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
 
         PoolEntry entry = NewEntry(machine, signed, fence);
         entry.Reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        if ((refusal ?? Add(machine, entry)) is { } reason)
+        if (Add(machine, entry) is { } reason)
             entry.Reply.SetResult(Refusal(reason));
         return entry.Reply.Task;
     }
@@ -190,10 +195,12 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
 
     /// <summary>
     /// Returns the reason for a refusal, or null. An own transaction that loses its nonce to a rival still waits for the ledger's answer,
-    /// because another process may have it too.
+    /// if another process may have it too.
     /// </summary>
     private string? Add(LedgerMachine machine, PoolEntry entry)
     {
+        if (!IsSole && machine.FindRefusal(entry.Signed.Transaction) is { } refusal)
+            return refusal;
         Address sender = entry.Signed.Transaction.Sender;
         AccountQueue account = _accounts.GetValueOrDefault(sender) ?? new AccountQueue();
         account.Follow(machine.FindAccount(sender));
@@ -202,12 +209,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             return machine.ExplainFailingDuty(entry.Signed.Transaction, NowMs(machine));
         PoolEntry? rival = account.Find(entry.Nonce);
         bool wins = rival is null || entry.Beats(rival);
-        if (entry.Nonce < account.NextNonce || (!wins && entry.Reply is null))
+        if (entry.Nonce < account.NextNonce || (!wins && (IsSole || entry.Reply is null)))
             return Reason.EWrongNonce;
         if (rival is null && account.IsEarly(entry.Nonce) && account.Early >= options.EarlyPerAccount)
             return SubmissionRefusals.ResourceExhausted;
-        if (entry.Fence is { } fence && !_fences.TryPass(sender, fence.Blob, fence.PlannedAt))
-            return SubmissionRefusals.StalePlan;
 
         _accounts[sender] = account;
         _entries[entry.Signed.Digest] = entry;
@@ -216,9 +221,24 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             account.Put(entry);
         if (wins && rival is { Reply: null })
             Remove(rival);
+        PassFences(account, entry.Nonce);
         if (FullnessOf(RoomOf(entry)) > 1)
             Evict(RoomOf(entry));
         return null;
+    }
+
+    /// <summary>A payment meets its fence once no gap is before it. Until then it must not shut out a later plan.</summary>
+    private void PassFences(AccountQueue account, ulong from)
+    {
+        for (ulong nonce = from; !account.IsEarly(nonce) && account.Find(nonce) is { } entry; nonce++)
+        {
+            if (entry is not { IsFenced: true, Fence: { } fence })
+                continue;
+            if (_fences.TryPass(entry.Signed.Transaction.Sender, fence.Blob, fence.PlannedAt))
+                entry.HasPassed = true;
+            else
+                Drop(entry, SubmissionRefusals.StalePlan);
+        }
     }
 
     /// <summary>
@@ -289,7 +309,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         AccountQueue account = QueueOf(entry);
         if (account.Find(entry.Nonce) is not { } rival || entry.Beats(rival))
             account.Put(entry);
-        if (entry.Fence is { } fence)
+        if (entry is { HasPassed: true, Fence: { } fence })
             _fences.KeepOpen(entry.Signed.Transaction.Sender, fence.Blob);
     }
 
