@@ -51,7 +51,7 @@ public sealed partial class LedgerMachine
     /// </summary>
     internal string? FindRefusal(Transaction transaction)
     {
-        if (!Tariff.Applies(_state) || IsEarlyStep(transaction))
+        if (!Tariff.Applies(_state))
             return TransactionGate.RefuseUnsigned(_state, Network, transaction);
         if (TransactionGate.RefuseUnsigned(_state, Network, transaction, needsBalance: false) is { } reason)
             return reason;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Accounts;
@@ -273,6 +274,15 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
 
     /// <summary>Submits the permissionless steps that this process takes.</summary>
     public AccountSubmitter Operator => For(operatorAccount.Account);
+
+    /// <summary>
+    /// Submits the steps of epochs and challenges. Where fees are charged they need no balance, and come from a key of their own: they
+    /// must not wait behind an underpriced store, and one that loses the race leaves its nonce unused, which would hold up the stores.
+    /// </summary>
+    internal AccountSubmitter Steps => replica.Read(static machine => machine.Fees.IsCharged) ? For(StepAccount) : Operator;
+
+    private Ed25519Account StepAccount =>
+        field ??= Ed25519Account.FromSeed(SHA256.HashData(operatorAccount.Account.SignBytes("walrus-cloud/step-account/1"u8)));
 
     /// <summary>The submitter of an account.</summary>
     public AccountSubmitter For(Ed25519Account account) =>

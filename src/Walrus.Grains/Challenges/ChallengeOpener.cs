@@ -75,7 +75,7 @@ internal sealed partial class ChallengeOpener(
             return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
         try
         {
-            await submitters.Operator.SubmitAsync(
+            await submitters.Steps.SubmitAsync(
                 new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellationToken);
             return null;
         }

@@ -90,7 +90,7 @@ internal sealed partial class EpochGrain(
         TransactionBuilder transaction = new();
         foreach (Command step in steps)
             transaction.Add(step);
-        return submitters.Operator.SubmitAsync(transaction);
+        return submitters.Steps.SubmitAsync(transaction);
     }
 
     private Epoch Mine => new((uint)this.GetPrimaryKeyLong());

@@ -1,3 +1,4 @@
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Transactions;
@@ -14,7 +15,7 @@ internal static class Bidding
             return new Bid(Lane.Duty, units, MaxFee: 0, Fee: 0);
 
         ulong renewalFee = tariff.FloorFee(units, stateBytes: 0);
-        if (Renewals.FindSpareFunds(state, transaction) is { } spare && renewalFee <= spare)
+        if (tariff.TakesRenewals && Renewals.FindSpareFunds(state, transaction) is { } spare && renewalFee <= spare)
             return new Bid(Lane.Renewal, units, Math.Min(transaction.MaxFee ?? renewalFee, spare), renewalFee);
 
         ulong bytes = StateGrowth.Of(state, transaction);
@@ -27,6 +28,9 @@ internal static class Bidding
     {
         if (bid.Lane == Lane.Duty)
             return null;
+        // Their work has no price, and a later command could abort it again and again.
+        if (transaction.Commands.Any(static command => command is VotingEnd or InitiateEpochChange))
+            return Reason.EDutyFailed;
         ulong balance = BalanceOf(state, transaction);
         if (balance == 0)
             return Reason.EInsufficientBalance;

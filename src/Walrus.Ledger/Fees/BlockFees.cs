@@ -72,7 +72,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         bool fits = bid.Lane switch
         {
             Lane.Duty => _dutyUnits < BlockBudget.DutyUnits,
-            Lane.Renewal => _renewalUnits < BlockBudget.RenewalUnits && _tariff.Renewals.Excess < _tariff.Renewals.Allowance,
+            Lane.Renewal => _renewalUnits < BlockBudget.RenewalUnits,
             _ => PaidUnits + bid.Units <= BlockBudget.PaidUnits && _stateBytes + bid.StateBytes <= BlockBudget.StateBytes,
         };
         return fits ? null : Reason.EBlockFull;

@@ -37,8 +37,10 @@ internal sealed class Tariff
 
     public Load State { get; }
 
-    /// <summary>Bytes of renewals. They have no price of their own: beyond the allowance they wait.</summary>
+    /// <summary>Bytes of renewals. They have no price of their own: beyond the allowance, extensions are ordinary transactions.</summary>
     public Load Renewals { get; }
+
+    public bool TakesRenewals => Renewals.Excess < Renewals.Allowance;
 
     public ulong Floor { get; }
 

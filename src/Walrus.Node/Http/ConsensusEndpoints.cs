@@ -66,12 +66,12 @@ internal static class ConsensusEndpoints
         });
     }
 
-    private static async Task ReceiveTransactionsAsync(HttpContext context, Caller caller) =>
+    private static Task ReceiveTransactionsAsync(HttpContext context, Caller caller) => caller.Share.Forwards.UseAsync(async () =>
         context.Response.StatusCode = await caller.Share.Transactions.UseAsync(context, ConsensusLimits.BatchBytes, body =>
         {
             caller.Inbox.ReceiveTransactions(body.Span);
             return ValueTask.FromResult(StatusCodes.Status204NoContent);
-        });
+        }));
 
     /// <summary>Waiting takes no reader's slot. If too many wait, the answer comes at once.</summary>
     private static async Task ServeDecisionsAsync(HttpContext context, Caller caller)
@@ -100,6 +100,8 @@ internal static class ConsensusEndpoints
         public ConcurrencyLimiter Batches { get; } = Limiters.Create(requests);
 
         public ConcurrencyLimiter Waits { get; } = Limiters.Create(requests);
+
+        public RequestSlots Forwards { get; } = new(requests);
 
         public RequestSlots Reads { get; } = new(requests);
 

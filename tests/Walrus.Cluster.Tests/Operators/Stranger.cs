@@ -70,7 +70,7 @@ internal sealed class Stranger : IDisposable
         await new AccountClient(Ledger, _dust).SubmitAsync(commands);
     }
 
-    /// <summary>Floods all nodes until the end, and offers so much for each forged registration and forty times that for a large one.</summary>
+    /// <summary>Floods all nodes until the end, offering so much for a forged registration and forty times that for a large one.</summary>
     public Task RunAsync(ulong maxFee, CancellationToken ending)
     {
         ReadOnlyMemory<byte> wrong = ProofOfPossession.Prove(_keys.Protocol("other"), new Epoch(0), _dust.Address).Bytes;

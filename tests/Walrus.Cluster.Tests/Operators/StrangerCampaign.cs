@@ -29,7 +29,8 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     {
         await _network.FoundAsync(operators: 4, epoch: "200s");
         BlobLoad before = new(_network), during = new(_network);
-        await _network.UntilAsync("twenty blobs are stored", async () => await before.TryStoreAsync(Witness) is null && before.Times.Count >= 20);
+        await _network.UntilAsync("twenty blobs are stored", async () =>
+            await before.TryStoreAsync(Witness) is null && before.Times.Count >= 20);
         using Stranger stranger = new(_network);
         using Ed25519Account payer = GatewayOf(_network.Operators[3]);
         await stranger.FundAsync(payer, wal: 1000);
@@ -43,7 +44,8 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         await RestartAsync(_network.Operators[2]);
         await Task.WhenAll(attack, storing);
 
-        _network.Note($"The stranger spent {funds - await stranger.GetBalanceAsync():F0} WAL. {(await Witness.Ledger.GetInfoAsync()).Fees}");
+        double spent = funds - await stranger.GetBalanceAsync();
+        _network.Note($"The stranger spent {spent:F0} WAL. {during}. {(await Witness.Ledger.GetInfoAsync()).Fees}");
         Assert.Equal(0, during.Failures);
         TimeSpan[] later = [.. during.Times.Where(it => Stopwatch.GetElapsedTime(began, it.Ended) > FirstMinute).Select(it => it.Took)];
         TimeSpan usual = Median(before.Times.Skip(5).Select(static it => it.Took));
@@ -103,7 +105,8 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     private async Task AssertNothingIsLostAsync()
     {
         LedgerInfo info = await Witness.Ledger.GetInfoAsync();
-        Assert.Equal(_network.Operators.Select(static each => (each.Name, 25)), info.Members.Select(it => (it.Name, it.Shards.Length)).Order());
+        IEnumerable<(string, int)> founded = _network.Operators.Select(static each => (each.Name, 25));
+        Assert.Equal(founded, info.Members.Select(static member => (member.Name, member.Shards.Length)).Order());
         JsonElement[] challenges = await Witness.GetEventsAsync("ChallengeSettled");
         Assert.InRange(challenges.Length, 2, 4);
         foreach (JsonElement member in challenges.SelectMany(static settled => settled.GetProperty("members").EnumerateArray()))

@@ -8,6 +8,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
 
@@ -128,6 +129,10 @@ public sealed class TransactionPoolTests : IAsyncLifetime
         await Assert.ThrowsAsync<TimeoutException>(() => own[15]);
         Assert.Equal(SubmissionRefusals.ResourceExhausted, (await own[14]).Refusal);
         Assert.False(newcomer.IsCompleted);
+
+        Task<SubmissionReply> resent = Submit(Sign(Ann, 15));
+        Assert.False(Submit(Sign(Bob, 1)).IsCompleted);
+        await Assert.ThrowsAsync<TimeoutException>(() => resent);
     }
 
     [Fact]
@@ -157,6 +162,32 @@ public sealed class TransactionPoolTests : IAsyncLifetime
         Assert.Equal([Sign(Bob, 0).Digest], _pool.SelectBlock(1 << 20).Select(static signed => signed.Digest));
     }
 
+    [Fact]
+    public async Task A_forwarded_payment_that_its_sender_resends_here_keeps_a_second_one_out()
+    {
+        _pool.Settle();
+        PaymentFence fence = new(default, _replica.Position);
+        Forward(Ann, 0);
+
+        Assert.False(_pool.SubmitAsync(Sign(Ann, 0), fence).IsCompleted);
+        Assert.Equal(SubmissionRefusals.StalePlan, (await _pool.SubmitAsync(Sign(Ann, 1), fence)).Refusal);
+    }
+
+    [Fact]
+    public async Task A_block_gets_one_step_of_a_kind_and_none_that_a_later_command_could_abort()
+    {
+        await DecideAsync([.. Enumerable.Range(0, Cast.Operators).Select(index =>
+            Sign(Cast.NodeOf(index).Account, 0, new EpochSyncDone(Genesis.NodeId(_writer.Machine.Network, index), new Epoch(1))))]);
+        _time.Advance(TimeSpan.FromHours(1));
+        await DecideAsync();
+        foreach (int fresh in Enumerable.Range(100, 3))
+            Assert.True(_pool.AddForwarded(Sign(Cast.Stranger(fresh), 0, new VotingEnd())));
+        TransactionBuilder twice = new TransactionBuilder().Add(new VotingEnd()).Add(new VotingEnd());
+
+        Assert.Single(_pool.SelectBlock(1 << 20, keepsBudget: true));
+        Assert.Equal(Reason.EDutyFailed, (await Submit(twice.Sign(_writer.Machine.Network, Ann, 0, new Epoch(2)))).Refusal);
+    }
+
     private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) => Sign(account, nonce, new BurnWal(amount));
 
     private SignedTransaction Sign(Ed25519Account account, ulong nonce, Command command, ulong? maxFee = null) =>
@@ -174,8 +205,8 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     private IEnumerable<(Address, ulong)> Selected() =>
         _pool.SelectBlock(1 << 20).Select(static signed => (signed.Transaction.Sender, signed.Transaction.Nonce));
 
-    private List<Address> Ready() =>
-        _pool.Read(static accounts => accounts.SelectMany(static ready => ready).Select(static it => it.Signed.Transaction.Sender).ToList());
+    private List<Address> Ready() => _pool.Read(static accounts =>
+        accounts.SelectMany(static ready => ready).Select(static it => it.Signed.Transaction.Sender).ToList());
 
     private Task WriteAsync(SignedTransaction[] transactions) =>
         _writer.WriteAsync(_writer.Machine.Prepare(transactions, (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds()), movedTo: null);

@@ -9,7 +9,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>A clock that jumps from one action to the next. Actions of the same moment run in the order in which they were planned.</summary>
+/// <summary>A clock that jumps from one action to the next. Actions of one moment run in the order of their planning.</summary>
 internal sealed class VirtualTime : TimeProvider
 {
     private static readonly DateTimeOffset Begin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -17,7 +17,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>An honest operator with one node. Its disks outlive its processes. Its gateway pays for a user, and drives the epochs.</summary>
+/// <summary>An honest operator with one node. Its disks outlive its processes. Its gateway pays, and drives the epochs.</summary>
 internal sealed class SimulatedOperator
 {
     private const int PollMs = 50, PauseMs = 1000;

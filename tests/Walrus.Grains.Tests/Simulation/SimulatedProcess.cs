@@ -45,14 +45,14 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         _writer = Done(Replica.LeadAsync(founding, default));
         _writer.StopLeading();
         Pool = new TransactionPool(Replica, clock, Simulator.Options);
-        _blocks = new CommitteeBlocks(_writer, Replica, new CertificateChecks(Replica, founding.Certificates), Pool, clock);
+        _blocks = new CommitteeBlocks(_writer, Replica, Pool, clock);
         _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
         Watch = new(Replica, new(parts, NullLogger<EvidenceLog>.Instance), _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
         LocalVoters voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
         DecisionArchive archive = new(owner.Journal, Replica, clock);
         HeightKeeper heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);
         _loop = new(_events, this, voters, heights, Pool, new(Pool, voters, this, clock), new(this, voters, clock), Watch, Replica, clock);
-        _inbox = new ConsensusInbox(_loop, _events, voters, Pool, archive, founding, Replica);
+        _inbox = new ConsensusInbox(_loop, _events, voters, Pool, archive, Replica);
         Done(_loop.StartAsync(default));
         PlanTurn(0);
     }

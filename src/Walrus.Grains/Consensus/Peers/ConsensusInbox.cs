@@ -9,11 +9,8 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>The consensus routes of this process's nodes, apart from HTTP.</summary>
 internal sealed class ConsensusInbox(
-    ConsensusLoop loop, LoopEvents events, LocalVoters voters, TransactionPool pool, DecisionArchive decisions, LedgerFounding founding,
-    LedgerReplica replica)
+    ConsensusLoop loop, LoopEvents events, LocalVoters voters, TransactionPool pool, DecisionArchive decisions, LedgerReplica replica)
 {
-    private readonly CertificateChecks _certificates = new(replica, founding.Certificates);
-
     public DecisionArchive Decisions => decisions;
 
     /// <summary>The member that signed a request to this node; null for a stranger.</summary>
@@ -50,10 +47,7 @@ internal sealed class ConsensusInbox(
             byte[] bytes = reader.Bytes().ToArray();
             if (count == ConsensusLimits.BatchItems || !SubmissionChecks.TryRead(bytes, out SignedTransaction? signed, out _))
                 throw new BcsException($"Expected at most {ConsensusLimits.BatchItems} transactions with valid signatures.");
-            if (!pool.AddForwarded(signed))
-                continue;
-            _certificates.CheckAhead(signed);
-            events.Wake();
+            pool.AddForwarded(signed);
         }
     }
 

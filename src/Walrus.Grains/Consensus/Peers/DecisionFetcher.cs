@@ -40,7 +40,7 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
             _failedAt[peer] = _time.GetTimestamp();
     }
 
-    /// <summary>Offers what has arrived for this height until <paramref name="verify"/> accepts one, and ends the useless fetches.</summary>
+    /// <summary>Offers what has arrived for this height until <paramref name="verify"/> accepts one, and ends useless fetches.</summary>
     public void Continue(ulong height, Func<NodeId, Decision, bool> verify)
     {
         foreach (Fetch fetch in _running.FindAll(static each => each.Decisions is not null))
@@ -70,7 +70,12 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     private void End(Fetch fetch, ulong height, bool isValid)
     {
         _running.Remove(fetch);
-        if (isValid && fetch.Applied > 0 && (fetch.Decisions!.Count > 1 || !voters.Members.Any()))
+        if (!isValid || fetch.Applied == 0 || (fetch.Decisions!.Count == 1 && voters.Members.Any()))
+            return;
+        // Slow peers must not keep all the slots.
+        if (_waiting.Exists(peer => !IsDoubted(peer)))
+            _waiting.Add(fetch.Peer);
+        else
             Start(fetch.Peer, height).ProvesLag = fetch.ProvesLag && fetch.Decisions.Count == DecisionArchive.BatchSize;
     }
 

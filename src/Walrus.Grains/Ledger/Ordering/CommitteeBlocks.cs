@@ -9,15 +9,13 @@ namespace Walrus.Grains.Ledger;
 /// The blocks that the committee decides. The consensus loop takes this operator's transactions from the process's pool. Every process
 /// that has a node brings the blocks that it has seen decided, and each is appended once.
 /// </summary>
-internal sealed class CommitteeBlocks(
-    JournalWriter writer, LedgerReplica replica, CertificateChecks certificates, TransactionPool pool, NetworkClock clock) : IBlockSource
+internal sealed class CommitteeBlocks(JournalWriter writer, LedgerReplica replica, TransactionPool pool, NetworkClock clock) : IBlockSource
 {
     public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        // The sender may have got its money, or seen the new epoch, at an operator that is a block ahead.
-        if (replica.Read(machine => machine.FindRefusal(signed.Transaction)) is not null)
+        // The sender may have got its money, or seen a new epoch or proposal, at an operator that is a block ahead.
+        if (pool.WouldRefuse(signed.Transaction))
             await replica.RequireCaughtUpAsync();
-        certificates.CheckAhead(signed);
         return await pool.SubmitAsync(signed, fence);
     }
 

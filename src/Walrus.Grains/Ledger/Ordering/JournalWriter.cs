@@ -54,7 +54,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
         await replica.CommitAsync(block, head, _entry.Written.Length);
     }
 
-    /// <summary>Makes the replica follow the journal again. Decided blocks come from any process, and reach all replicas that way.</summary>
+    /// <summary>Makes the replica follow the journal again. Decided blocks reach all replicas that way.</summary>
     public void StopLeading()
     {
         _leads = false;

@@ -53,7 +53,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         CertificateChecks certificates = new(replica, founding.Certificates);
         SubmissionChecks checks = new(options.QueueLength);
         OwnBlocks own = new(writer, replica, certificates, checks, clock, options);
-        CommitteeBlocks committee = new(writer, replica, certificates, committeePool ?? new(replica, clock, options), clock);
+        CommitteeBlocks committee = new(writer, replica, committeePool ?? new(replica, clock, options), clock);
         return new LedgerSequencer(writer, checks, own, committee, logger);
     }
 
@@ -62,8 +62,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
 
     /// <summary>Orders one signed transaction; answers once it is durable, or refused.</summary>
     public Task<SubmissionReply> SubmitAsync(byte[] signedTransaction, PaymentFence? fence = null) =>
-        _checks.TryQueue(() => Check(signedTransaction, fence))
-        ?? (Completion.IsCompleted ? Task.FromException<SubmissionReply>(Stopped()) : Refuse(SubmissionRefusals.ResourceExhausted));
+        _checks.TryQueue(() => Check(signedTransaction, fence)) ?? TurnAway();
 
     /// <summary>Appends a block that the committee has decided.</summary>
     public Task<long> AppendDecidedAsync(ulong height, byte[] entry) =>
@@ -83,6 +82,11 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         SubmissionChecks.TryRead(bytes, out SignedTransaction? signed, out string? refusal)
             ? _source.SubmitAsync(signed, fence)
             : Refuse(refusal);
+
+    /// <summary>The transaction may be a resend of one that other members have, so only a sole orderer can refuse it unseen.</summary>
+    private Task<SubmissionReply> TurnAway() => _source == _committee || Completion.IsCompleted
+        ? Task.FromException<SubmissionReply>(new TimeoutException("The ledger's orderer is busy, or has stopped; send again."))
+        : Refuse(SubmissionRefusals.ResourceExhausted);
 
     private Task<SubmissionReply> Refuse(string reason) => Task.FromResult(new SubmissionReply(reason, null, Head));
 

@@ -15,6 +15,9 @@ internal sealed class AccountQueue
     /// <summary>The nonce that the ledger takes next.</summary>
     public ulong NextNonce { get; private set; }
 
+    /// <summary>When a forwarded transaction last competed for a nonce that was taken.</summary>
+    public long? ContestedAt { get; set; }
+
     /// <summary>How many wait for an earlier nonce that has not arrived.</summary>
     public int Early => _byNonce.Count - (int)(_firstGap - NextNonce);
 
@@ -100,7 +103,7 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     /// <summary>The answer that its senders wait for; null if another process forwarded it.</summary>
     public TaskCompletionSource<SubmissionReply>? Reply { get; set; }
 
-    public PaymentFence? Fence { get; init; }
+    public PaymentFence? Fence { get; set; }
 
     public bool HasPassed { get; set; }
 

@@ -6,7 +6,6 @@ using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
-using Walrus.Ledger.Fees;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
@@ -18,10 +17,8 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options)
 {
-    private const int RoomBytes = 64 << 20;
-
-    // A member cannot fill the pool with transactions that are never evicted.
-    private const int ReservedPerAccount = 16;
+    private const int RoomBytes = 64 << 20, RememberedDigests = 100_000;
+    private static readonly TimeSpan ContestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan KeepForwarded = TimeSpan.FromSeconds(10), KeepOwn = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _time = clock.Underlying;
@@ -30,6 +27,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     private readonly Dictionary<Address, AccountQueue> _accounts = [];
     private readonly PaymentFences _fences = new();
     private readonly Room _own = new(), _forwarded = new();
+
+    // Own transactions that were given up after they had left. When their senders resend them, they still may get into a block.
+    private readonly HashSet<TransactionDigest> _atLarge = [];
+    private readonly Queue<TransactionDigest> _atLargeOrder = new();
     private Exception? _closed;
 
     /// <summary>
@@ -59,18 +60,24 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return reply;
     }
 
-    /// <summary>Takes a transaction from another process, if there is room. Returns whether it is new and has no gap before it.</summary>
-    public bool AddForwarded(SignedTransaction signed) => Change(machine =>
+    /// <summary>Takes a transaction from another process, if there is room. Returns whether it is new and was taken.</summary>
+    public bool AddForwarded(SignedTransaction signed)
     {
-        if (_entries.TryGetValue(signed.Digest, out PoolEntry? known))
+        bool isTaken = Change(machine =>
         {
+            if (!_entries.TryGetValue(signed.Digest, out PoolEntry? known))
+                return Add(machine, NewEntry(machine, signed, fence: null)) is null;
             known.Renewed = _time.GetTimestamp();
             return false;
-        }
+        });
+        if (isTaken)
+            Added?.Invoke();
+        return isTaken;
+    }
 
-        PoolEntry entry = NewEntry(machine, signed, fence: null);
-        return Add(machine, entry) is null && QueueOf(entry).Holds(entry) && !QueueOf(entry).IsEarly(entry.Nonce);
-    });
+    /// <summary>Whether the ledger, as far as this process has it, would not take a transaction.</summary>
+    public bool WouldRefuse(Transaction transaction) =>
+        replica.Read(machine => machine.FindRefusal(transaction) is not null || machine.IsFailingDuty(transaction, NowMs(machine)));
 
     /// <summary>Lets a transaction of a proposed block skip the check of its signature, if it has passed that here.</summary>
     public void Recognize(SignedTransaction proposed)
@@ -83,32 +90,13 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     public T Read<T>(Func<IEnumerable<IEnumerable<PoolEntry>>, T> look) =>
         Locked(() => look(_accounts.Values.Select(static account => account.Ready())));
 
-    /// <summary>Fills a block. The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
-    /// <param name="bytes">The most bytes of transactions.</param>
-    /// <param name="keepsBudget">Whether to keep to a block's budget of work, also on a network whose rules do not ask for that.</param>
+    /// <summary>Takes the transactions for a block, in the order of <see cref="PoolOrder.ForBlock"/>.</summary>
     public List<SignedTransaction> SelectBlock(long bytes, bool keepsBudget = false) => Read(accounts =>
     {
-        Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
-            .Where(static ready => ready.Count > 0)
-            .OrderBy(static ready => (ready.Take(ReservedPerAccount).Min(static entry => entry.Bid.Lane), ready.Peek().Arrived)));
-        List<SignedTransaction> block = [];
-        Dictionary<Lane, ulong> used = [];
+        List<PoolEntry> block = [.. PoolOrder.ForBlock(accounts, bytes, keepsBudget).Take(options.TransactionsPerBlock)];
         long now = _time.GetTimestamp();
-        while (block.Count < options.TransactionsPerBlock && turns.TryDequeue(out Queue<PoolEntry>? ready))
-        {
-            if (!ready.TryDequeue(out PoolEntry? next) || next.Signed.Length > bytes)
-                continue;
-            ulong units = used.GetValueOrDefault(next.Bid.Lane);
-            if (keepsBudget && units >= BlockBudget.Of(next.Bid.Lane))
-                continue;
-            used[next.Bid.Lane] = units + next.Bid.Units;
-            block.Add(next.Signed);
-            bytes -= next.Signed.Length;
-            next.LeftAt ??= now;
-            turns.Enqueue(ready);
-        }
-
-        return block;
+        block.ForEach(entry => entry.LeftAt ??= now);
+        return block.ConvertAll(static entry => entry.Signed);
     });
 
     /// <summary>Answers and drops what the ledger has settled, and what has waited too long.</summary>
@@ -170,16 +158,19 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         if (FindEffects(machine, signed.Digest) is { } done)
             return Task.FromResult(done);
         if (_entries.TryGetValue(signed.Digest, out PoolEntry? known))
-            return Renew(known);
+            return Renew(known, fence);
 
         PoolEntry entry = NewEntry(machine, signed, fence);
         entry.Reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (Add(machine, entry) is { } reason)
-            entry.Reply.SetResult(Refusal(reason));
-        return entry.Reply.Task;
+        if (_atLarge.Contains(signed.Digest))
+            MarkAsLeft(entry, fence);
+        if (Add(machine, entry) is not { } reason)
+            return entry.Reply.Task;
+        bool isFinal = entry.LeftAt is null || entry.IsFailingDuty || reason is Reason.EWrongNonce or Reason.EExpiredTransaction;
+        return isFinal ? Task.FromResult(Refusal(reason)) : Task.FromException<SubmissionReply>(Undecided());
     }
 
-    private Task<SubmissionReply> Renew(PoolEntry known)
+    private Task<SubmissionReply> Renew(PoolEntry known, PaymentFence? fence)
     {
         known.Renewed = _time.GetTimestamp();
         if (known.Reply is null)
@@ -187,10 +178,20 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             _forwarded.Count(known, -1);
             _own.Count(known, +1);
             known.Reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            known.LeftAt = known.Renewed;
+            MarkAsLeft(known, fence);
         }
 
         return known.Reply.Task;
+    }
+
+    /// <summary>Other processes may have the transaction. Its fence can no longer stop it, but must stop a second payment.</summary>
+    private void MarkAsLeft(PoolEntry entry, PaymentFence? fence)
+    {
+        entry.LeftAt = _time.GetTimestamp();
+        entry.Fence = fence;
+        entry.HasPassed = true;
+        if (fence is not null)
+            _fences.KeepOpen(entry.Signed.Transaction.Sender, fence.Blob);
     }
 
     /// <summary>
@@ -204,12 +205,16 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         Address sender = entry.Signed.Transaction.Sender;
         AccountQueue account = _accounts.GetValueOrDefault(sender) ?? new AccountQueue();
         account.Follow(machine.FindAccount(sender));
+        if (entry.Nonce < account.NextNonce)
+            return machine.FindRefusal(entry.Signed.Transaction) ?? Reason.EWrongNonce;
+        PoolEntry? rival = account.Find(entry.Nonce);
+        if (rival is not null && entry.Reply is null && !MayContest(account))
+            return Reason.EWrongNonce;
         Assess(machine, account, entry);
         if (entry is { IsFailingDuty: true, Reply: not null })
             return machine.ExplainFailingDuty(entry.Signed.Transaction, NowMs(machine));
-        PoolEntry? rival = account.Find(entry.Nonce);
         bool wins = rival is null || entry.Beats(rival);
-        if (entry.Nonce < account.NextNonce || (!wins && (IsSole || entry.Reply is null)))
+        if (!wins && (IsSole || entry.Reply is null))
             return Reason.EWrongNonce;
         if (rival is null && account.IsEarly(entry.Nonce) && account.Early >= options.EarlyPerAccount)
             return SubmissionRefusals.ResourceExhausted;
@@ -227,6 +232,15 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return null;
     }
 
+    /// <summary>Trying a forwarded duty can cost a pairing, so an account's rivals come at a limited rate.</summary>
+    private bool MayContest(AccountQueue account)
+    {
+        if (account.ContestedAt is { } last && _time.GetElapsedTime(last) < ContestPause)
+            return false;
+        account.ContestedAt = _time.GetTimestamp();
+        return true;
+    }
+
     /// <summary>A payment meets its fence once no gap is before it. Until then it must not shut out a later plan.</summary>
     private void PassFences(AccountQueue account, ulong from)
     {
@@ -241,26 +255,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         }
     }
 
-    /// <summary>
-    /// Frees a sixteenth of a room, so that few arrivals pay for the sorting. What no block could take goes first, then the cheapest, and
-    /// at one price the ends of the longest queues. No entry ranks above an earlier one of its account, so evicting leaves no gaps.
-    /// </summary>
+    /// <summary>Frees a sixteenth of a room, so that few arrivals pay for the sorting.</summary>
     private void Evict(Room room)
     {
-        Dictionary<PoolEntry, (Lane, ulong, int)> ranks = [];
-        foreach (AccountQueue account in _accounts.Values)
-        {
-            (Lane lane, ulong price) = (Lane.Duty, ulong.MaxValue);
-            foreach ((int depth, PoolEntry entry) in account.Ready().Index())
-            {
-                lane = depth < ReservedPerAccount ? (Lane)Math.Max((int)lane, (int)entry.Bid.Lane) : Lane.Paid;
-                price = entry.Bid.Lane == Lane.Paid ? Math.Min(price, entry.Price) : price;
-                ranks[entry] = (lane, ulong.MaxValue - price, depth);
-            }
-        }
-
-        IEnumerable<PoolEntry> worstFirst = _entries.Values.Where(entry => RoomOf(entry) == room)
-            .OrderByDescending(entry => (!ranks.ContainsKey(entry), ranks.GetValueOrDefault(entry), entry.Arrived));
+        IEnumerable<PoolEntry> worstFirst = PoolOrder.WorstFirst(_entries.Values.Where(entry => RoomOf(entry) == room), _accounts.Values);
         foreach (PoolEntry entry in worstFirst.TakeWhile(_ => FullnessOf(room) > 15.0 / 16))
             Drop(entry, SubmissionRefusals.ResourceExhausted);
     }
@@ -280,9 +278,10 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         AccountQueue account = QueueOf(entry);
         Assess(machine, account, entry);
         bool isUsed = entry.Nonce < account.NextNonce;
-        string? refusal = isUsed ? Reason.EWrongNonce : machine.FindRefusal(entry.Signed.Transaction);
+        bool isExpired = entry.Signed.Transaction.Expiry < machine.Epoch;
+        string? refusal = isUsed && !isExpired ? Reason.EWrongNonce : machine.FindRefusal(entry.Signed.Transaction);
         bool isOverdue = entry.Reply is not null && entry.LeftAt is null && _time.GetElapsedTime(entry.Arrived) >= options.EarlyNonceWait;
-        if (isUsed || refusal == Reason.EExpiredTransaction)
+        if (isUsed || isExpired)
             Finish(entry, FindEffects(machine, entry.Signed.Digest) ?? Refusal(refusal!));
         else if (refusal is not null)
             Drop(entry, refusal);
@@ -300,8 +299,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         if (entry.Nonce < account.NextNonce)
             return;
         entry.Bid = machine.BidOf(entry.Signed.Transaction);
-        entry.IsFailingDuty = entry.Nonce == account.NextNonce
-            && machine.IsFailingDuty(entry.Signed.Transaction, NowMs(machine), triesCommonSteps: entry.Reply is not null);
+        entry.IsFailingDuty = entry.Nonce == account.NextNonce && machine.IsFailingDuty(entry.Signed.Transaction, NowMs(machine));
     }
 
     private void KeepWaiting(PoolEntry entry)
@@ -332,6 +330,11 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     {
         entry.Reply?.SetException(failure);
         Remove(entry);
+        if (IsSole || entry is not { Reply: not null, LeftAt: not null } || !_atLarge.Add(entry.Signed.Digest))
+            return;
+        _atLargeOrder.Enqueue(entry.Signed.Digest);
+        if (_atLargeOrder.Count > RememberedDigests)
+            _atLarge.Remove(_atLargeOrder.Dequeue());
     }
 
     private void Remove(PoolEntry entry)

@@ -17,8 +17,8 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// This process's copy of the ledger: it follows the journal, executes every block again, and answers all reads. Where the orderer runs in
-/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="JournalWriter"/>). Queries run under a lock,
-/// so they are short and copy what they return.
+/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="JournalWriter"/>). Queries run under a
+/// lock, so they are short and copy what they return.
 /// </summary>
 public sealed partial class LedgerReplica : BackgroundService
 {
