@@ -2,7 +2,9 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Time;
 
@@ -17,6 +19,7 @@ public sealed class ClockDriver(
     NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
 {
     private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SlowMember = TimeSpan.FromSeconds(3);
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
@@ -105,6 +108,8 @@ public sealed class ClockDriver(
         }
         else if (stage.Deadline is { } deadline && deadline <= target)
         {
+            if (stage.Kind == EpochPhaseKind.NextSelected)
+                await WaitForSlowMembersAsync(cancellationToken);
             await MoveToAsync(deadline, cancellationToken);
             await WaitUntilPastAsync(stage, cancellationToken);
         }
@@ -131,6 +136,17 @@ public sealed class ClockDriver(
         await replica.WaitForPositionAsync(head, cancellationToken);
         if (replica.OrdersByCommittee)
             await WaitForVoteAsync((ulong)instant.ToUnixTimeMilliseconds(), cancellationToken);
+    }
+
+    /// <summary>A member that misses two epochs becomes absent. A moved clock must not do that to one that is merely slower.</summary>
+    private async Task WaitForSlowMembersAsync(CancellationToken cancellationToken)
+    {
+        Task patience = Task.Delay(SlowMember, clock.Underlying, cancellationToken);
+        for (Task moved = replica.NextMove(); replica.Read(AwaitsMember) && !patience.IsCompleted; moved = replica.NextMove())
+            await Task.WhenAny(moved, patience);
+
+        static bool AwaitsMember(LedgerMachine machine) => machine.State.IsActive(Feature.OpenNetwork)
+            && machine.CurrentCommittee.Members.Any(member => machine.FindNode(member.Node)!.LastSyncDone < machine.Epoch);
     }
 
     private async Task WaitForVoteAsync(ulong instantMs, CancellationToken cancellationToken)

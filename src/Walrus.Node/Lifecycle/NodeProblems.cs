@@ -61,7 +61,7 @@ internal sealed partial class NodeProblems(
             : null);
         Watch(new("node_idle") { Grace = TimeSpan.FromMinutes(1) }, () => replica.Read(machine => FindIdleness(machine, node)));
         Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
-            ? $"cannot confirm its shards, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
+            ? $"cannot send all its transactions, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
             : null);
         Watch(new("node_unproven"), () => replica.Read(CountUnproven) > 0
             ? $"has not proven {unproven} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."

@@ -26,7 +26,7 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
     [Fact]
     public async Task Costs_include_fees_and_senders_can_limit_them()
     {
-        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = LiveNetwork.Shards });
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = LiveNetwork.Shards, OpenNetwork = true });
         WalrusNetwork network = await StartChargingAsync(live);
         string wallet = await live.CreateWalletAsync();
         string file = _folder.Write("file", "pays a fee"u8.ToArray());
@@ -81,10 +81,8 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
     {
         WalrusNetwork network = await live.GetAsync();
         Dictionary<ObjectId, WalrusTestNode> nodes = network.Nodes.ToDictionary(static node => node.Id);
-        GovernedChange[] changes =
-            [new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), new GovernedChange.Activate(Feature.OpenNetwork)];
-        foreach (GovernedChange change in changes)
-            await JointVote.AdoptAsync([.. nodes.Keys], change, (node, command) => nodes[node].SubmitAsync(command));
+        GovernedChange change = new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1);
+        await JointVote.AdoptAsync([.. nodes.Keys], change, (node, command) => nodes[node].SubmitAsync(command));
         await network.Clock.AdvanceEpochsAsync(2);
         return network;
     }

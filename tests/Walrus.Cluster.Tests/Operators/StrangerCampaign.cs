@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Walrus.Client.Founding;
-using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;

@@ -83,7 +83,7 @@ public sealed class DutyTests
         TestLedger ledger = FeeBench.Open();
         ledger.Sync();
         SignedTransaction step = ledger.Sign(Make.Account(50), new VotingEnd());
-        Assert.Equal((Lane.Paid, Reason.EInsufficientBalance), (ledger.BidOf(step).Lane, ledger.Machine.FindRefusal(step.Transaction)));
+        Assert.Equal((Lane.Paid, null), (ledger.BidOf(step).Lane, ledger.Machine.FindRefusal(step.Transaction)));
         ledger.LeavesOut(Reason.EDutyFailed, step);
 
         ledger.NowMs += FeeBench.DayMs / 2;

@@ -140,16 +140,14 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void Renewals_wait_while_they_are_a_quarter_of_a_day_ahead_of_their_target()
+    public void An_extension_pays_like_others_while_renewals_are_far_ahead_of_their_target()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 1);
         SignedTransaction renewal = ledger.Sign(ledger.Developer, new ExtendBlob(blob.Id, 1));
         ledger.Machine.State.Fees.Excess.Value = new Excesses(0, 0, RenewalBytes: ledger.Machine.Fees.Units.TargetPerDay / 4);
-        ledger.NowMs += 1;
 
-        ledger.LeavesOut(Reason.EBlockFull, renewal);
-
+        Assert.Equal(Lane.Paid, ledger.BidOf(renewal).Lane);
         Assert.True(ledger.Outcome(renewal).Effects!.Status.IsOk);
     }
 

@@ -20,13 +20,6 @@ internal static class OpenLedger
 
     public static TestLedger Found(int nodes = 4, ushort shards = 100) => new(Make.Genesis(nodes, shards).With(Feature.OpenNetwork));
 
-    public static ChangeNodeProfile Statement(this TestLedger ledger, ObjectId node, string release)
-    {
-        NodeProfile profile = ledger.Machine.FindNode(node)!.Profile;
-        NodeMetadata metadata = profile.Metadata with { Extra = profile.Metadata.Extra.With(Release.ProfileKey, release) };
-        return new ChangeNodeProfile(node, profile with { Metadata = metadata });
-    }
-
     public static void State(this TestLedger ledger, string release, params int[] nodes)
     {
         foreach (int node in nodes)

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.StorageNodes;
-using Walrus.Consensus;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Checkpoints;
