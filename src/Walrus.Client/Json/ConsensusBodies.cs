@@ -13,7 +13,11 @@ namespace Walrus.Client.Json;
 /// <param name="DoubleVotes">For each node that has voted twice, the evidence from its latest such epoch.</param>
 internal sealed record ConsensusBody(
     ulong Height, int Round, string Proposer, bool IsStalled, int FewestToHalt, ConsensusMemberBody[] Members,
-    DecidedBlockBody[] RecentBlocks, DoubleVoteBody[] DoubleVotes);
+    DecidedBlockBody[] RecentBlocks, DoubleVoteBody[] DoubleVotes)
+{
+    /// <summary>How full this process's pool of waiting transactions is, in percent. A full one evicts the cheapest.</summary>
+    public int PoolPercent { get; init; }
+}
 
 /// <summary>A member's part in the recent blocks.</summary>
 /// <param name="Id">The node.</param>

@@ -1,12 +1,17 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Founding;
+using Walrus.Consensus;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
@@ -51,6 +56,53 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     [Fact]
     public async Task Blocks_come_at_the_pause_and_while_the_round_runs()
     {
+        ulong pause = await ReachRoundAsync();
+        Assert.True(_clock.GetUnixMilliseconds() < pause + 20_000);
+    }
+
+    [Fact]
+    public async Task A_block_is_fair_with_any_step_of_a_member_and_without_a_forged_one()
+    {
+        await ReachRoundAsync();
+        await _sequencer.DisposeAsync();
+        SignedTransaction shownHere = Reveal(node: 1, signer: 1, new Epoch(1)), shownThere = Reveal(node: 1, signer: 1, new Epoch(2));
+
+        Assert.False(IsFair(held: shownHere, proposed: []));
+        Assert.True(IsFair(held: shownHere, proposed: [shownThere]));
+        Assert.True(IsFair(held: Reveal(node: 1, signer: 2, new Epoch(1)), proposed: []));
+    }
+
+    private SignedTransaction Reveal(int node, int signer, Epoch expiry)
+    {
+        NetworkId network = NetworkId.Of(_founding.Genesis);
+        SignedMessage nonce =
+            SignedMessage.Sign(Keys.Protocol(NetworkFounder.NodeName(signer)), new Epoch(1), new ChallengeNonceMessage(network.Bytes, 0));
+        using Ed25519Account account = Keys.Account(NetworkFounder.NodeName(node));
+        RevealNonce reveal = new(Genesis.NodeId(network, node), new Epoch(1), Round: 0, nonce.Signature.Bytes);
+        return new TransactionBuilder().Add(reveal).Sign(network, account, nonce: 1, expiry);
+    }
+
+    /// <summary>What a node that has held a step for a second says to a block of round 0.</summary>
+    private bool IsFair(SignedTransaction held, SignedTransaction[] proposed)
+    {
+        FakeTimeProvider time = new();
+        TransactionPool pool = new(_replica, new NetworkClock(time), new LedgerSequencerOptions());
+        Assert.True(pool.AddForwarded(held));
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Block block = _replica.Execute(machine => machine.Prepare(proposed, machine.Head.Header.TimestampMs)).Produced.Block;
+        ProposerRotation rotation = ProposerRotation.Start(new ValidatorSet(1, [new Member(default, 1)]), 0);
+        HeightContext context = new(block.Header.Height, rotation, PreviousTimestampMs: 0, ClockOffsetMs: 0, SkewMs: 0);
+        HeightBlocks height = new(context, keys: null!, duringChallenge: true, _replica, pool, time);
+        Envelope envelope = new(block.Header.ComputeHash().ToDigest(), default, round: 0);
+        Candidate candidate = new(envelope, (long)block.Header.TimestampMs, BcsFormat.ToBytes(block));
+        Assert.True(height.IsValid(candidate));
+        return height.IsFair(candidate);
+    }
+
+    /// <summary>Returns when the round's pause began.</summary>
+    private async Task<ulong> ReachRoundAsync()
+    {
         await StoreAsync();
         for (int node = 0; node < Nodes; node++)
             await SubmitAsync(
@@ -61,7 +113,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         await _sequencer.AdvanceClockAsync(TimeSpan.FromMilliseconds(pause - _clock.GetUnixMilliseconds() - 200));
         ulong before = _replica.Read(static machine => machine.Head.Height);
         await WaitAsync(() => _replica.Read(machine => machine.RunningRound is not null && machine.Head.Height >= before + 2));
-        Assert.True(_clock.GetUnixMilliseconds() < pause + 20_000);
+        return pause;
     }
 
     private async Task WaitAsync(Func<bool> condition)

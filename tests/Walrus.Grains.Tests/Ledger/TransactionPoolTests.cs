@@ -188,6 +188,18 @@ public sealed class TransactionPoolTests : IAsyncLifetime
         Assert.Equal(Reason.EDutyFailed, (await Submit(twice.Sign(_writer.Machine.Network, Ann, 0, new Epoch(2)))).Refusal);
     }
 
+    [Fact]
+    public void A_proposer_takes_no_more_pairings_than_the_budget_of_a_block_holds()
+    {
+        TransactionBuilder costly = new();
+        for (int i = 0; i < 50; i++)
+            costly.Add(new SetNextBlsKey(default(ObjectId), Cast.KeyOf("any").PublicKey, new byte[96]));
+        foreach (ulong nonce in new ulong[] { 0, 1, 2 })
+            _pool.AddForwarded(costly.Sign(_writer.Machine.Network, Ann, nonce, new Epoch(2)));
+
+        Assert.Equal((3, 2), (_pool.SelectBlock(1 << 20).Count, _pool.SelectBlock(1 << 20, keepsBudget: true).Count));
+    }
+
     private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) => Sign(account, nonce, new BurnWal(amount));
 
     private SignedTransaction Sign(Ed25519Account account, ulong nonce, Command command, ulong? maxFee = null) =>

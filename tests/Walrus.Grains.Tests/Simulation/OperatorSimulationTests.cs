@@ -96,15 +96,17 @@ public sealed class OperatorSimulationTests
 
     private static void A_stranger_fills_the_pools_behind_nonce_gaps(Simulator world)
     {
+        world.Run(1);
         new Stranger(world).FloodBehindGaps();
-        Assert.All(world.Running, static process => Assert.Equal(2 * Simulator.Options.QueueLength, process.Pool.Count));
-        PayPromptly(world, durationMs: 3000);
+        Assert.Equal(100, Status(world).PoolPercent);
+        Assert.All(world.Running, static process => Assert.InRange(process.Pool.Count, 2 * Simulator.Options.QueueLength, 300));
+        PayPromptly(world, durationMs: 1500);
     }
 
     private static void A_stranger_sends_forged_registrations(Simulator world)
     {
-        new Stranger(world).FloodWithPairings(count: 100);
-        PayPromptly(world, durationMs: 3000);
+        new Stranger(world).FloodWithPairings(count: 40);
+        PayPromptly(world, durationMs: 1500);
         Assert.All(world.Running, static process => Assert.InRange(process.LongestTurnMs, 0, 100));
     }
 

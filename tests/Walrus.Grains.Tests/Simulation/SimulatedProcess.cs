@@ -47,7 +47,8 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         Pool = new TransactionPool(Replica, clock, Simulator.Options);
         _blocks = new CommitteeBlocks(_writer, Replica, Pool, clock);
         _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
-        Watch = new(Replica, new(parts, NullLogger<EvidenceLog>.Instance), _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
+        EvidenceLog evidence = new(parts, NullLogger<EvidenceLog>.Instance);
+        Watch = new(Replica, Pool, evidence, _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
         LocalVoters voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
         DecisionArchive archive = new(owner.Journal, Replica, clock);
         HeightKeeper heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);

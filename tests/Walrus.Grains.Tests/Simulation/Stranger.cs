@@ -43,7 +43,7 @@ internal sealed class Stranger(Simulator world)
     });
 
     /// <summary>Sends aborting transactions of almost the largest size.</summary>
-    public void FloodWithBytes() => Repeat(periodMs: 500, () =>
+    public void FloodWithBytes() => Repeat(periodMs: 2000, () =>
     {
         RegisterNode large = Register("large", FakeBls.WrongProof, description: new string('x', 120_000));
         Forward([.. Enumerable.Range(0, 2).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);

@@ -20,6 +20,7 @@ internal sealed partial class ConsensusWatch
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(10);
 
     private readonly LedgerReplica _replica;
+    private readonly TransactionPool _pool;
     private readonly EvidenceLog _evidence;
     private readonly HealthBoard _board;
     private readonly TimeProvider _time;
@@ -30,10 +31,11 @@ internal sealed partial class ConsensusWatch
     private long? _waitingSince;
 
     public ConsensusWatch(
-        LedgerReplica replica, EvidenceLog evidence, HealthBoard board, NetworkClock clock, IMeterFactory meters,
+        LedgerReplica replica, TransactionPool pool, EvidenceLog evidence, HealthBoard board, NetworkClock clock, IMeterFactory meters,
         ILogger<ConsensusWatch> logger)
     {
         (_replica, _evidence, _board, _time, _logger) = (replica, evidence, board, clock.Underlying, logger);
+        _pool = pool;
         Meter meter = meters.Create(WalrusTelemetry.Name);
         _proposed = meter.CreateCounter<long>("walrus.consensus.blocks", "{block}", "Decided blocks, by the member that proposed them.");
         _voted = meter.CreateCounter<long>("walrus.consensus.votes", "{vote}", "Votes in commit certificates, by member.");
@@ -44,10 +46,14 @@ internal sealed partial class ConsensusWatch
         meter.CreateObservableGauge(
             "walrus.consensus.halting_nodes", () => Measure(static round => FewestToHalt(round.Context.Validators)), "{node}",
             "The fewest nodes that together could halt the ledger.");
+        meter.CreateObservableGauge(
+            "walrus.consensus.pool_percent", () => Measure(_ => PoolPercent), unit: null, "How full the pool of waiting transactions is.");
     }
 
     /// <summary>For how long the next block has been due.</summary>
     public TimeSpan Waiting => _round?.WaitingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+
+    private int PoolPercent => (int)(100 * _pool.Fullness);
 
     /// <summary>The fewest nodes without which the others have no quorum.</summary>
     public static int FewestToHalt(ValidatorSet validators)
@@ -81,7 +87,10 @@ internal sealed partial class ConsensusWatch
         return new ConsensusBody(
             context.Height, round.Number, NameOf(machine, ProposerOf(context, round.Number)), round.IsStalled,
             FewestToHalt(context.Validators),
-            members, recent, [.. _evidence.All.Select(evidence => Describe(machine, evidence))]);
+            members, recent, [.. _evidence.All.Select(evidence => Describe(machine, evidence))])
+        {
+            PoolPercent = PoolPercent,
+        };
     });
 
     public void NoteRound(HeightBlocks height, IReadOnlyList<Voter> voters, bool hasWork)

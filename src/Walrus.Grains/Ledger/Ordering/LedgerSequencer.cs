@@ -29,6 +29,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     private readonly CommitteeBlocks _committee;
     private readonly CancellationTokenSource _stopping;
     private volatile IBlockSource _source;
+    private int _disposed;
 
     private LedgerSequencer(JournalWriter writer, SubmissionChecks checks, OwnBlocks own, CommitteeBlocks committee, ILogger logger)
     {
@@ -72,6 +73,8 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (Interlocked.Exchange(ref _disposed, 1) == 1)
+            return;
         await _stopping.CancelAsync();
         await Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _checks.CompleteAsync();
