@@ -78,7 +78,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         SignedMessage nonce =
             SignedMessage.Sign(Keys.Protocol(NetworkFounder.NodeName(signer)), new Epoch(1), new ChallengeNonceMessage(network.Bytes, 0));
         using Ed25519Account account = Keys.Account(NetworkFounder.NodeName(node));
-        RevealNonce reveal = new(Genesis.NodeId(network, node), new Epoch(1), Round: 0, nonce.Signature.Bytes);
+        RevealNonce reveal = new(Genesis.NodeId(network, node), new Epoch(1), Round: 0, nonce.Signature);
         return new TransactionBuilder().Add(reveal).Sign(network, account, nonce: 1, expiry);
     }
 

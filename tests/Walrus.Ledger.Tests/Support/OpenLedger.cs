@@ -2,11 +2,9 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
-using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Releases;
 using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
