@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
@@ -21,7 +22,10 @@ internal static class ConsensusEndpoints
 
     // An honest member has four requests in flight on a route, and a few more that it has abandoned.
     private const int PerMemberAtOnce = 8;
-    private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1);
+
+    // An answer has up to 3 MiB, and costs its asker nothing.
+    private const int ReadsAtOnce = 4;
+    private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1), ReadWait = TimeSpan.FromMilliseconds(100);
 
     public static void MapConsensusApi(this IEndpointRouteBuilder routes, LocalNode node, ConsensusInbox inbox, TimeProvider time)
     {
@@ -87,7 +91,16 @@ internal static class ConsensusEndpoints
                 await archive.WaitAsync(height, context.RequestAborted);
         }
 
-        await caller.Share.Reads.UseAsync(async () => await context.OctetsAsync(await archive.ServeAsync(height, context.RequestAborted)));
+        if (!await caller.Share.Reads.WaitAsync(ReadWait, context.RequestAborted))
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, "this node is busy; please try again later");
+        try
+        {
+            await context.OctetsAsync(await archive.ServeAsync(height, context.RequestAborted));
+        }
+        finally
+        {
+            caller.Share.Reads.Release();
+        }
     }
 
     private sealed record Caller(ConsensusInbox Inbox, PeerCredential? Member, Share Share);
@@ -103,7 +116,7 @@ internal static class ConsensusEndpoints
 
         public RequestSlots Forwards { get; } = new(requests);
 
-        public RequestSlots Reads { get; } = new(requests);
+        public SemaphoreSlim Reads { get; } = new(ReadsAtOnce);
 
         public RequestBodies Messages { get; } = new(new MemoryBudget(bytes, time), MemoryWait);
 

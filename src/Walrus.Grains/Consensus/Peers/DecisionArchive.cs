@@ -16,6 +16,9 @@ internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica repl
 
     private static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(2);
 
+    private readonly Lock _lock = new();
+    private (ulong From, ulong Head, Task<ReadOnlyMemory<byte>> Answer)? _last;
+
     private ulong Head => replica.Read(static machine => machine.Head.Height);
 
     /// <summary>Waits a moment for a decision, if it is the next one.</summary>
@@ -27,10 +30,35 @@ internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica repl
     }
 
     /// <summary>Encoded decisions from a height on; none if this process lacks the first, or one operator ordered it.</summary>
-    public async Task<ReadOnlyMemory<byte>> ServeAsync(ulong from, CancellationToken cancellationToken)
+    /// <remarks>All who have waited for a block ask for it at once, so they share the last answer.</remarks>
+    public Task<ReadOnlyMemory<byte>> ServeAsync(ulong from, CancellationToken cancellationToken)
+    {
+        ulong head = Head;
+        if (from == 0 || from > head)
+            return Task.FromResult(ReadOnlyMemory<byte>.Empty);
+        TaskCompletionSource<ReadOnlyMemory<byte>> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            if (_last is { Answer.IsFaulted: false } last && (last.From, last.Head) == (from, head))
+                return last.Answer.WaitAsync(cancellationToken);
+            _last = (from, head, answer.Task);
+        }
+
+        return ShareAsync(from, answer);
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ShareAsync(ulong from, TaskCompletionSource<ReadOnlyMemory<byte>> answer)
+    {
+        Task<ReadOnlyMemory<byte>> read = ReadAsync(from, CancellationToken.None);
+        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        answer.SetFromTask(read);
+        return await answer.Task;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(ulong from, CancellationToken cancellationToken)
     {
         BcsWriter writer = new();
-        if (from == 0 || from > Head || await FindPositionAsync(from, cancellationToken) is not { } position)
+        if (await FindPositionAsync(from, cancellationToken) is not { } position)
             return writer.Written;
         int count = 0;
         await foreach (JournalRecord record in journal.ReadAsync(position, cancellationToken))
