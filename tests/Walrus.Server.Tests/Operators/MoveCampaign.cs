@@ -1,3 +1,5 @@
+using Walrus.Testing;
+
 namespace Walrus.Server.Tests.Operators;
 
 [Suite(Suite.Operators)]
@@ -25,5 +27,21 @@ public sealed class MoveCampaign
         ulong height = founders[0].Height;
         await Until("the new operator has caught up", () => newcomer.Height >= height && !newcomer.Ledger.MayBeOutdated);
         Assert.Equal(bytes, await newcomer.ReadAsync(blob));
+    }
+
+    [Fact]
+    public async Task A_blob_is_carried_from_a_ledger_that_has_lost_a_third_into_a_new_network()
+    {
+        await using HostedOperators old = new(), fresh = new();
+        await old.FoundAsync(operators: 4, epoch: "1h");
+        var (blob, bytes) = await old.All[0].StoreAsync();
+        await Task.WhenAll(old.All[2..].Select(static each => each.WipeAsync()));
+        await fresh.FoundAsync(operators: 4, epoch: "1h");
+
+        byte[] saved = await old.All[0].ReadAsync(blob);
+        StoredBlob carried = await new WalrusTestClient(fresh.All[0].Server.Gateway).StoreAsync(saved);
+
+        Assert.Equal(blob, carried.BlobId);
+        Assert.Equal(bytes, await fresh.All[1].ReadAsync(blob));
     }
 }
