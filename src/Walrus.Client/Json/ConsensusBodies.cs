@@ -11,13 +11,10 @@ namespace Walrus.Client.Json;
 /// <param name="Members">The committee. The counts cover the recent blocks.</param>
 /// <param name="RecentBlocks">The last blocks that this process saw decided, newest first; at most 100.</param>
 /// <param name="DoubleVotes">For each node that has voted twice, the evidence from its latest such epoch.</param>
+/// <param name="PoolPercent">How full this process's pool of waiting transactions is. Release 1.0 does not say.</param>
 internal sealed record ConsensusBody(
     ulong Height, int Round, string Proposer, bool IsStalled, int FewestToHalt, ConsensusMemberBody[] Members,
-    DecidedBlockBody[] RecentBlocks, DoubleVoteBody[] DoubleVotes)
-{
-    /// <summary>How full this process's pool of waiting transactions is, in percent. A full one evicts the cheapest.</summary>
-    public int PoolPercent { get; init; }
-}
+    DecidedBlockBody[] RecentBlocks, DoubleVoteBody[] DoubleVotes, [AlwaysSent] int? PoolPercent = null);
 
 /// <summary>A member's part in the recent blocks.</summary>
 /// <param name="Id">The node.</param>

@@ -80,8 +80,9 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         ulong since = (await Operators[0].GetConsensusAsync()).Height;
         await _network.UntilAsync("the old release has proposed a block, and has taken one of the new", async () =>
         {
-            var blocks = (await old.GetConsensusAsync()).RecentBlocks;
-            string[] proposers = [.. from block in blocks where block.Height > since select block.Proposer];
+            ulong followed = (await old.Ledger.GetInfoAsync()).HeadHeight;
+            var blocks = (await Operators[0].GetConsensusAsync()).RecentBlocks;
+            string[] proposers = [.. from block in blocks where block.Height > since && block.Height <= followed select block.Proposer];
             return proposers.Contains(old.Name) && proposers.Any(name => name != old.Name);
         });
     }

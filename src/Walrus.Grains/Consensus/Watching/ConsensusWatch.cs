@@ -87,10 +87,7 @@ internal sealed partial class ConsensusWatch
         return new ConsensusBody(
             context.Height, round.Number, NameOf(machine, ProposerOf(context, round.Number)), round.IsStalled,
             FewestToHalt(context.Validators),
-            members, recent, [.. _evidence.All.Select(evidence => Describe(machine, evidence))])
-        {
-            PoolPercent = PoolPercent,
-        };
+            members, recent, [.. _evidence.All.Select(evidence => Describe(machine, evidence))], PoolPercent);
     });
 
     public void NoteRound(HeightBlocks height, IReadOnlyList<Voter> voters, bool hasWork)
