@@ -16,8 +16,7 @@ public sealed class MoveCampaign
 
         Array.ForEach(founders, static each => each.NodeUrl = new Uri($"https://127.0.0.1:{FreePorts.Take()}"));
         string peers = string.Join(',', founders.Select(static each => $"{each.Name}={each.NodeUrl}"));
-        await Task.WhenAll(founders.Select(each =>
-            each.StartAsync("--peers", peers, "--public-url", $"{each.NodeUrl}", "--node-port", $"{each.NodeUrl.Port}")));
+        await Task.WhenAll(founders.Select(each => each.StartAsync("--peers", peers, "--public-url", $"{each.NodeUrl}")));
         await Until("the ledger has the new addresses", () => founders[0].Ledger.Read(machine =>
             machine.Nodes().Select(static node => new Uri(node.Url)).ToHashSet().SetEquals(founders.Select(static each => each.NodeUrl))));
 
