@@ -13,6 +13,7 @@ using Walrus.Cli.Nodes;
 using Walrus.Cli.Objects;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Cli.Publishing;
 using Walrus.Cli.Quilts;
 using Walrus.Cli.S3;
 using Walrus.Cli.Scripting;
@@ -75,6 +76,12 @@ internal static class CommandLine
             ExtendCommand.Create(console),
             DeleteCommand.Create(console),
             S3Command.Create(console)),
+        new("Folders and sites",
+            new PublishCommand(console).Create(),
+            CollectionCommand.CreateDownload(console),
+            KeepCommand.Create(console),
+            CollectionCommand.Create(console),
+            SiteCommand.Create(console)),
         new("Many files in one blob",
             StoreQuiltCommand.Create(console),
             ReadQuiltCommand.Create(console),

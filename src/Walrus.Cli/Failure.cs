@@ -3,6 +3,7 @@ using Walrus.Core;
 using Walrus.Core.Parameters;
 using Walrus.Core.Platforms;
 using Walrus.Ledger.Errors;
+using Walrus.Sdk;
 
 namespace Walrus.Cli;
 
@@ -25,6 +26,7 @@ internal sealed record Failure(string Message, string Next)
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),
         InvalidDataException damaged => new Failure(damaged.Message, "Restore the file, or choose another one."),
+        FolderException folder => new Failure(folder.Message, folder.Advice),
         IOException { HResult: ExistsOnUnix or ExistsOnWindows } taken => new Failure(taken.Message, "Choose another name."),
         IOException io => new Failure(io.Message, "Check the path and the free space."),
         OutOfMemoryException => new Failure("There is not enough memory.", "Use fewer threads, or a machine with more memory."),

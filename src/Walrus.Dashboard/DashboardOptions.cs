@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.SignIn;
 
@@ -23,6 +24,13 @@ public sealed record DashboardOptions(int? GatewayPort)
 
     /// <summary>Null if the pages are open to all.</summary>
     internal SignInOptions? SignIn { get; init; }
+
+    /// <summary>Finds the origin of a collection or site, for a browser that reaches the gateway at this address.</summary>
+    internal Func<Uri, Bytes32, string?> FindOrigin { get; init; } = static (_, _) => null;
+
+    /// <summary>The address of a collection or site, whose route is <c>/v1/</c> and <paramref name="route"/>; null without a gateway.</summary>
+    internal string? FindSiteUrl(string address, Bytes32 id, string route) =>
+        GatewayUrl(address) is { } gateway ? FindOrigin(new Uri(gateway), id) ?? $"{gateway}/v1/{route}/" : null;
 
     /// <summary>
     /// Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.

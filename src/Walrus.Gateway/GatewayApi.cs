@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,6 +16,7 @@ using Walrus.Gateway.Administration;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Batching;
+using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Documents;
 using Walrus.Gateway.Http;
@@ -41,22 +43,42 @@ public static class GatewayApi
     public static IEndpointRouteBuilder MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services)
     {
         ArgumentNullException.ThrowIfNull(routes);
+        routes.MapWalrusGateway(services, CreateReaders(services));
+        return routes;
+    }
+
+    /// <summary>Sends requests for the origins of collections and sites past all routes. Call it before routing.</summary>
+    internal static void UseSiteOrigins(this IApplicationBuilder application, GatewayReaders readers, TimeSpan retryAfter) =>
+        application.MapWhen(readers.Collections.IsForOrigin, origin =>
+            origin.UseRetryAdvice(retryAfter).UseErrorAdvice().UseUnforeseenErrors().Run(readers.Collections.CreateOriginHandler()));
+
+    internal static GatewayReaders CreateReaders(IServiceProvider services)
+    {
         GatewayOptions options = services.GetRequiredService<GatewayOptions>();
-        IMeterFactory meters = services.GetRequiredService<IMeterFactory>();
         Blocklist? blocked = options.Reading.Blocklist is { } file
             ? new Blocklist(file, services.GetRequiredService<ILogger<Blocklist>>())
             : null;
-        MapPublisher(routes, services, options, meters, blocked);
-        MapAggregator(
-            routes, services, options, blocked,
-            new RequestTally(meters, "walrus.reads", "{read}", "Requests to read a blob, by what became of them."));
+        RequestTally reads = new(
+            services.GetRequiredService<IMeterFactory>(), "walrus.reads", "{read}", "Requests to read a blob, by what became of them.");
+        ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
+        Aggregator aggregator = CreateAggregator(services, options, blocked);
+        return new GatewayReaders(
+            blocked, aggregator, guard, ActivatorUtilities.CreateInstance<CollectionEndpoints>(services, aggregator, guard, options.Sites));
+    }
+
+    internal static void MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services, GatewayReaders readers)
+    {
+        GatewayOptions options = services.GetRequiredService<GatewayOptions>();
+        MapPublisher(routes, services, options, services.GetRequiredService<IMeterFactory>(), readers.Blocked);
+        AggregatorEndpoints.Map(routes, readers.Aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, options.Reading);
+        readers.Collections.Map(routes);
+        ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, options.Sites).Map(routes);
         routes.MapLedgerApi(services);
         routes.MapApiPage(GatewayDocument.Create);
         if (options.Development is { } account)
             ActivatorUtilities.CreateInstance<DevelopmentEndpoints>(services, account).Map(routes);
         if (options.AdminToken is { } token)
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
-        return routes;
     }
 
     internal static Aggregator CreateAggregator(IServiceProvider services, GatewayOptions options, Blocklist? blocked)
@@ -86,14 +108,6 @@ public static class GatewayApi
             services.GetRequiredService<NetworkClock>().Underlying,
             services.GetRequiredService<ILogger<Publisher>>(),
             blocked);
-    }
-
-    private static void MapAggregator(
-        IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Blocklist? blocked, RequestTally reads)
-    {
-        ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
-        AggregatorEndpoints.Map(
-            routes, CreateAggregator(services, options, blocked), services.GetRequiredService<ReadPayments>(), guard, options.Reading);
     }
 
     private static void MapPublisher(
@@ -129,6 +143,9 @@ public static class GatewayApi
         new RelayEndpoints(relay, intake).Map(routes, stores);
     }
 }
+
+/// <summary>What the gateway's routes and the origins of sites share: one limit on reads, and one set of caches.</summary>
+internal sealed record GatewayReaders(Blocklist? Blocked, Aggregator Aggregator, ReadGuard Guard, CollectionEndpoints Collections);
 
 /// <summary>The memory and the turns for encoding. Publisher, relay and S3 share them, so the limits hold for the whole process.</summary>
 /// <remarks>

@@ -29,6 +29,9 @@ public record GatewaySettings
 
     /// <summary>The proxies in front of the gateway, S3 and the dashboard.</summary>
     internal Http.TrustedProxies Proxies { get; init; } = Http.TrustedProxies.None;
+
+    /// <summary>The host names of collections and sites.</summary>
+    internal Websites.SiteHosts Sites { get; init; } = Websites.SiteHosts.Default;
 }
 
 /// <summary>A gateway's settings, with the keys and the folder that its process opened for it.</summary>

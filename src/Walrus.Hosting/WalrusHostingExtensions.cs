@@ -7,6 +7,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
+using Walrus.Gateway.Collections;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
@@ -144,6 +145,7 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(
             services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
         builder.Services.AddHostedService(static services => services.GetRequiredService<TranscriptKeeper>());
+        builder.Services.AddHostedService<KeptBlobRenewer>();
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();
         builder.Services.AddHostedService(static services => services.GetRequiredService<GatewayHost>());

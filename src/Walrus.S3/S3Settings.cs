@@ -7,6 +7,9 @@ namespace Walrus.S3;
 /// <summary>The operator's choices for the S3 interface. They travel whole from the command line to the code that uses them.</summary>
 public sealed record S3Settings
 {
+    /// <summary>Follows a bucket's name in the host of its website.</summary>
+    internal const string WebsiteLabel = ".s3-website";
+
     /// <summary>The largest value of <see cref="InlineBytes"/>. A file of this size fits into a blob of every network.</summary>
     public const int MaxInlineBytes = 256 << 10;
 

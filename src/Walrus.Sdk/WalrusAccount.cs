@@ -26,6 +26,9 @@ public sealed class WalrusAccount : IDisposable
         AccountKeyFile.Parse(TextFile.Read(path))
         ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
 
+    /// <summary>An account that takes over a key, and disposes it.</summary>
+    internal static WalrusAccount Of(Ed25519Account key) => new(key);
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -112,6 +112,29 @@ public sealed class WalrusAccountClient
         }
     }
 
+    /// <summary>Submits the commands of many items in order, in as few transactions as their limit allows.</summary>
+    internal async Task SubmitAllAsync<T>(
+        IEnumerable<T> items, Action<TransactionBuilder, T> add, int commandsPerItem, CancellationToken cancellationToken)
+    {
+        foreach (T[] some in items.Chunk(TransactionLimits.MaxCommands / commandsPerItem))
+        {
+            TransactionBuilder commands = new();
+            Array.ForEach(some, item => add(commands, item));
+            await SubmitAsync(commands, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Refuses work that the account could pay for only in part.</summary>
+    internal async Task RequireBalanceAsync(ulong frost, CancellationToken cancellationToken)
+    {
+        ulong balance = await GetBalanceAsync(cancellationToken).ConfigureAwait(false);
+        if (balance < frost)
+        {
+            InsufficientFundsException cause = new($"Account {Address} has {balance} FROST, but this needs about {frost}.");
+            throw new WalrusException(WalrusError.Refused, cause.Message, cause);
+        }
+    }
+
     /// <summary>Pays for a whole blob and keeps it in a temporary file, so that a seek does not pay again.</summary>
     internal async Task<Stream> BuyAsync(BlobId blob, CancellationToken cancellationToken)
     {

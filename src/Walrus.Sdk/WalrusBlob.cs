@@ -30,6 +30,9 @@ public sealed record WalrusBlob(BlobId BlobId, ObjectId? ObjectId, long Size, Ep
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresOn { get; init; }
 
+    /// <summary>What a gateway reported to have paid for the store that returned it, in FROST.</summary>
+    internal ulong? Cost { get; init; }
+
     /// <inheritdoc/>
     public bool Equals(WalrusBlob? other) =>
         other is not null && (BlobId, ObjectId, Size, EndEpoch) == (other.BlobId, other.ObjectId, other.Size, other.EndEpoch);

@@ -96,24 +96,52 @@ public sealed partial class WalrusClient
         return new BlobLifetime(end, state.Epoch, state.IsPermanent) { ExpiresOn = calendar.StartOf(end) };
     }
 
+    /// <summary>Opens a blob as it is stored, even if the client encrypts.</summary>
+    internal Task<Stream> OpenStoredAsync(BlobId blob, CancellationToken cancellationToken) =>
+        OpenStoredAsync(blob, null, $"/v1/blobs/{blob}", cancellationToken);
+
+    /// <summary>Reads stored bytes from an offset, and fetches no others.</summary>
+    internal async Task ReadRangeAsync(BlobId blob, long offset, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        long end = offset + destination.Length;
+        using Stream content = await OpenOrBuyAsync(blob, DownloadAsync, offset, cancellationToken).ConfigureAwait(false);
+        if (content.Length < end)
+            throw new WalrusException(WalrusError.VerificationFailed, $"Blob {blob} is shorter than its collection says.");
+        await content.ReadExactlyAsync(destination, cancellationToken).ConfigureAwait(false);
+
+        Task<Download> DownloadAsync(long from, CancellationToken limit) =>
+            _verified?.DownloadAsync(blob, null, from, end, limit) ?? Download.RequestAsync(_gateway, $"/v1/blobs/{blob}", from, end, limit);
+    }
+
     private async Task<Stream> OpenReadAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
     {
-        using Activity? activity = Activities.StartActivity("walrus open")?.SetTag("walrus.blob", blob.ToString());
-        bool canBuy = _verified is null && _account is not null && file is null;
-        Stream content;
-        try
-        {
-            content = await BlobStream.OpenAsync(_gateway, DownloadAsync, cancellationToken).ConfigureAwait(false);
-        }
-        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && canBuy)
-        {
-            content = await Account.BuyAsync(blob, cancellationToken).ConfigureAwait(false);
-        }
-
+        Stream content = await OpenStoredAsync(blob, file, path, cancellationToken).ConfigureAwait(false);
         return _options.Encryption is { } key ? await key.DecryptAsync(content, cancellationToken).ConfigureAwait(false) : content;
+    }
+
+    private async Task<Stream> OpenStoredAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
+    {
+        using Activity? activity = Activities.StartActivity("walrus open")?.SetTag("walrus.blob", blob.ToString());
+        return await OpenOrBuyAsync(file is null ? blob : null, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);
 
         Task<Download> DownloadAsync(long offset, CancellationToken limit) =>
-            _verified?.DownloadAsync(blob, file, offset, limit) ?? Download.RequestAsync(_gateway, path, offset, limit);
+            _verified?.DownloadAsync(blob, file, offset, end: null, limit) ?? Download.RequestAsync(_gateway, path, offset, end: null, limit);
+    }
+
+    /// <summary>Where reads cost, the account buys the blob, if one is named.</summary>
+    private async Task<Stream> OpenOrBuyAsync(
+        BlobId? blob, Func<long, CancellationToken, Task<Download>> download, long position, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await BlobStream.OpenAsync(_gateway, download, position, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && _verified is null && _account is not null && blob is not null)
+        {
+            Stream bought = await _account.BuyAsync(blob.Value, cancellationToken).ConfigureAwait(false);
+            bought.Position = position;
+            return bought;
+        }
     }
 
     private async Task<AvailabilityStatement> GetStateAsync(BlobId blob, CancellationToken cancellationToken)
@@ -125,7 +153,7 @@ public sealed partial class WalrusClient
             _verified?.ProveAsync(blob, limit) ?? _gateway.Ledger.GetProofAsync(blob, new Epoch(uint.MaxValue), 0, limit);
     }
 
-    private static async Task<byte[]> ToArrayAsync(Task<Stream> opening, CancellationToken cancellationToken)
+    internal static async Task<byte[]> ToArrayAsync(Task<Stream> opening, CancellationToken cancellationToken)
     {
         using Stream content = await opening.ConfigureAwait(false);
         if (content.Length > Array.MaxLength)

@@ -11,6 +11,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Proofs;
+using Walrus.Ledger.Publishing;
 using Walrus.Sdk;
 
 namespace Walrus;
@@ -70,7 +71,8 @@ public sealed partial class WalrusClient
         PublisherUpload upload = new(source, order)
         {
             IdempotencyKey = key,
-            IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1,
+            // A collection resumes by whole packs, which saves the gateway a copy of each on its disk.
+            IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1 && order.File.ContentType != PublishedObjects.PartType,
             Progress = new UploadProgress(_options.Progress, source.Length),
         };
         try
@@ -97,7 +99,7 @@ public sealed partial class WalrusClient
             NetworkDetails? network = _verified is null ? await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false) : null;
             NetworkLimits limits = _verified?.Limits ?? LimitsOf(network!);
             StoreOrder order = OrderOf(options, fileName, limits);
-            using UploadBuffers buffers = new(limits.Encoding, _options.Encryption, key);
+            using UploadBuffers buffers = new(limits.Encoding, options.IsVerbatim ? null : _options.Encryption, key);
             Store store = new(await open(buffers, limits.Encoding).ConfigureAwait(false), order, options, key, limits);
             WalrusBlob blob = _verified is null
                 ? await StoreAtGatewayAsync(store, EpochCalendar.Of(network!), cancellationToken).ConfigureAwait(false)
@@ -122,7 +124,8 @@ public sealed partial class WalrusClient
         FileHeaders file = receipt.Object is null ? FileHeaders.None : store.Order.File;
         if (earlier is { } id)
             file = store.MayBeRepeat ? await GetFirstHeadersAsync(id, cancellationToken).ConfigureAwait(false) : store.Order.File;
-        return new WalrusBlob(receipt.BlobId, receipt.Object ?? earlier, store.Source.Length, receipt.EndEpoch).With(file, calendar);
+        return new WalrusBlob(receipt.BlobId, receipt.Object ?? earlier, store.Source.Length, receipt.EndEpoch) { Cost = receipt.Cost }
+            .With(file, calendar);
     }
 
     private async Task<WalrusBlob> StoreVerifiedAsync(Store store, VerifiedNetwork network, CancellationToken cancellationToken)
@@ -175,7 +178,7 @@ public sealed partial class WalrusClient
         receipt.Answer.TryGetProperty("alreadyCertified", out JsonElement copy) && copy.ValueKind == JsonValueKind.Object
         && copy.TryGetProperty("object", out JsonElement name) && ObjectId.TryParse(name.ToString(), out ObjectId id) ? id : null;
 
-    private static void Validate(StoreOptions options)
+    internal static void Validate(StoreOptions options)
     {
         string? problem = options switch
         {
@@ -191,16 +194,19 @@ public sealed partial class WalrusClient
             throw new ArgumentException(problem, nameof(options));
     }
 
-    private static NetworkLimits LimitsOf(NetworkDetails network) =>
+    internal static NetworkLimits LimitsOf(NetworkDetails network) =>
         network.Info.Shards is >= RedStuffParameters.MinShards and <= RedStuffParameters.MaxShards
             ? new NetworkLimits(new RedStuffParameters(network.Info.Shards), network.EpochDuration, network.Info.MaxEpochsAhead)
             : throw new WalrusException(
                 WalrusError.VerificationFailed, $"The gateway reports {network.Info.Shards} shards, which no network has.");
 
+    /// <summary>The current epoch may be about to end, so it does not count towards the default lifetime.</summary>
+    internal static uint UsualEpochs(TimeSpan epoch, uint maxEpochs) =>
+        (uint)Math.Min(1 + Math.Ceiling(StoreOrder.UsualLifetime / epoch), maxEpochs);
+
     private StoreOrder OrderOf(StoreOptions options, string? fileName, NetworkLimits limits)
     {
-        // The current epoch may be about to end, so it does not count towards the default lifetime.
-        uint epochs = options.Epochs ?? (uint)Math.Min(1 + Math.Ceiling(StoreOrder.UsualLifetime / limits.EpochDuration), limits.MaxEpochs);
+        uint epochs = options.Epochs ?? UsualEpochs(limits.EpochDuration, limits.MaxEpochs);
         if (epochs < 1 || epochs > limits.MaxEpochs)
             throw new WalrusException(WalrusError.Refused, $"This network stores blobs for 1 to {limits.MaxEpochs} epochs, not {epochs}.");
         FileHeaders given = new(options.Name, options.ContentType);

@@ -60,7 +60,16 @@ public sealed partial class WalrusClient : IDisposable
         }
 
         _account = options.Account is { } account ? new WalrusAccountClient(_gateway, _verified, account) : null;
+        ClientParts parts = new(this, _gateway, _verified, _account);
+        Collections = new WalrusCollectionClient(parts);
+        Sites = new WalrusSiteClient(parts);
     }
+
+    /// <summary>Publishes folders under one id, and reads, extends, keeps and deletes them.</summary>
+    public WalrusCollectionClient Collections { get; }
+
+    /// <summary>Gives collections stable addresses.</summary>
+    public WalrusSiteClient Sites { get; }
 
     /// <summary>Lists, extends and deletes the blobs of <see cref="WalrusClientOptions.Account"/>.</summary>
     /// <exception cref="InvalidOperationException">The options have no account.</exception>
@@ -107,3 +116,6 @@ public sealed partial class WalrusClient : IDisposable
     private static HttpClient CreateHttp(Uri gateway) =>
         new(new ProxyBlame { InnerHandler = CreateSockets() }) { BaseAddress = gateway, Timeout = Timeout.InfiniteTimeSpan };
 }
+
+/// <summary>What the clients for collections and sites use of their <see cref="WalrusClient"/>.</summary>
+internal sealed record ClientParts(WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account);

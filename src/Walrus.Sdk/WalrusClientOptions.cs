@@ -86,6 +86,9 @@ public sealed record StoreOptions
     /// The retries within one call need no key.
     /// </summary>
     public string? IdempotencyKey { get; init; }
+
+    /// <summary>Stores the bytes as they are, even if the client encrypts.</summary>
+    internal bool IsVerbatim { get; init; }
 }
 
 /// <summary>The progress of an upload or a read.</summary>

@@ -1,10 +1,12 @@
 using System.Net;
 using Walrus.Cli.Options;
+using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Storing;
 using Walrus.Ledger.Errors;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Network;
 
@@ -17,6 +19,10 @@ internal static class NetworkFailure
     /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
+        WalrusException { InnerException: InvalidManifestException } invalid =>
+            new(invalid.Message, "Check the id, or choose another gateway with --url."),
+        WalrusException { InnerException: InsufficientFundsException } poor =>
+            new(poor.Message, "Nothing was spent. Add WAL to the account; on a development network, `walrus get-wal` does that."),
         WalrusException { Error: WalrusError.VerificationFailed or WalrusError.StaleState } untrusted =>
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Walrus.Cli.Output;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
+using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Storing;
 
@@ -49,28 +50,32 @@ internal static partial class SecretFiles
         }
     }
 
+    /// <exception cref="CommandFailedException">A path is given.</exception>
+    public static void RequireNone(string[] secret)
+    {
+        if (secret.Length == 0)
+            return;
+        string named = string.Join(", ", secret.Take(MaxNamed).Select(static path => $"'{path}'"));
+        string more = secret.Length > MaxNamed ? $" and {secret.Length - MaxNamed} more" : "";
+        throw new CommandFailedException(
+            $"Anyone can read what is stored, and there are secret keys in {named}{more}.",
+            $"Nothing was stored. Leave these files out, or publish them with {Override}.");
+    }
+
     private static void Check(InputFiles files, CommandConsole console)
     {
-        string[] secret = [.. files.All.Where(static file => IsSecret(file.Source)).Select(static file => $"'{file.Path}'")];
-        if (secret.Length > 0)
-        {
-            string more = secret.Length > MaxNamed ? $" and {secret.Length - MaxNamed} more" : "";
-            throw new CommandFailedException(
-                $"Anyone can read what is stored, and there are secret keys in {string.Join(", ", secret.Take(MaxNamed))}{more}.",
-                $"Nothing was stored. Leave these files out, or publish them with {Override}.");
-        }
-
+        RequireNone([.. files.All.Where(static file => IsSecret(file.Source)).Select(static file => file.Path)]);
         foreach (string path in files.All.Select(static file => FindSuspect(file.Path)).OfType<string>().Distinct())
             console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
     }
 
-    private static bool IsSecret(IBlobSource content)
+    public static bool IsSecret(IBlobSource content)
     {
         byte[] start = ReadSample(content, 0);
         if (start.AsSpan().StartsWith("PK"u8))
             return IsBackup(content);
         string text = TextFile.Decode(start).Trim();
-        return IsKey(text) || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
+        return IsKey(text) || AccountKeyFile.Parse(text) is not null || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
     }
 
     private static bool IsKey(string text)

@@ -57,5 +57,9 @@ internal sealed class UploadTokens
     }
 
     /// <summary>The token for the next file; the last one again when there are no more, and null without any.</summary>
-    public string? Next() => _tokens.Count > 1 ? _tokens.Dequeue() : _tokens.FirstOrDefault();
+    public string? Next()
+    {
+        lock (_tokens)
+            return _tokens.Count > 1 ? _tokens.Dequeue() : _tokens.FirstOrDefault();
+    }
 }

@@ -164,4 +164,8 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(StakingBody))]
 [JsonSerializable(typeof(ConsensusBody))]
 [JsonSerializable(typeof(QuiltPatchBody[]))]
+[JsonSerializable(typeof(HoldingsBody))]
+[JsonSerializable(typeof(ObjectPageBody))]
+[JsonSerializable(typeof(OriginBody))]
+[JsonSerializable(typeof(ListingBody))]
 internal sealed partial class ApiJsonContext : JsonSerializerContext;

@@ -67,6 +67,19 @@ public static class FileTypes
         [".webm"] = "video/webm",
         [".ogv"] = "video/ogg",
         [".mov"] = "video/quicktime",
+
+        // Games.
+        [".glb"] = "model/gltf-binary",
+        [".gltf"] = "model/gltf+json",
+        [".usdz"] = "model/vnd.usdz+zip",
+        [".ktx"] = "image/ktx",
+        [".ktx2"] = "image/ktx2",
+
+        // Datasets.
+        [".parquet"] = "application/vnd.apache.parquet",
+        [".arrow"] = "application/vnd.apache.arrow.file",
+        [".jsonl"] = "application/jsonl",
+        [".tsv"] = "text/tab-separated-values; charset=utf-8",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The type of a file of this name, or null if the name does not say.</summary>

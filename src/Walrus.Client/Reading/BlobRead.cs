@@ -61,6 +61,9 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
+    /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
+    internal IBlobSource? Rebuilt => _rebuilt;
+
     /// <summary>Copies the bytes.</summary>
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
     /// <exception cref="InconsistentBlobException">The blob turned out to be inconsistent.</exception>

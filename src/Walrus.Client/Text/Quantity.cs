@@ -6,7 +6,10 @@ namespace Walrus.Client.Text;
 public static class Quantity
 {
     private static readonly (string Unit, long Milliseconds)[] Durations =
-        [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
+    [
+        ("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000),
+        ("w", 604_800_000), ("mo", 2_629_800_000), ("y", 31_557_600_000),
+    ];
 
     private static readonly (string Unit, long Bytes)[] Sizes =
     [
@@ -14,11 +17,11 @@ public static class Quantity
         ("KB", 1000), ("MB", 1_000_000), ("GB", 1_000_000_000), ("TB", 1_000_000_000_000), ("B", 1), ("", 1),
     ];
 
-    /// <summary>Reads a duration: <c>500ms</c>, <c>60s</c>, <c>5m</c>, <c>1h</c>, <c>14d</c>.</summary>
+    /// <summary>Reads a duration: <c>500ms</c>, <c>60s</c>, <c>5m</c>, <c>1h</c>, <c>14d</c>, <c>2w</c>, <c>6mo</c>, <c>5y</c>.</summary>
     public static bool TryParseDuration(string text, out TimeSpan duration)
     {
-        bool ok = TryParse(text, Durations, out long milliseconds);
-        duration = TimeSpan.FromMilliseconds(milliseconds);
+        bool ok = TryParse(text, Durations, out long milliseconds) && milliseconds < TimeSpan.MaxValue.TotalMilliseconds;
+        duration = TimeSpan.FromMilliseconds(ok ? milliseconds : 0);
         return ok;
     }
 

@@ -1,4 +1,5 @@
 using Walrus.Client.Buffers;
+using Walrus.Client.Collections;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -59,6 +60,35 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
+    /// <summary>Some entries of a collection's folder, from a name on.</summary>
+    internal async Task<CollectionFolder> ListFolderAsync(BlobId id, string folder, string from, int count, CancellationToken cancellationToken)
+    {
+        try
+        {
+            VerifiedBlobMetadata metadata = await FindAsync(id, cancellationToken);
+            byte[] root = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.MaxBytes + 1), cancellationToken);
+            Manifest collection = new(id, ManifestRoot.Parse(root), FetchAsync, new PageCache(bytes: 0));
+            return new CollectionFolder(collection, await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken));
+        }
+        catch (Exception refusal) when (IsRefusal(refusal) || refusal is InvalidManifestException)
+        {
+            return new CollectionFolder(null, [], refusal.Message);
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
+    {
+        var fetched = new ReadOnlyMemory<byte>[chunks.Count];
+        foreach ((int index, Chunk chunk) in chunks.Index())
+        {
+            VerifiedBlobMetadata metadata = await FindAsync(chunk.Blob, cancellationToken);
+            ManifestRoot.Require(chunk.End <= metadata.UnencodedLength, $"blob {chunk.Blob} is shorter than listed");
+            fetched[index] = await ReadAsync(metadata, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
+        }
+
+        return fetched;
+    }
+
     private async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         (bool isCertified, ulong price) = replica.Read(machine => (machine.IsCertified(blob), machine.Prices.Read));
@@ -69,12 +99,15 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         return await reader.ReadMetadataAsync(blob, committees.For(blob), cancellationToken);
     }
 
-    private async Task<byte[]> ReadAsync(VerifiedBlobMetadata metadata, long length, CancellationToken cancellationToken)
+    private Task<byte[]> ReadAsync(VerifiedBlobMetadata metadata, long length, CancellationToken cancellationToken) =>
+        ReadAsync(metadata, new ByteRange(0, length), cancellationToken);
+
+    private async Task<byte[]> ReadAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
         await using BlobRead read = await reader.OpenAsync(
-            metadata, committees.For(metadata.BlobId), new ByteRange(0, length), ConsistencyCheck.Default, cancellationToken);
-        using MemoryStream bytes = new((int)length);
+            metadata, committees.For(metadata.BlobId), range, ConsistencyCheck.Default, cancellationToken);
+        using MemoryStream bytes = new((int)range.Length);
         await read.CopyToAsync(bytes, cancellationToken);
         return bytes.ToArray();
     }
@@ -115,3 +148,6 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
 
     private sealed class UnreadableException(string message) : Exception(message);
 }
+
+/// <summary>Entries of a collection's folder, or else why it cannot be shown.</summary>
+internal sealed record CollectionFolder(Manifest? Collection, FolderEntry[] Entries, string? Problem = null);

@@ -39,6 +39,7 @@ internal sealed class SignInGate(SignInOptions options)
         {
             session.DataProtectionProvider = keys.Provider;
             session.Cookie.Name = keys.CookieName;
+            session.CookieManager = new HostCookies(alwaysUsesTls: options.PublicUrl?.Scheme == Uri.UriSchemeHttps);
             (session.ExpireTimeSpan, session.SlidingExpiration) = (SessionLength, false);
             Restrict(session.Cookie, options);
         });

@@ -14,8 +14,10 @@ public sealed class EpochCalendar(NetworkMoment moment)
     // While shards are moved, the time of the epoch has not started.
     private DateTimeOffset End => moment.Ledger.Status.EndMs is { } end ? Words.At(end) : moment.Now + Length;
 
-    /// <summary>When an epoch begins, or began; null when that is too long ago to be known.</summary>
-    public DateTimeOffset? BeginOf(uint epoch) => epoch > Now ? End + (epoch - Now - 1) * Length : moment.History.Find(epoch - 1)?.Ended;
+    /// <summary>When an epoch begins, or began; null when that is too long ago to be known, or beyond the year 9999.</summary>
+    public DateTimeOffset? BeginOf(uint epoch) => epoch <= Now ? moment.History.Find(epoch - 1)?.Ended
+        : epoch - Now - 1 < (DateTimeOffset.MaxValue - End) / Length ? End + (epoch - Now - 1) * Length
+        : null;
 
     /// <summary>Epochs that a file is kept for by default, this one included: seven days, or as long as the network allows.</summary>
     public uint UsualEpochs =>

@@ -65,6 +65,10 @@ internal sealed class Aggregator(
         return FindObject(id);
     }
 
+    /// <summary>For bytes from a cache: they too would help a node through its storage challenge.</summary>
+    /// <exception cref="ReadsPausedException">The challenge lasts more than ten seconds.</exception>
+    public ValueTask WaitForChallengeAsync(BlobId blob, CancellationToken cancellationToken) => pause.WaitAsync(blob, cancellationToken);
+
     /// <summary>Starts a read of the blob, or of a part of it.</summary>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
     public async Task<BlobRead> OpenAsync(

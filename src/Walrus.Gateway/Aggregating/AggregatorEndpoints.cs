@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
+using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.Reading;
@@ -96,6 +97,7 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
         InconsistentBlobException or InconsistentSliverException => Refusals.BlobNotFound(failure.Message),
         BlobUnavailableException => new(ErrorStatus.Unavailable, "BLOB_UNAVAILABLE", failure.Message),
         InvalidQuiltException => new(ErrorStatus.InvalidArgument, "NOT_A_QUILT", failure.Message),
+        InvalidManifestException => new(ErrorStatus.InvalidArgument, "INVALID_COLLECTION", failure.Message),
         ReadsPausedException => new(ErrorStatus.Unavailable, "READS_PAUSED", failure.Message),
         _ => null,
     };

@@ -20,6 +20,28 @@ internal static class LedgerCalls
         Content.Bytes,
     ];
 
+    private static readonly Parameter[] OwnersPage =
+    [
+        Parameter.Query("owner", "Only the objects of this account.", example: Values.Address),
+        Parameter.Query("after", "Object id behind which the page begins."),
+        Parameter.Query("limit", "Objects of a page.", PageSize),
+    ];
+
+    public static ImmutableArray<Operation> OfCollections { get; } =
+    [
+        .. Read("/v1/collections", "listCollections", "List the roots of collections",
+            OwnersPage, Found("A page of blob objects.", Content.Json("ObjectPage"))),
+        .. Read("/v1/sites", "listSites", "List sites", OwnersPage, Found("A page of blob objects.", Content.Json("ObjectPage"))),
+        .. Read("/v1/origins/{id}", "getOrigin", "The best address of a collection or site",
+            [Parameter.InPath("id", "A collection's or a site's id.", Values.BlobId)], Found("Its URL.", Content.Json("Origin"))),
+        .. Read("/v1/holdings", "getHoldings", "Who holds some blobs, and for how long",
+            [
+                Parameter.Query("blobs", "Up to 100 blob ids, with commas between.", example: Values.BlobId).Required(),
+                Parameter.Query("owner", "The account whose objects are listed.", example: Values.Address),
+            ],
+            Found("One entry for each blob, in order.", Content.Json("Holdings"))),
+    ];
+
     public static ImmutableArray<Operation> All { get; } =
     [
         .. Read(

@@ -115,6 +115,30 @@ internal static class ReadingCalls
         },
     ];
 
+    public static ImmutableArray<Operation> OfCollections { get; } =
+    [
+        .. ReadFile(
+            "/v1/collections/{collection_id}/{path}", "readCollectionFile", "Read a file or a folder of a collection",
+            Parameter.InPath("collection_id", "The collection's id.", Values.BlobId)),
+        .. ReadFile(
+            "/v1/sites/{site_id}/{path}", "readSiteFile", "Read a file or a folder of a site",
+            Parameter.InPath("site_id", "The site's id.", Values.ObjectId)),
+    ];
+
+    private static Operation[] ReadFile(string path, string id, string summary, Parameter owner) => Read(
+        path, id, summary,
+        [owner, Parameter.InPath("path", "The file's path, percent-encoded. A folder's is empty or ends in a slash.", "css/site.css"), Range],
+        [
+            new(200, "The file; or a folder's index.html or listing. The listing is JSON if Accept asks for that.", Content.Anything)
+            {
+                Headers = [new AnswerHeader("ETag", "A file's SHA-256 in hex.", IsAlwaysThere: false)],
+            },
+            new(302, "The path is a folder, and lacks its last slash."),
+            new(400, "The id does not parse (text), or the blob is not a valid collection.", Content.Text, Content.Error),
+            new(404, "There is no such collection, site or file.", Content.Error),
+            .. Ranges,
+        ]);
+
     /// <summary>A read, which costs what the network asks, and its <c>HEAD</c>, which is free.</summary>
     private static Operation[] Read(string path, string id, string summary, Parameter[] parameters, Answer[] own, string? headId = null)
     {

@@ -41,17 +41,30 @@ internal static class PathReader
             : throw RefusalException.Malformed(
                 $"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
-    /// <summary>
-    /// The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c> for its slashes, and
-    /// decoded once: the server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.
-    /// </summary>
+    /// <summary>What follows a prefix in the path, decoded once.</summary>
+    public static string RestOfPath(this HttpContext http, string prefix)
+    {
+        string path = SentPath(http);
+        int start = path.IndexOf(prefix, StringComparison.OrdinalIgnoreCase);
+        return start >= 0
+            ? Uri.UnescapeDataString(path[(start + prefix.Length)..])
+            : throw RefusalException.Malformed($"the path must start with {prefix}");
+    }
+
+    /// <summary>The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c>.</summary>
     public static (BlobId Quilt, string Identifier) QuiltFile(this HttpContext http)
     {
-        string sent = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
-        // Servers in memory have no request line.
-        string path = (sent.Length > 0 ? sent : http.Request.Path.ToUriComponent()).Split('?')[0];
+        string path = SentPath(http);
         string[] parts = path[(path.IndexOf(QuiltFiles, StringComparison.Ordinal) + QuiltFiles.Length)..].TrimEnd('/').Split('/', 2);
         return (ParseBlobId(Uri.UnescapeDataString(parts[0])), parts.Length == 1 ? "" : Uri.UnescapeDataString(parts[1]));
+    }
+
+    /// <summary>The server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.</summary>
+    private static string SentPath(HttpContext http)
+    {
+        string sent = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        // Servers in memory have no request line, and a proxy may send a whole URL.
+        return (sent is ['/', ..] ? sent : http.Request.Path.ToUriComponent()).Split('?')[0];
     }
 
     private static string? Segment(HttpContext http, string name) => (string?)http.Request.RouteValues[name];

@@ -104,7 +104,7 @@ internal static class LedgerJson
         member.Node, node?.Name, node?.Url, member.Key.Bytes.ToArray(), [.. member.Shards.Select(static shard => shard.Value)],
         machine.StakeOf(member.Node), node is { NetworkKey.IsEmpty: false } ? node.NetworkKey.ToArray() : null);
 
-    private static BlobObjectBody Of(BlobObject blob) => new(
+    public static BlobObjectBody Of(BlobObject blob) => new(
         TypeOf(blob.GetType()), blob.Id, blob.Owner, blob.BlobId, blob.Size, blob.EncodingType.ToString(),
         blob.RegisteredEpoch.Value, blob.CertifiedEpoch?.Value,
         blob.Deletable,

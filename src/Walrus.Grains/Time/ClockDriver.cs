@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
@@ -23,7 +24,7 @@ public sealed class ClockDriver(
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
-    internal Func<CancellationToken, Task>? AfterStep { get; set; }
+    internal ConcurrentQueue<Func<CancellationToken, Task>> AfterStep { get; } = new();
 
     /// <summary>The clock stops for it at the end of a challenge, because nodes show their answers only until the epoch ends.</summary>
     internal TranscriptKeeper? Transcripts { get; set; }
@@ -122,7 +123,7 @@ public sealed class ClockDriver(
             await MoveToAsync(target, cancellationToken);
         }
 
-        if (AfterStep is { } follow)
+        foreach (Func<CancellationToken, Task> follow in AfterStep)
             await follow(cancellationToken);
     }
 

@@ -7,7 +7,9 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Dashboard;
+using Walrus.Gateway;
 using Walrus.Gateway.Http;
+using Walrus.Gateway.Websites;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
@@ -15,6 +17,7 @@ using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
+using Walrus.S3;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Dashboard;
@@ -68,14 +71,24 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     /// <summary>Builds the web application on another thread. That needs no ledger, so it can overlap with the silo's start.</summary>
     internal Task<WebApplication> PrepareAsync() => _prepared ??= Task.Run(() => Build(parts.Endpoint));
 
+    /// <summary>Browsers share cookies between the ports of a host, so a stored page could set those of a dashboard under its name.</summary>
+    private static bool IsOfSite(SiteHosts sites, string host) =>
+        sites.IsOrigin(host, out _) || host.Contains($"{S3Settings.WebsiteLabel}.", StringComparison.OrdinalIgnoreCase);
+
+    private static Task RefuseSiteHostAsync(HttpContext http) => Results
+        .Text("This host name belongs to a site. Open the dashboard under another one.", statusCode: StatusCodes.Status421MisdirectedRequest)
+        .ExecuteAsync(http);
+
     private WebApplication Build(IPEndPoint endpoint)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.AddListenerDefaults(services);
         ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
+        SiteHosts sites = services.GetService<GatewayOptions>()?.Sites ?? SiteHosts.Default;
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
             GatewayPort = parts.GatewayPort,
+            FindOrigin = sites.FindUrl,
             S3 = parts.Options.S3 with
             {
                 FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,
@@ -91,6 +104,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         });
         WebApplication application = builder.Build();
         services.GetService<TrustedProxies>()?.Use(application);
+        application.Use((http, next) => IsOfSite(sites, http.Request.Host.Host) ? RefuseSiteHostAsync(http) : next(http));
         IEndpointRouteBuilder routes = application.MapDefaultEndpoints().MapWalrusDashboard();
         // Finding the pages is most of the work, and would otherwise be left to the start.
         foreach (EndpointDataSource source in routes.DataSources)

@@ -79,6 +79,8 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         listener.Configure(builder.WebHost);
         _application = builder.Build();
         services.GetService<TrustedProxies>()?.Use(_application);
+        GatewayReaders readers = GatewayApi.CreateReaders(services);
+        _application.UseSiteOrigins(readers, limits.RetryAfter);
         _application.UseUploadAddresses();
         _application.UseRouting();
         _application.UseWalrusHttpConventions(HttpSurface.Daemon);
@@ -86,7 +88,7 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         _application.UseErrorAdvice();
         _application.UseUnforeseenErrors();
         _application.MapDefaultEndpoints();
-        _application.MapWalrusGateway(services);
+        _application.MapWalrusGateway(services, readers);
         if (services.GetService<DashboardHost>() is { } dashboard)
             DashboardLink.Map(_application, dashboard);
         if (services.GetRequiredService<GatewayOptions>().Development is not null)

@@ -6,6 +6,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
+using Walrus.Gateway.Websites;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
@@ -147,6 +148,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         },
         Tokens = ReadTokens(),
         Proxies = Get(OptionTable.Proxies) ?? TrustedProxies.None,
+        Sites = new SiteHosts(Get(OptionTable.SitesDomain), Get(OptionTable.SiteNames) ?? SiteHosts.Default.Names),
         BurnsAfterStore = Get(OptionTable.BurnAfterStore),
     };
 

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Net;
 using Walrus.Client.Founding;
 using Walrus.Core.Parameters;
@@ -6,11 +7,13 @@ using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
+using Walrus.Gateway.Websites;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.S3;
 using Walrus.S3.Model;
 using static Walrus.Hosting.Options.ValueFormats;
+using Bytes32 = Walrus.Core.Identifiers.Bytes32;
 
 namespace Walrus.Hosting.Options;
 
@@ -165,6 +168,12 @@ internal static class OptionTable
     public static readonly TypedOption<string?> Blocklist = Optional(
         "blocklist", FilePath, "none",
         "file with one blob id a line: these blobs are neither read nor stored; changes apply at once").AsGuard();
+    public static readonly TypedOption<SiteDomain?> SitesDomain = Optional(
+        "site-domain", new ValueFormat<SiteDomain?>(SiteDomain.Expected, SiteDomain.TryParse), "none",
+        "wildcard domain below which each collection and site has its own origin; keep it apart from the dashboard's");
+    public static readonly TypedOption<FrozenDictionary<string, Bytes32>?> SiteNames = Optional(
+        "site-names", new ValueFormat<FrozenDictionary<string, Bytes32>?>(SiteHosts.ExpectedNames, SiteHosts.TryParseNames), "none",
+        "NAME=ID for sites or collections: a name with dots is a custom domain, any other is a label below --site-domain");
     public static readonly TypedOption<IReadOnlyList<string>> AllowedHeaders = Add(
         "allowed-headers", CommaList, GatewayDefaults.Reading.AllowedHeaders, "attributes and tags of blobs that become response headers");
     public static readonly TypedOption<bool> AllowQuiltTags = Add(

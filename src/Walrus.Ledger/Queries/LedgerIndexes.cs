@@ -2,6 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Queries;
@@ -20,6 +21,8 @@ internal sealed class LedgerIndexes
 
     /// <summary>The reservations of storage among them.</summary>
     public OwnedIds Reservations { get; } = new();
+
+    public PublishedObjects Published { get; private set; } = new();
 
     /// <summary>Certified blobs after <paramref name="after"/>, by id.</summary>
     public IEnumerable<BlobId> CertifiedAfter(BlobId? after)
@@ -81,6 +84,7 @@ internal sealed class LedgerIndexes
         Owned.Clear();
         Reservations.Clear();
         _shared.Clear();
+        Published = new PublishedObjects();
         foreach ((_, LedgerObject item) in state.Objects.Sorted())
             Follow(null, item);
         foreach ((BlobId blob, BlobInfo info) in state.Blobs.Sorted())
@@ -91,6 +95,7 @@ internal sealed class LedgerIndexes
     {
         Owned.Follow(before, after);
         Reservations.Follow(before as StorageReservation, after as StorageReservation);
+        Published.Follow(before, after);
         if (before is SharedBlob former)
             _shared.Remove(former.Blob.Id);
         if (after is SharedBlob shared)

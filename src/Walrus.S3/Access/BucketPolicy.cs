@@ -22,7 +22,7 @@ internal sealed class BucketPolicy
     // Policies that were written for Amazon or MinIO name these too. They have no route of their own here.
     private static readonly string[] ForeignActions =
     [
-        "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject", "PutBucketWebsite", "PutBucketRequestPayment", "ReplicateObject",
+        "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject", "PutBucketRequestPayment", "ReplicateObject",
         "ReplicateDelete", "ReplicateTags", "GetObjectVersionForReplication", "PutAccelerateConfiguration",
     ];
 

@@ -18,6 +18,7 @@ internal enum S3Action
     GetBucketLocation,
     GetBucketRequestPayment,
     GetBucketWebsite,
+    PutBucketWebsite,
     DeleteBucketWebsite,
     GetBucketLogging,
     PutBucketLogging,

@@ -43,7 +43,7 @@ internal sealed partial class MaintenanceDriver(
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        services.GetRequiredService<ClockDriver>().AfterStep = SettleAsync;
+        services.GetRequiredService<ClockDriver>().AfterStep.Enqueue(SettleAsync);
         return base.StartAsync(cancellationToken);
     }
 

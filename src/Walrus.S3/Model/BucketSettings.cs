@@ -72,6 +72,8 @@ internal sealed record BucketSettings
 
     public CorsRule[]? Cors { get; init; }
 
+    public WebsiteSettings? Website { get; init; }
+
     public LifecycleRule[]? Lifecycle { get; init; }
 
     /// <summary>A label of the lifecycle rules that clients expect back; null is the default.</summary>

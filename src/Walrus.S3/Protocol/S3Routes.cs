@@ -17,7 +17,7 @@ internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request
 internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
-    ManagementEndpoints management, LockEndpoints locks, RequestBudget budget)
+    ManagementEndpoints management, LockEndpoints locks, WebsiteEndpoint website, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -25,6 +25,7 @@ internal sealed class S3Routes(
         return request switch
         {
             _ when method == "OPTIONS" => new("Preflight", Action: null, cors.AnswerPreflightAsync, NeedsCatalog: false),
+            { IsWebsite: true } => method is "GET" or "HEAD" ? new S3Operation("GetWebsite", Action: null, website.ServeAsync) : null,
             { BucketName: ManagementEndpoints.Prefix } => ForManagement(method, request.Key),
             { BucketName: "" } => ForService(method, subresource),
             { Key: "" } => ForBucket(method, subresource) ?? ForSetting(method, settings.Find(subresource)),

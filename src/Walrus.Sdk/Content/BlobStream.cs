@@ -18,8 +18,11 @@ internal sealed class BlobStream : SeekableReadStream
         (_gateway, _start, _download) = (gateway, start, first);
 
     public static async Task<Stream> OpenAsync(
-        GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, CancellationToken cancellationToken) =>
-        new BlobStream(gateway, start, await gateway.RequestAsync(limit => start(0, limit), cancellationToken).ConfigureAwait(false));
+        GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, long position, CancellationToken cancellationToken)
+    {
+        Download first = await gateway.RequestAsync(limit => start(position, limit), cancellationToken).ConfigureAwait(false);
+        return new BlobStream(gateway, start, first) { Position = position, _downloadPosition = position };
+    }
 
     protected override async ValueTask<int> ReadAtPositionAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -69,10 +72,10 @@ internal sealed class Download(Stream body, long totalLength, Action stop) : IDi
     public long TotalLength => totalLength;
 
     public static async Task<Download> RequestAsync(
-        GatewayConnection gateway, string path, long offset, CancellationToken cancellationToken)
+        GatewayConnection gateway, string path, long offset, long? end, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request =
-            new(HttpMethod.Get, path) { Headers = { Range = offset == 0 ? null : new RangeHeaderValue(offset, null) } };
+            new(HttpMethod.Get, path) { Headers = { Range = offset == 0 && end is null ? null : new RangeHeaderValue(offset, end - 1) } };
         HttpResponseMessage answer = await gateway.SendAsync(request, cancellationToken).ConfigureAwait(false);
         if (answer.Content.Headers is { ContentLength: { } length } headers && (headers.ContentRange?.From ?? 0) == offset)
             return new Download(

@@ -1,8 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Client.Buffers;
+using Walrus.Client.Collections;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Reading;
@@ -35,6 +38,28 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     public async Task<LedgerBlob> GetBlobAsync(ObjectId id, CancellationToken cancellationToken) =>
         await RequestAsync(limit => Ledger.GetBlobAsync(id, limit), cancellationToken).ConfigureAwait(false)
         ?? throw new WalrusException(WalrusError.NotFound, $"Object {id} is not a blob.");
+
+    /// <summary>Gets a JSON record.</summary>
+    public Task<T> GetAsync<T>(string path, CancellationToken cancellationToken) where T : class =>
+        RequestAsync(limit => Ledger.GetJsonAsync(path, ApiJson.Read<T>, limit), cancellationToken);
+
+    /// <summary>The address of a collection or a site.</summary>
+    public async Task<Uri> GetOriginAsync(string id, CancellationToken cancellationToken) =>
+        Uri.TryCreate((await GetAsync<OriginBody>($"/v1/origins/{id}", cancellationToken).ConfigureAwait(false)).Url, UriKind.Absolute, out Uri? url)
+            ? url
+            : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports an invalid address for {id}.");
+
+    /// <summary>An account's objects of a kind: <c>collections</c> or <c>sites</c>.</summary>
+    public async IAsyncEnumerable<LedgerBlob> ListOwnedAsync(string kind, Address owner, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (string? after = ""; after is not null;)
+        {
+            ObjectPageBody page = await GetAsync<ObjectPageBody>($"/v1/{kind}?owner={owner}&limit=1000{after}", cancellationToken).ConfigureAwait(false);
+            foreach (BlobObjectBody item in page.Objects)
+                yield return item.ToBlob();
+            after = page.After is { } last ? $"&after={last}" : null;
+        }
+    }
 
     /// <summary>Runs a request that is safe to repeat, each attempt within the time limit.</summary>
     public Task<T> RequestAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) => RetryAsync(
@@ -107,12 +132,25 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
                 if (!await each.MoveNextAsync())
                     break;
             }
-            catch (LedgerApiException failure)
+            catch (Exception failure) when (failure is LedgerApiException or InvalidManifestException)
             {
                 throw Translate(failure)!;
             }
 
             yield return each.Current;
+        }
+    }
+
+    /// <summary>Awaits work on a collection, with its failures translated.</summary>
+    public static async Task<T> TranslateAsync<T>(Task<T> work)
+    {
+        try
+        {
+            return await work.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is InvalidManifestException or CollectionTooLargeException)
+        {
+            throw Translate(failure)!;
         }
     }
 
@@ -130,7 +168,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         StoreRefusedException refused => ErrorOf(refused.Code),
         LedgerApiException { Code: { } code } => ErrorOf(code),
         LedgerApiException { InnerException: ProtocolException } => WalrusError.VerificationFailed,
-        TransactionAbortedException or BlobRefusedException or VoucherRefusedException => WalrusError.Refused,
+        TransactionAbortedException or BlobRefusedException or VoucherRefusedException or CollectionTooLargeException => WalrusError.Refused,
         ReadTooDearException => WalrusError.PaymentRequired,
         Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
         StaleProofException => WalrusError.StaleState,

@@ -141,7 +141,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     }
 
     /// <summary>Proves that a blob is certified, and starts to read it, or one file of it, from the nodes.</summary>
-    public async Task<Download> DownloadAsync(BlobId blob, QuiltColumns? file, long offset, CancellationToken cancellationToken)
+    public async Task<Download> DownloadAsync(BlobId blob, QuiltColumns? file, long offset, long? end, CancellationToken cancellationToken)
     {
         AvailabilityStatement state = (await ProveAsync(blob, cancellationToken).ConfigureAwait(false)).Statement;
         if (state.Availability != BlobAvailability.Certified)
@@ -151,7 +151,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         if (file is { } columns)
             return Download.Produce(
                 await _quilts.OpenPartAsync(metadata, committee, columns, cancellationToken).ConfigureAwait(false), offset);
-        ByteRange? rest = offset == 0 ? null : new ByteRange(offset, metadata.UnencodedLength - offset);
+        if (end > metadata.UnencodedLength)
+            throw new WalrusException(WalrusError.VerificationFailed, $"Blob {blob} is shorter than its collection says.");
+        ByteRange? rest = offset == 0 && end is null ? null : new ByteRange(offset, (end ?? metadata.UnencodedLength) - offset);
         return Download.Produce(
             await _reader.OpenAsync(metadata, committee, rest, ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false));
     }

@@ -23,7 +23,12 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 
     public Func<BucketSettings, BucketSettings>? Remove { get; init; }
 
-    public S3Action? Delete => Put == S3Action.PutBucketPolicy ? S3Action.DeleteBucketPolicy : Put;
+    public S3Action? Delete => Put switch
+    {
+        S3Action.PutBucketPolicy => S3Action.DeleteBucketPolicy,
+        S3Action.PutBucketWebsite => S3Action.DeleteBucketWebsite,
+        _ => Put,
+    };
 }
 
 /// <summary>
@@ -41,10 +46,12 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             "LocationConstraint", setup.Settings.Region == "us-east-1" ? null : setup.Settings.Region)),
         ["requestPayment"] = new(S3Action.GetBucketRequestPayment, static request => request.AnswerAsync(
             "RequestPaymentConfiguration", Field("Payer", "BucketOwner"))),
-        ["website"] = new(S3Action.GetBucketWebsite, Answer("website", "NoSuchWebsiteConfiguration", static _ => null))
+        ["website"] = new(S3Action.GetBucketWebsite, Answer(
+            "website", "NoSuchWebsiteConfiguration", static bucket => bucket.Settings.Website is { } set ? WebsiteDocument.Describe(set) : null))
         {
-            Put = S3Action.DeleteBucketWebsite,
-            Remove = static settings => settings,
+            Put = S3Action.PutBucketWebsite,
+            Read = Replace(WebsiteDocument.Read, static (settings, website) => settings with { Website = website }),
+            Remove = static settings => settings with { Website = null },
         },
         ["replication"] = new(
             S3Action.GetReplicationConfiguration, Answer("replication", "ReplicationConfigurationNotFoundError", static _ => null))

@@ -45,8 +45,10 @@ internal sealed class S3Request
         // A client that takes the server for a proxy sends the whole URL.
         string rawPath = target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3);
         Path = Decode(rawPath);
-        Query = ParseQuery(target.ElementAtOrDefault(1));
         string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], setup.Settings.Domains);
+        IsWebsite = inHost?.EndsWith(S3Settings.WebsiteLabel, StringComparison.Ordinal) == true;
+        inHost = IsWebsite ? inHost![..^S3Settings.WebsiteLabel.Length] : inHost;
+        Query = ParseQuery(IsWebsite ? null : target.ElementAtOrDefault(1));
         (BucketName, Key) = inHost is null ? Split(Path[1..]) : (inHost, Path[1..]);
         RawResource = inHost is null ? rawPath : $"/{inHost}{rawPath}";
         IsForm = Key.Length == 0 && Query.Count == 0;
@@ -68,7 +70,10 @@ internal sealed class S3Request
 
     public string BucketName { get; }
 
-    /// <summary>A form sets it when its fields have arrived.</summary>
+    /// <summary>Whether it came to a bucket's website. The query then belongs to the page.</summary>
+    public bool IsWebsite { get; }
+
+    /// <summary>A form sets it when its fields have arrived, and a website when it has found the object.</summary>
     public string Key { get; set; }
 
     public string? Version { get; }

@@ -1,0 +1,84 @@
+using System.CommandLine;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Cli.Tokens;
+using Walrus.Cli.Verification;
+using Walrus.Core.Bcs;
+
+namespace Walrus.Cli.Publishing;
+
+/// <summary>What a command does with an account.</summary>
+internal enum AccountUse
+{
+    /// <summary>It needs one only to pay for reading.</summary>
+    Reads,
+
+    /// <summary>It stores through the gateway, for the account if there is one.</summary>
+    MayOwn,
+
+    Signs,
+}
+
+/// <summary>A client for the length of one command.</summary>
+internal sealed record ClientSession(WalrusClient Walrus, Gateway Gateway, WalrusAccount? Account);
+
+/// <summary>The options of the commands that work through a <see cref="WalrusClient"/>.</summary>
+internal sealed class ClientOptions(AccountUse use)
+{
+    private readonly Option<string> _wallet = new("--wallet")
+    {
+        Description = AccountKey.Describe(use == AccountUse.Reads ? "that pays for reading" : "that owns, signs and pays"),
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string> _maxFee = WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
+    private readonly Option<string> _payUpTo = WalOption.Create("--pay-up-to", "Where reading costs, pay up to this amount for each blob.");
+    private readonly Option<string> _token = UploadTokens.Option();
+    private readonly Option<string> _genesis = new("--genesis")
+    {
+        Description = "Trust only this genesis: check the ledger's proofs, and read from the storage nodes.",
+        HelpName = "FILE",
+    };
+
+    /// <summary>Whether the command may store blobs, for which a gateway can require tokens.</summary>
+    public bool Stores { get; init; }
+
+    /// <summary>The options with which a command needs an account after all.</summary>
+    public Option[] NeedAccount { get; init; } = [];
+
+    public Command Runs(Command command, CommandConsole console, Func<ClientSession, ParseResult, CancellationToken, Task<IReport>> work)
+    {
+        foreach (Option option in (Option[])[_wallet, _payUpTo, use == AccountUse.Reads ? _genesis : _maxFee])
+            command.Options.Add(option);
+        if (Stores)
+            command.Options.Add(_token);
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            using WalrusAccount? account = LoadAccount(parsed);
+            using WalrusClient walrus = new(gateway.Uploads, OptionsOf(parsed, account, console));
+            return await work(new ClientSession(walrus, gateway, account), parsed, cancellationToken);
+        });
+    }
+
+    private WalrusAccount? LoadAccount(ParseResult parsed)
+    {
+        if (use == AccountUse.Signs || NeedAccount.Append(_payUpTo).Any(option => parsed.GetResult(option) is not null))
+            return WalrusAccount.Of(AccountKey.Load(parsed, _wallet));
+        return use == AccountUse.MayOwn && AccountKey.Find(parsed, _wallet) is { } key ? WalrusAccount.Of(key) : null;
+    }
+
+    private WalrusClientOptions OptionsOf(ParseResult parsed, WalrusAccount? account, CommandConsole console)
+    {
+        WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = parsed.Frost(_payUpTo) ?? 0 };
+        if (Stores)
+            options.UploadTokens = UploadTokens.Read(parsed, _token, console).Next;
+        if (parsed.GetValue(_genesis) is { } file)
+        {
+            options.TrustedGenesis = BcsFormat.ToBytes(EvidenceFiles.ReadGenesis(file));
+            options.NodeHandler = console.Network;
+        }
+
+        return options;
+    }
+}

@@ -1,0 +1,164 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Cli.Storing;
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Cli.Publishing;
+
+/// <summary><c>walrus download</c> and <c>walrus collection</c>: work on a published folder as a whole.</summary>
+internal static class CollectionCommand
+{
+    public static Command Create(CommandConsole console) => new("collection", "Lists, checks, extends and deletes published folders.")
+    {
+        CreateList(console), CreateStatus(console), CreateFiles(console), CreateBlobs(console), CreateExtend(console), CreateDelete(console),
+    };
+
+    public static Command CreateDownload(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Argument<string> folder = new("DIR") { Description = "The folder to save it in. A second run continues." };
+        Command command = new("download", "Saves a collection in a folder, and verifies every byte.") { id, folder };
+        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
+            using TransferLine line = new(console, "Downloading");
+            long fetched = await collection.DownloadAsync(parsed.GetValue(folder)!, line, new LimitedWarnings(console).Add, cancellationToken);
+            return new Report(
+                new FieldReport().Add("folder", parsed.GetValue(folder))
+                    .Add("verified", $"{HumanText.Count((int)collection.FileCount, "file")} ({HumanText.Size((ulong)collection.Size)})")
+                    .Add("downloaded", HumanText.Size((ulong)fetched)).WriteText,
+                new FieldReport().Add("collectionId", collection.Id.ToString()).Add("out", parsed.GetValue(folder))
+                    .Add("files", collection.FileCount).Add("size", collection.Size).Add("downloadedBytes", fetched).WriteJson);
+        });
+    }
+
+    public static FieldReport AddLifetime(this FieldReport report, CollectionStatus status) => status.Kept is { } kept
+        ? report.Add("kept until", $"{HumanText.Time(kept.Until)}, epoch {kept.EndEpoch}, at today's price").Add("funds", HumanText.Wal(kept.Funds))
+        : report.Add("stored until", status.MissingBlobs > 0 ? null : $"{HumanText.Time(status.ExpiresOn)}, epoch {status.EndEpoch}");
+
+    public static FieldReport AddLifetimeJson(this FieldReport report, CollectionStatus status) => report
+        .Add("blobs", status.Blobs)
+        .Add("endEpoch", status.EndEpoch.Value)
+        .Add("expiresOn", Iso(status.ExpiresOn))
+        .Add("keptUntilEpoch", status.Kept?.EndEpoch.Value)
+        .Add("keptUntil", status.Kept is { } kept ? Iso(kept.Until) : null)
+        .Add("funds", status.Kept is null ? null : long.CreateSaturating(status.Kept.Funds));
+
+    /// <summary>A report of rows: a table, or a JSON array.</summary>
+    public static Report Rows<T>(IReadOnlyList<T> rows, string[] header, Func<T, string[]> cells, Func<T, FieldReport> fields) => new(
+        output =>
+        {
+            TextTable table = new(header);
+            foreach (T row in rows)
+                table.Add(cells(row));
+            table.WriteTo(output);
+        },
+        json => WriteArray(json, rows, row => fields(row).WriteJson(json)));
+
+    private static void WriteArray<T>(Utf8JsonWriter json, IEnumerable<T> items, Action<T> write)
+    {
+        json.WriteStartArray();
+        foreach (T item in items)
+            write(item);
+        json.WriteEndArray();
+    }
+
+    private static string Iso(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    private static Argument<string> Id() => new Argument<string>("ID") { Description = "The collection's id." }.AcceptBlobId();
+
+    private static BlobId IdOf(ParseResult parsed, Argument<string> id) => BlobId.Parse(parsed.GetValue(id)!);
+
+    private static Command CreateList(CommandConsole console) => new ClientOptions(AccountUse.Signs).Runs(
+        new Command("list", "Lists the account's collections. Kept ones have no owner, and are not listed."), console,
+        static async (session, _, cancellationToken) => Rows(
+            await session.Walrus.Collections.ListAsync(cancellationToken).OrderBy(static root => root.EndEpoch).ToListAsync(cancellationToken),
+            ["COLLECTION ID", "STORED UNTIL", "NAME"],
+            static root => [root.BlobId.ToString(), $"{HumanText.Time(root.ExpiresOn!.Value)}, epoch {root.EndEpoch}", root.Name ?? ""],
+            static root => new FieldReport().Add("collectionId", root.BlobId.ToString()).Add("endEpoch", root.EndEpoch.Value).Add("name", root.Name)));
+
+    private static Command CreateStatus(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Command command = new("status", "Shows how long a collection or a kept blob lasts. With --genesis, it proves every blob.") { id };
+        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
+            ReportStatus(console, IdOf(parsed, id), await session.Walrus.Collections.GetStatusAsync(IdOf(parsed, id), cancellationToken)));
+    }
+
+    private static Report ReportStatus(CommandConsole console, BlobId id, CollectionStatus status)
+    {
+        if (status.MissingBlobs > 0)
+        {
+            throw new CommandFailedException(
+                $"Collection {id} is incomplete: {status.MissingBlobs} of its {status.Blobs} blobs have expired or were deleted.", "Publish it again.");
+        }
+
+        if (status.Kept is { IsRunningLow: true } kept)
+            console.Error.WriteLine($"Warning: the funds run out on {HumanText.Time(kept.Until)}. Anyone can add more: walrus keep {id} --for 1y");
+        string kind = status.IsPermanent ? "permanent" : "deletable";
+        return new Report(
+            new FieldReport().Add("id", id.ToString()).Add("blobs", status.Blobs).Add("kind", kind).AddLifetime(status).WriteText,
+            new FieldReport().Add("id", id.ToString()).Add("kind", kind).AddLifetimeJson(status).WriteJson);
+    }
+
+    private static Command CreateFiles(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Command command = new("files", "Lists the files of a collection.") { id };
+        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
+            return Rows(
+                await collection.ListAsync(cancellationToken).ToListAsync(cancellationToken),
+                ["SIZE", "TYPE", "PATH"],
+                static file => [HumanText.Size((ulong)file.Size), file.ContentType, file.Path],
+                static file => new FieldReport().Add("path", file.Path).Add("size", file.Size).Add("contentType", file.ContentType).Add("sha256", file.Sha256));
+        });
+    }
+
+    private static Command CreateBlobs(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Command command = new("blobs", "Lists the ids of a collection's blobs, its root last.") { id };
+        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
+            string[] blobs = [.. collection.Blobs.Select(static blob => blob.ToString())];
+            return new Report(output => Array.ForEach(blobs, output.WriteLine), json => WriteArray(json, blobs, json.WriteStringValue));
+        });
+    }
+
+    private static Command CreateExtend(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Lifetime lifetime = new();
+        Command command = new("extend", "Extends every blob of the account's collection that would end before the new lifetime.") { id };
+        lifetime.AddTo(command);
+        return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
+            Epoch end = network.Info.Epoch.Plus(lifetime.EpochsFrom(parsed, network));
+            return ReportStatus(console, IdOf(parsed, id), await session.Walrus.Collections.ExtendAsync(IdOf(parsed, id), end, cancellationToken));
+        });
+    }
+
+    private static Command CreateDelete(CommandConsole console)
+    {
+        Argument<string> id = Id();
+        Option<string> yes = SharedOptions.Yes();
+        Command command = new("delete", "Deletes a collection, except for the blobs that the account's other collections list.") { id, yes };
+        return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            if (!parsed.Has(yes) && !console.Ask($"Delete collection {IdOf(parsed, id)}?"))
+                throw new CommandFailedException("Cancelled.", "Nothing was deleted.");
+            int deleted = await session.Walrus.Collections.DeleteAsync(IdOf(parsed, id), cancellationToken);
+            return new Report(
+                output => output.WriteLine($"deleted  {IdOf(parsed, id)} ({HumanText.Count(deleted, "blob")})"),
+                new FieldReport().Add("collectionId", parsed.GetValue(id)).Add("deletedBlobs", deleted).WriteJson);
+        });
+    }
+}

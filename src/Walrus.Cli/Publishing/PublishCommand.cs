@@ -1,0 +1,172 @@
+using System.CommandLine;
+using System.Text;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Cli.Storing;
+using Walrus.Client.Collections;
+using Walrus.Client.Ledger;
+using Walrus.Client.Storing;
+using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Sdk;
+
+namespace Walrus.Cli.Publishing;
+
+/// <summary><c>walrus publish DIR</c>: stores a folder under one id, and prints its URL.</summary>
+internal sealed class PublishCommand(CommandConsole console)
+{
+    private readonly Argument<string> _folder = new Argument<string>("DIR") { Description = "The folder to publish." }.AcceptFile();
+    private readonly Lifetime _lifetime = new();
+    private readonly Option<string> _keep = KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for so long");
+    private readonly Option<string> _site = new Option<string>("--site")
+    {
+        Description = "Show the collection at this site of the account. A new name creates a site.",
+        HelpName = "NAME|ID",
+    }.Accept(SiteCommand.IsNameOrId, SiteCommand.NameOrId);
+
+    private readonly Option<string> _previous = new Option<string>("--previous")
+    {
+        Description = "Send only what this collection lacks; by default the site's, or the last one published from this folder.",
+        HelpName = "ID",
+    }.AcceptBlobId();
+
+    private readonly Option<string> _name = new Option<string>("--name")
+    {
+        Description = "A public name for lists and the dashboard; by default that of the site or the folder.",
+        HelpName = "NAME",
+    }.Accept(static text => text.Length <= FileHeaders.MaxLength, $"at most {FileHeaders.MaxLength} characters");
+
+    private readonly Option<string[]> _ignore = new("--ignore")
+    {
+        Description = $"Leave out what this .gitignore pattern matches, as a line of {FolderScan.IgnoreFile} does. May be repeated.",
+        HelpName = "PATTERN",
+    };
+
+    private readonly Option<string> _state = new("--state")
+    {
+        Description = "The file that notes the progress and the last version; by default one for each folder, in the user's data.",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete the collection before it expires.");
+    private readonly Option<string> _followLinks = Flag.Create("--follow-links", "Also publish what links point to outside the folder.");
+    private readonly Option<string> _allowSecrets =
+        Flag.Create(SecretFiles.Override, "Publish files that hold secret keys, although anyone can read them.");
+    private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only show what would be sent, and the price.");
+    private readonly Option<string> _yes = SharedOptions.Yes();
+
+    public Command Create()
+    {
+        Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
+        {
+            _folder, _site, _keep, _permanent, _previous, _name, _ignore, _followLinks, _allowSecrets, _state, _dryRun, _yes,
+        };
+        _lifetime.AddTo(command);
+        return new ClientOptions(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep] }.Runs(command, console, PublishAsync);
+    }
+
+    private static FieldReport Describe(PublishedCollection published, Uri url, WalrusSite? site) => new FieldReport()
+        .Add("url", url.AbsoluteUri)
+        .Add("site id", site?.Id.ToString())
+        .Add("collection id", published.Id.ToString())
+        .Add("files", $"{published.FileCount} ({HumanText.Size((ulong)published.Size)})")
+        .Add("sent", HumanText.Size((ulong)published.UploadedBytes))
+        .AddLifetime(published.Status)
+        .Add("cost", HumanText.Wal(published.Cost));
+
+    private static FieldReport ToJson(PublishedCollection published, Uri url, WalrusSite? site, Uri gateway) => new FieldReport()
+        .Add("collectionId", published.Id.ToString())
+        .Add("url", url.AbsoluteUri)
+        .Add("gatewayUrl", new Uri(gateway, $"/v1/collections/{published.Id}/").AbsoluteUri)
+        .Add("siteId", site?.Id.ToString())
+        .Add("files", published.FileCount)
+        .Add("size", published.Size)
+        .Add("uploadedBytes", published.UploadedBytes)
+        .Add("cost", (long)published.Cost)
+        .AddLifetimeJson(published.Status);
+
+    private static string PriceOf(Publication plan)
+    {
+        string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
+        return $"{HumanText.Size((ulong)plan.NewBytes)} to send for {HumanText.Count((int)plan.FileCount, "file")}. "
+            + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
+    }
+
+    private static Report ReportPlan(Publication plan) => new(
+        output => output.WriteLine(PriceOf(plan)),
+        new FieldReport().Add("files", plan.FileCount).Add("size", plan.Size).Add("uploadedBytes", plan.NewBytes)
+            .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost)).WriteJson);
+
+    private async Task<IReport> PublishAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var scan = FolderScan.Of(parsed.GetValue(_folder)!, parsed.GetValue(_ignore) ?? [], parsed.Has(_followLinks));
+        FolderChecks.Run(scan, parsed.Has(_allowSecrets), console);
+        NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
+        string? siteName = parsed.GetValue(_site);
+        WalrusSite? site = siteName is null ? null : await SiteCommand.FindAsync(session.Walrus, siteName, cancellationToken);
+
+        using TransferLine uploading = new(console, "Publishing");
+        PublishOptions options = new()
+        {
+            Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
+            Epochs = _lifetime.EpochsFrom(parsed, network),
+            Permanent = parsed.Has(_permanent),
+            KeepFor = KeepCommand.DurationOf(parsed, _keep),
+            Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,
+            StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
+            Progress = uploading,
+        };
+        Publication plan;
+        using (var hashing = ProgressLine.Start(console, "Reading", scan.Size))
+            plan = await session.Walrus.Collections.PlanAsync(scan.Files, options, hashing, cancellationToken);
+        if (parsed.Has(_dryRun))
+            return ReportPlan(plan);
+
+        console.Error.WriteLine(PriceOf(plan));
+        if (options.KeepFor is not null)
+            KeepCommand.RequireConsent(console, parsed.Has(_yes));
+        // A site cannot move without WAL, and that should show before the upload.
+        if (siteName is not null)
+            await session.Walrus.Account.RequireBalanceAsync(1, cancellationToken);
+        PublishedCollection published = await plan.RunAsync(cancellationToken);
+
+        if (siteName is not null)
+            site = await SiteCommand.PointAsync(session.Walrus, site, siteName, published.Id, cancellationToken);
+        Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
+        return new Report(Describe(published, url, site).WriteText, ToJson(published, url, site, session.Gateway.Http.BaseAddress!).WriteJson);
+    }
+
+    /// <summary>It lies outside the folder, which may be read-only, or be replaced by each build.</summary>
+    private string? FindStateFile(FolderScan scan, NetworkDetails network, WalrusAccount? account)
+    {
+        string data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+        string name = Chunk.HashOf(Encoding.UTF8.GetBytes($"{network.Info.NetworkId}/{account?.Address}/{scan.Root}")).ToString();
+        try
+        {
+            string folder = Directory.CreateDirectory(Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "walrus", "publish")).FullName;
+            File.AppendAllText(Path.Combine(folder, name), "");
+            return Path.Combine(folder, name);
+        }
+        catch (Exception unwritable) when (unwritable is IOException or UnauthorizedAccessException)
+        {
+            console.Error.WriteLine($"Warning: a later run will send everything again, unless you pass {_state.Name}: {unwritable.Message.Visible()}");
+            return null;
+        }
+    }
+}
+
+/// <summary>A progress line for a transfer whose size is known only once it has begun.</summary>
+internal sealed class TransferLine(CommandConsole console, string label) : IProgress<TransferProgress>, IDisposable
+{
+    private readonly Lock _starting = new();
+    private ProgressLine? _line;
+
+    public void Report(TransferProgress value)
+    {
+        lock (_starting)
+            _line ??= ProgressLine.Start(console, label, value.TotalBytes);
+        _line?.Report(value.Bytes);
+    }
+
+    public void Dispose() => _line?.Dispose();
+}

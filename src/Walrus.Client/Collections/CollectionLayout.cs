@@ -1,0 +1,160 @@
+using System.Security.Cryptography;
+using Walrus.Client.Quilts;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Collections;
+
+/// <summary>Bytes that go into a pack. They are read again only when the pack is stored.</summary>
+internal sealed record Piece(Bytes32 Hash, int Length, ReadPiece Read);
+
+internal delegate void ReadPiece(Span<byte> destination);
+
+/// <summary>A file that has been hashed and cut, but has no place yet.</summary>
+internal sealed record HashedFile(string Path, string ContentType, long Size, Bytes32 Hash, Piece[] Pieces);
+
+/// <summary>Pieces that are stored as one blob. The digest identifies them before their blob id is known.</summary>
+internal sealed record Pack(Bytes32 Digest, int Length, Piece[] Pieces);
+
+/// <summary>
+/// Lays files out in packs and pages (collections 2). It stores nothing: the caller stores each <see cref="Pack"/>, and reports its id
+/// with <see cref="Place"/>, first for the files and then for the pages.
+/// </summary>
+internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long maxBlobSize)
+{
+    private const int MaxPackBytes = 16 << 20;
+    private const int MaxInlineBytes = 256 << 10;
+    private const int SmallBlobBytes = 1 << 20;
+    private const string Json = "application/json", Binary = "application/octet-stream";
+
+    private readonly Dictionary<Bytes32, Chunk> _places = [];
+    private readonly Dictionary<BlobId, uint> _sizes = [];
+    private (string FirstPath, byte[] Bytes, Bytes32 Hash)[] _pages = [];
+
+    public static int ChunkBytes(long maxBlobSize) => (int)Math.Min(Chunk.MaxBytes, maxBlobSize);
+
+    /// <summary>The type of a file by its name. A name without an extension, as NFT metadata have, may hold JSON.</summary>
+    public static string GuessType(string path, ReadOnlySpan<byte> onlyChunk)
+    {
+        string name = path[(path.LastIndexOf('/') + 1)..];
+        if (name.Contains('.', StringComparison.Ordinal))
+            return FileTypes.Find(name) ?? Binary;
+        return onlyChunk.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
+    }
+
+    /// <summary>Keeps the places that an earlier version has in usable blobs, unless these are mostly waste or too small.</summary>
+    public void Reuse(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
+    {
+        Dictionary<Bytes32, int> needed = Pieces().ToDictionary(static piece => piece.Hash, static piece => piece.Length);
+        foreach (ListedBlob blob in earlier.Blobs)
+            _sizes[blob.Id] = blob.Size;
+
+        IGrouping<BlobId, Chunk>[] worthKeeping =
+        [
+            .. chunks.Where(chunk => usable.Contains(chunk.Blob) && needed.GetValueOrDefault(chunk.Hash) == chunk.Length)
+                .DistinctBy(static chunk => chunk.Hash)
+                .GroupBy(static chunk => chunk.Blob)
+                .Where(blob => 2 * blob.Sum(static chunk => (long)chunk.Length) >= _sizes[blob.Key]),
+        ];
+        bool hasNewChunks = worthKeeping.Sum(static blob => blob.Count()) < needed.Count;
+        IEnumerable<Chunk> kept = worthKeeping.Where(blob => !hasNewChunks || _sizes[blob.Key] >= SmallBlobBytes).SelectMany(static blob => blob);
+        IEnumerable<Chunk> pages = earlier.Pages.Select(static page => page.Place).OfType<Chunk>().Where(page => usable.Contains(page.Blob));
+        foreach (Chunk chunk in kept.Concat(pages))
+            _places.TryAdd(chunk.Hash, chunk);
+    }
+
+    /// <summary>The packs of the chunks that have no place.</summary>
+    public List<Pack> PackFiles() => PackAll(Pieces().Where(piece => !_places.ContainsKey(piece.Hash)));
+
+    /// <summary>Notes the blob that holds a pack. A later call for the same pack replaces it.</summary>
+    public void Place(Pack pack, BlobId blob)
+    {
+        _sizes[blob] = (uint)pack.Length;
+        long offset = 0;
+        foreach (Piece piece in pack.Pieces)
+        {
+            _places[piece.Hash] = new Chunk(blob, offset, piece.Length, piece.Hash);
+            offset += piece.Length;
+        }
+    }
+
+    /// <summary>Takes back the places of a pack.</summary>
+    public void Remove(Pack pack)
+    {
+        foreach (Piece piece in pack.Pieces)
+            _places.Remove(piece.Hash);
+    }
+
+    /// <summary>Writes the pages, once every chunk has its place. Returns the packs of the new ones, unless they fit into the root.</summary>
+    /// <exception cref="CollectionTooLargeException">A file has too many chunks for one page.</exception>
+    public List<Pack> PackPages()
+    {
+        _pages = [.. ManifestPage.Split(files.Select(Describe)).Select(WritePage)];
+        Piece[] unplaced =
+        [
+            .. _pages.Where(page => !_places.ContainsKey(page.Hash))
+                .Select(static page => new Piece(page.Hash, page.Bytes.Length, destination => page.Bytes.CopyTo(destination))),
+        ];
+        return unplaced.Sum(static page => (long)page.Length) <= MaxInlineBytes ? [] : PackAll(unplaced);
+    }
+
+    /// <summary>Writes the root, once the packs of the pages have their places.</summary>
+    /// <exception cref="CollectionTooLargeException">It exceeds its limit.</exception>
+    public (ManifestRoot Root, byte[] Bytes) WriteRoot()
+    {
+        PageRef[] pages = [.. _pages.Select(page => _places.TryGetValue(page.Hash, out Chunk place)
+            ? new PageRef(page.FirstPath, place, default)
+            : new PageRef(page.FirstPath, null, page.Bytes))];
+        IEnumerable<Chunk> used = Pieces().Select(piece => _places[piece.Hash]).Concat(pages.Select(static page => page.Place).OfType<Chunk>());
+        ListedBlob[] blobs = [.. used.Select(static chunk => chunk.Blob).Distinct().Order().Select(id => new ListedBlob(id, _sizes[id]))];
+
+        ManifestRoot root = new(files.Count, files.Sum(static file => file.Size), blobs, pages);
+        byte[] bytes = root.ToBytes();
+        return bytes.Length <= Math.Min(ManifestRoot.MaxBytes, maxBlobSize)
+            ? (root, bytes)
+            : throw new CollectionTooLargeException($"The folder needs {blobs.Length} blobs and {pages.Length} pages, which one root cannot list.");
+    }
+
+    private static Pack ToPack(List<Piece> pieces)
+    {
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        pieces.ForEach(piece => digest.AppendData(piece.Hash.ToArray()));
+        return new Pack(new Bytes32(digest.GetHashAndReset()), pieces.Sum(static piece => piece.Length), [.. pieces]);
+    }
+
+    private IEnumerable<Piece> Pieces() => files.SelectMany(static file => file.Pieces).DistinctBy(static piece => piece.Hash);
+
+    private ManifestFile Describe(HashedFile file) =>
+        new(file.Path, file.ContentType, file.Size, file.Hash, Array.ConvertAll(file.Pieces, piece => _places[piece.Hash]));
+
+    private (string FirstPath, byte[] Bytes, Bytes32 Hash) WritePage(List<ManifestFile> page)
+    {
+        byte[] bytes = ManifestPage.ToBytes(page);
+        return bytes.Length <= ChunkBytes(maxBlobSize)
+            ? (page[0].Path, bytes, Chunk.HashOf(bytes))
+            : throw new CollectionTooLargeException($"'{page.MaxBy(static file => file.Size)!.Path}' is too large for a collection.");
+    }
+
+    private List<Pack> PackAll(IEnumerable<Piece> pieces)
+    {
+        List<Pack> packs = [];
+        List<Piece> open = [];
+        long length = 0;
+        foreach (Piece piece in pieces)
+        {
+            if (length + piece.Length > Math.Min(MaxPackBytes, maxBlobSize))
+            {
+                packs.Add(ToPack(open));
+                open.Clear();
+                length = 0;
+            }
+
+            open.Add(piece);
+            length += piece.Length;
+        }
+
+        return open.Count == 0 ? packs : [.. packs, ToPack(open)];
+    }
+}
+
+/// <summary>A folder exceeds a limit of the manifest.</summary>
+internal sealed class CollectionTooLargeException(string message) : Exception($"{message} Split it.");

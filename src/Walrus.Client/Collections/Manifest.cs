@@ -1,0 +1,140 @@
+using System.Runtime.CompilerServices;
+using Walrus.Core.Buffers;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Collections;
+
+/// <summary>Fetches the bytes of chunks, in their order. It need not verify them.</summary>
+internal delegate Task<ReadOnlyMemory<byte>[]> FetchChunks(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken);
+
+/// <summary>An entry of a folder. The name of a subfolder ends in a slash, and it has no file.</summary>
+internal readonly record struct FolderEntry(string Name, ManifestFile? File);
+
+/// <summary>Recently used pages, by their collection and position.</summary>
+internal sealed class PageCache(long bytes)
+{
+    // Parsed, a page takes about four times its bytes, and at most eight.
+    private const int Growth = 4;
+
+    private readonly LruCache<(BlobId, int), ManifestFile[]> _pages = new(bytes);
+
+    public ManifestFile[]? Find(BlobId collection, int index) => _pages.Find((collection, index));
+
+    public ManifestFile[] Add(BlobId collection, int index, ManifestFile[] files, int length) =>
+        _pages.GetOrAdd((collection, index), files, (long)Growth * length);
+}
+
+/// <summary>Finds and lists the files of a collection. It fetches only the pages that it needs, and verifies them against the root.</summary>
+internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, PageCache cache)
+{
+    private const int BatchBytes = 8 << 20;
+
+    public BlobId Id => id;
+
+    public ManifestRoot Root => root;
+
+    /// <summary>The root's blob and all that it lists.</summary>
+    public IEnumerable<BlobId> Blobs => root.Blobs.Select(static blob => blob.Id).Append(id);
+
+    public async ValueTask<ManifestFile?> FindAsync(string path, CancellationToken cancellationToken)
+    {
+        int page = root.FindPage(path);
+        if (page < 0)
+            return null;
+        ManifestFile[] files = await GetPageAsync(page, cancellationToken).ConfigureAwait(false);
+        int index = FirstFrom(files, path);
+        return index < files.Length && files[index].Path == path ? files[index] : null;
+    }
+
+    /// <summary>The files and subfolders of a folder, whose path is empty or ends in a slash.</summary>
+    public IAsyncEnumerable<FolderEntry> ListAsync(string folder, CancellationToken cancellationToken) =>
+        ListAsync(folder, firstName: "", cancellationToken);
+
+    /// <summary>The same from a name on.</summary>
+    public async IAsyncEnumerable<FolderEntry> ListAsync(
+        string folder, string firstName, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        string from = folder + firstName;
+        for (int page = Math.Max(root.FindPage(from), 0); page < root.Pages.Length; page = Math.Max(root.FindPage(from), page + 1))
+        {
+            ManifestFile[] files = await GetPageAsync(page, cancellationToken).ConfigureAwait(false);
+            for (int index = FirstFrom(files, from); index < files.Length;)
+            {
+                string path = files[index].Path;
+                if (!path.StartsWith(folder, StringComparison.Ordinal))
+                    yield break;
+
+                int slash = path.IndexOf('/', folder.Length);
+                if (slash < 0)
+                {
+                    yield return new FolderEntry(path[folder.Length..], files[index++]);
+                    continue;
+                }
+
+                yield return new FolderEntry(path[folder.Length..(slash + 1)], null);
+                // '0' follows '/', so this skips the rest of the subfolder.
+                from = $"{path.AsSpan(0, slash)}0";
+                index = FirstFrom(files, from);
+            }
+        }
+    }
+
+    /// <summary>Every file, in order.</summary>
+    /// <exception cref="InvalidManifestException">A page is invalid, or the files do not add up to the root's totals.</exception>
+    public async IAsyncEnumerable<ManifestFile> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        long count = 0, size = 0;
+        await foreach (ManifestFile[] page in ReadPagesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            count += page.Length;
+            size += page.Sum(static file => file.Size);
+            ManifestRoot.Require(count <= root.FileCount && size <= root.Size, "its files exceed the totals of its root");
+            foreach (ManifestFile file in page)
+                yield return file;
+        }
+
+        ManifestRoot.Require(count == root.FileCount && size == root.Size, "its files fall short of the totals of its root");
+    }
+
+    private static int FirstFrom(ManifestFile[] files, string path)
+    {
+        int found = files.AsSpan().BinarySearch(new PathKey(path));
+        return found >= 0 ? found : ~found;
+    }
+
+    /// <summary>Fetches many pages at once, and keeps none in the cache.</summary>
+    private async IAsyncEnumerable<ManifestFile[]> ReadPagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (int first = 0, end; first < root.Pages.Length; first = end)
+        {
+            long bytes = 0;
+            for (end = first; end < root.Pages.Length && bytes < BatchBytes; end++)
+                bytes += root.Pages[end].Length;
+
+            Chunk[] places = [.. root.Pages[first..end].Select(static page => page.Place).OfType<Chunk>()];
+            Queue<ReadOnlyMemory<byte>> fetched = new(await fetch(places, cancellationToken).ConfigureAwait(false));
+            for (int index = first; index < end; index++)
+                yield return Parse(index, root.Pages[index].Place is null ? root.Pages[index].Inline : fetched.Dequeue());
+        }
+    }
+
+    private async ValueTask<ManifestFile[]> GetPageAsync(int index, CancellationToken cancellationToken)
+    {
+        if (cache.Find(id, index) is { } known)
+            return known;
+        PageRef page = root.Pages[index];
+        ReadOnlyMemory<byte> bytes = page.Place is { } place ? (await fetch([place], cancellationToken).ConfigureAwait(false))[0] : page.Inline;
+        return cache.Add(id, index, Parse(index, bytes), page.Length);
+    }
+
+    private ManifestFile[] Parse(int index, ReadOnlyMemory<byte> bytes)
+    {
+        root.Pages[index].Place?.Verify(bytes.Span);
+        return ManifestPage.Parse(root, index, bytes.Span);
+    }
+
+    private readonly struct PathKey(string path) : IComparable<ManifestFile>
+    {
+        public int CompareTo(ManifestFile? other) => CollectionPath.Compare(path, other!.Path);
+    }
+}

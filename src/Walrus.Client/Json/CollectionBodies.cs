@@ -1,0 +1,30 @@
+using System.ComponentModel;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Json;
+
+/// <summary>Who holds some blobs. This file has the bodies of the routes for collections and sites (collections 5).</summary>
+internal sealed record HoldingsBody(
+    uint Epoch, [Description("The most that a renewal takes from a kept blob's funds, in FROST.")] Amount RenewalFee, HoldingBody[] Blobs)
+{
+    public const int MaxBlobs = 100;
+}
+
+internal sealed record HoldingBody(
+    BlobId BlobId, [Description("null: the blob is not certified.")] uint? EndEpoch, uint? PermanentEndEpoch,
+    [Description("The owner's certified objects, at most the 16 that end last.")] OwnedCopyBody[] Owned, KeptCopyBody? Kept);
+
+internal sealed record OwnedCopyBody(ObjectId ObjectId, uint EndEpoch, bool Deletable, string? ContentType);
+
+internal sealed record KeptCopyBody(
+    ObjectId ObjectId, Amount Size, uint EndEpoch, Amount Funds, [Description("At today's price.")] uint FundedUntilEpoch);
+
+internal sealed record ObjectPageBody(BlobObjectBody[] Objects, [Description("Where the next page begins.")] ObjectId? After);
+
+internal sealed record OriginBody(string Url);
+
+internal sealed record ListingBody(string Path, ListingEntryBody[] Entries);
+
+internal sealed record ListingEntryBody(
+    [Description("A folder's name ends in a slash.")] string Name, [OmitNull] long? Size, [OmitNull] string? ContentType,
+    [OmitNull] string? Sha256);

@@ -1,0 +1,77 @@
+using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Dashboard.Views;
+using Walrus.Ledger;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Dashboard.Contents;
+
+/// <summary>How long some blobs last together. Its methods are called under the replica's lock.</summary>
+/// <param name="Ends">The first epoch without one of them, after all renewals that are funded; null if one is gone.</param>
+/// <param name="Funds">FROST for renewals; null unless all are kept.</param>
+/// <param name="IsRunningLow">Whether they are kept, but not for much longer.</param>
+internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
+{
+    public (Level Level, string Text) State => this switch
+    {
+        { Ends: null } => (Level.Alarm, "Incomplete: blobs have expired or were deleted"),
+        { IsRunningLow: true } => (Level.Warning, "Funds are running low"),
+        { Funds: not null } => (Level.Good, "Kept: every gateway renews it"),
+        _ => (Level.Notice, "Not kept: only its owner extends it"),
+    };
+
+    public static Lifespan Of(LedgerMachine machine, IEnumerable<BlobId> blobs)
+    {
+        var keeping = Keeping.Of(machine);
+        return blobs.Select(blob => Of(machine, keeping, machine.FindHolding(blob, owner: null))).Aggregate(static (all, one) => all.With(one));
+    }
+
+    public Lifespan With(Lifespan other) => new(
+        Ends is { } own && other.Ends is { } theirs ? Math.Min(own, theirs) : null, Funds + other.Funds, IsRunningLow || other.IsRunningLow);
+
+    private static Lifespan Of(LedgerMachine machine, Keeping keeping, Holding holding)
+    {
+        if (holding is not { Kept: { } kept, End: { } end })
+            return new Lifespan(holding.End?.Value, Funds: null, IsRunningLow: false);
+        Epoch until = new(Math.Max(keeping.FundedUntil(kept).Value, end.Value));
+        return new Lifespan(until.Value, kept.Funds, keeping.IsRunningLow(until, machine.Epoch));
+    }
+}
+
+/// <summary>A collection or a site in a list. Its lifespan is that of its root, which is published and kept with the other blobs.</summary>
+/// <param name="Object">The site, or the root's object.</param>
+/// <param name="Collection">The collection.</param>
+/// <param name="Name">Its name, if it has one.</param>
+/// <param name="Lifespan">How long it lasts.</param>
+internal sealed record CollectionView(ObjectId Object, BlobId Collection, string? Name, Lifespan Lifespan)
+{
+    // Objects outlive their blobs, and the replica is locked meanwhile.
+    private const int MaxSkipped = 5000;
+
+    /// <summary>A page of the collections that have not expired, and where the next begins.</summary>
+    public static (CollectionView[] Rows, ObjectId? Next) ListCollections(LedgerMachine machine, ObjectId? after, int count)
+    {
+        List<CollectionView> rows = [];
+        foreach ((int index, ObjectId id) in machine.Published.Collections.List(owner: null, after).Index())
+        {
+            if (rows.Count == count || index == MaxSkipped)
+                return ([.. rows], after);
+            if (machine.FindBlobObject(id) is { } root && root.End > machine.Epoch && !rows.Exists(row => row.Collection == root.BlobId))
+                rows.Add(new CollectionView(id, root.BlobId, NameOf(root), Lifespan.Of(machine, [root.BlobId])));
+            after = id;
+        }
+
+        return ([.. rows], null);
+    }
+
+    public static (CollectionView[] Rows, ObjectId? Next) ListSites(LedgerMachine machine, ObjectId? after, int count)
+    {
+        ObjectId[] ids = [.. machine.Published.Sites.List(owner: null, after).Take(count + 1)];
+        return ([.. ids.Take(count).Select(id => OfSite(id, machine.FindSite(id)!))], ids.Length > count ? ids[count - 1] : null);
+
+        CollectionView OfSite(ObjectId id, SitePointer site) => new(id, site.Collection, site.Name, Lifespan.Of(machine, [site.Collection]));
+    }
+
+    private static string? NameOf(BlobObject root) => FileLabel.Of([root.Attributes]).Name?.Visible();
+}

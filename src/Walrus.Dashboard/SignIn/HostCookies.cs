@@ -1,0 +1,27 @@
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Http;
+
+namespace Walrus.Dashboard.SignIn;
+
+/// <summary>Under TLS, gives cookies the prefix with which browsers let no other host set them, not even one of the same domain.</summary>
+internal sealed class HostCookies(bool alwaysUsesTls) : ICookieManager
+{
+    private const string Prefix = "__Host-";
+
+    private readonly ChunkingCookieManager _cookies = new();
+
+    public string? GetRequestCookie(HttpContext context, string key) => _cookies.GetRequestCookie(context, NameOf(context, key));
+
+    public void AppendResponseCookie(HttpContext context, string key, string? value, CookieOptions options) =>
+        _cookies.AppendResponseCookie(context, NameOf(context, key), value, OptionsOf(context, options));
+
+    public void DeleteCookie(HttpContext context, string key, CookieOptions options) =>
+        _cookies.DeleteCookie(context, NameOf(context, key), OptionsOf(context, options));
+
+    private bool UsesTls(HttpContext context) => alwaysUsesTls || context.Request.IsHttps;
+
+    private string NameOf(HttpContext context, string key) => UsesTls(context) ? Prefix + key : key;
+
+    private CookieOptions OptionsOf(HttpContext context, CookieOptions options) =>
+        UsesTls(context) ? new CookieOptions(options) { Path = "/", Secure = true } : options;
+}

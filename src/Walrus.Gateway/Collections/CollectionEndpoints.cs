@@ -1,0 +1,191 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Net.Http.Headers;
+using Walrus.Client.Collections;
+using Walrus.Client.Http;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Http;
+using Walrus.Gateway.Payments;
+using Walrus.Gateway.Websites;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>Serves the files of collections and sites: below the gateway's routes, and at origins of their own (collections 5, 6).</summary>
+internal sealed class CollectionEndpoints
+{
+    private const string Immutable = "public, max-age=31536000, immutable", Revalidated = "public, max-age=0, must-revalidate";
+    private const string Collections = "/v1/collections/", Sites = "/v1/sites/";
+
+    // A gateway that is cut off still serves what it has, but does not say that something is missing.
+    private const ConfigureAwaitOptions Loudly = ConfigureAwaitOptions.None, Quietly = ConfigureAwaitOptions.SuppressThrowing;
+
+    // Pages that were open during a move still ask for the files of their version.
+    private static readonly TimeSpan Overlap = TimeSpan.FromDays(1);
+    private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
+
+    private readonly LedgerReplica _replica;
+    private readonly ReadGuard _guard;
+    private readonly SiteHosts _hosts;
+    private readonly OpenCollections _collections;
+    private readonly FileSender _files;
+    private readonly FolderListing _listing;
+
+    public CollectionEndpoints(Aggregator aggregator, ReadPayments payments, LedgerReplica replica, ReadGuard guard, SiteHosts hosts)
+    {
+        (_replica, _guard, _hosts) = (replica, guard, hosts);
+        BlobPieces pieces = new(aggregator);
+        _collections = new OpenCollections(aggregator, pieces);
+        _files = new FileSender(aggregator, pieces, payments);
+        _listing = new FolderListing(payments);
+    }
+
+    /// <summary>What a request asks for. <c>Site</c> is null for a collection.</summary>
+    private sealed record Visit(HttpContext Http, BlobId Collection, SitePointer? Site, string Path, bool IsOrigin)
+    {
+        public string Caching => Site is null ? Immutable : Revalidated;
+    }
+
+    private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<FoundFile> Answer);
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapMethods(Collections + "{collection_id}/{**path}", Reading, _guard.Around((http, pass) =>
+            ServeBelowAsync(http, Collections, http.BlobId("collection_id").Bytes, pass)));
+        routes.MapMethods(Sites + "{site_id}/{**path}", Reading, _guard.Around((http, pass) =>
+            ServeBelowAsync(http, Sites, http.ObjectId("site_id").Bytes, pass)));
+    }
+
+    public bool IsForOrigin(HttpContext http) => _hosts.IsOrigin(http.Request.Host.Host, out _);
+
+    /// <summary>Answers every request to an origin. No route of the gateway can be reached there.</summary>
+    public RequestDelegate CreateOriginHandler() => _guard.Around((http, pass) =>
+    {
+        if (!HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method))
+            return RefuseMethodAsync(http);
+        return _hosts.IsOrigin(http.Request.Host.Host, out Bytes32? id) && id is { } known
+            ? ServeAsync(http, () => Visiting(http, known, http.RestOfPath("/"), isOrigin: true), pass)
+            : throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "no site has this name");
+    });
+
+    private static Task RefuseMethodAsync(HttpContext http)
+    {
+        http.Response.Headers.Allow = "GET, HEAD, OPTIONS";
+        if (!HttpMethods.IsOptions(http.Request.Method))
+            return http.TextAsync(StatusCodes.Status405MethodNotAllowed, "A site only serves files.\n");
+        http.Response.StatusCode = StatusCodes.Status204NoContent;
+        http.Response.Headers.AccessControlAllowOrigin = "*";
+        http.Response.Headers.AccessControlAllowHeaders = "*";
+        return Task.CompletedTask;
+    }
+
+    private static void Redirect(HttpContext http, int status, string location)
+    {
+        http.Response.StatusCode = status;
+        http.Response.Headers.Location = Redirects.WithQuery(location, http.Request);
+    }
+
+    private Task ServeBelowAsync(HttpContext http, string prefix, Bytes32 id, IDisposable pass)
+    {
+        string[] rest = http.RestOfPath(prefix).Split('/', 2);
+        if (rest.Length == 1)
+        {
+            Redirect(http, StatusCodes.Status302Found, $"./{Uri.EscapeDataString(rest[0])}/");
+            return Task.CompletedTask;
+        }
+
+        return prefix == Sites
+            ? ServeAsync(http, () => Visiting(http, id, rest[1], isOrigin: false), pass)
+            : ServeAsync(http, () => new Visit(http, new BlobId(id), Site: null, rest[1], IsOrigin: false), pass);
+    }
+
+    /// <summary>The id is a site's, or else at an origin a collection's. Null if the replica knows neither.</summary>
+    private Visit? Visiting(HttpContext http, Bytes32 id, string path, bool isOrigin) => _replica.Read(machine =>
+        machine.FindSite(new ObjectId(id)) is { } site ? new Visit(http, site.Collection, site, path, isOrigin)
+        : isOrigin && machine.FindBlob(new BlobId(id)) is not null ? new Visit(http, new BlobId(id), null, path, isOrigin)
+        : null);
+
+    private async Task ServeAsync(HttpContext http, Func<Visit?> find, IDisposable pass)
+    {
+        await _replica.RequireRecentAsync(http.RequestAborted);
+        Visit? visit = find();
+        Resolved? resolved = visit is null ? null : await ResolveAsync(visit);
+        if (resolved is null || (visit!.Site is not null && resolved.Answer.File?.File.Path != visit.Path && visit.Path.Contains('.')))
+        {
+            // Another gateway may have served the page of a version that this one does not know yet.
+            Task caughtUp = _replica.RequireCaughtUpAsync(http.RequestAborted);
+            await caughtUp.ConfigureAwait(resolved?.Answer.Status is null or StatusCodes.Status404NotFound ? Loudly : Quietly);
+            Visit current = find() ?? throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "there is no such site or collection");
+            if (current.Collection != visit?.Collection)
+                resolved = await ResolveAsync(current);
+        }
+
+        await SendAsync(resolved!, pass);
+    }
+
+    private async ValueTask<Resolved> ResolveAsync(Visit visit)
+    {
+        HttpRequest request = visit.Http.Request;
+        CancellationToken aborted = visit.Http.RequestAborted;
+        Manifest collection = await _collections.OpenAsync(visit.Collection, aborted);
+        WebsiteRules rules = visit.IsOrigin ? await _collections.GetRulesAsync(collection, aborted) : WebsiteRules.Plain;
+        CollectionFiles files = new(collection, visit.Site is { } site ? () => OpenPreviousAsync(site, aborted) : null, aborted);
+        if (!visit.IsOrigin && visit.Path is "" or [.., '/'] && FolderListing.WantsJson(request) && await files.HasFolderAsync(visit.Path))
+            return new Resolved(visit, collection, rules, new(StatusCodes.Status200OK, IsListing: true));
+
+        bool acceptsHtml = request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
+        return new Resolved(visit, collection, rules, await new Website<FoundFile>(rules, files).ResolveAsync(visit.Path, acceptsHtml));
+    }
+
+    private async ValueTask<Manifest?> OpenPreviousAsync(SitePointer site, CancellationToken cancellationToken)
+    {
+        var now = DateTimeOffset.FromUnixTimeMilliseconds((long)_replica.Read(static machine => machine.Head.Header.TimestampMs));
+        return site.Previous is { } previous && now - site.Moved < Overlap ? await _collections.OpenAsync(previous, cancellationToken) : null;
+    }
+
+    private async Task SendAsync(Resolved resolved, IDisposable pass)
+    {
+        (Visit visit, Manifest collection, WebsiteRules rules, WebsiteAnswer<FoundFile> answer) = resolved;
+        HttpContext http = visit.Http;
+        if (answer.File?.File.Path != visit.Path)
+            http.Response.Headers.Append(HeaderNames.Vary, "accept");
+
+        if (answer.Location is { } location)
+        {
+            Redirect(http, answer.Status, location);
+        }
+        else if (answer.IsListing)
+        {
+            await _listing.SendAsync(http, collection, visit.Path, visit.Caching, pass);
+        }
+        else if (answer.File is { } found)
+        {
+            (ManifestFile file, string? coding) = visit.IsOrigin ? await CompressedFiles.ChooseAsync(http.Request, found) : (found.File, null);
+            await _files.SendAsync(http, file, answer.Status, () => Describe(visit, rules, file, coding), pass);
+        }
+        else
+        {
+            throw new RefusalException(ErrorStatus.NotFound, "FILE_NOT_FOUND", $"the collection {collection.Id} has no file '{visit.Path}'");
+        }
+    }
+
+    private static void Describe(Visit visit, WebsiteRules rules, ManifestFile file, string? coding)
+    {
+        IHeaderDictionary headers = visit.Http.Response.Headers;
+        headers.ContentType = file.ContentType;
+        headers.CacheControl = visit.Caching;
+        headers.XContentTypeOptions = "nosniff";
+        if (!visit.IsOrigin)
+            return;
+
+        headers.AccessControlAllowOrigin = "*";
+        headers.ContentEncoding = coding;
+        IEnumerable<HeaderRule> matching = rules.Headers.Where(rule => rule.Pattern.Match(visit.Path) is not null);
+        foreach (IGrouping<string, HeaderRule> header in matching.GroupBy(static rule => rule.Name, StringComparer.OrdinalIgnoreCase))
+            headers[header.Key] = string.Join(", ", header.Select(static rule => rule.Value).Distinct());
+        headers.Append(HeaderNames.Vary, "accept-encoding");
+    }
+}

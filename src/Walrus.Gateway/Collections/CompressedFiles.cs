@@ -1,0 +1,35 @@
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.Collections;
+using Walrus.Client.Quilts;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>Serves the compressed files of a web build, which the browser decodes.</summary>
+internal static class CompressedFiles
+{
+    private static readonly (string Extension, string Coding)[] Codings = [(".br", "br"), (".gz", "gzip")];
+
+    // Unity asks for these by their compressed names. Other such files, as data.csv.gz, are downloads.
+    private static readonly string[] Parts = [".js", ".wasm", ".data", ".symbols.json"];
+
+    /// <summary>The file to send in place of the one that was found, with its type and its <c>Content-Encoding</c>, if any.</summary>
+    public static async ValueTask<(ManifestFile File, string? Coding)> ChooseAsync(HttpRequest request, FoundFile found)
+    {
+        ManifestFile file = found.File;
+        foreach ((string extension, string coding) in Codings)
+        {
+            if (file.Path.EndsWith(extension, StringComparison.Ordinal) && file.Path[..^extension.Length] is var inner
+                && Array.Exists(Parts, part => inner.EndsWith(part, StringComparison.Ordinal)))
+                return (file with { ContentType = FileTypes.Find(inner) ?? "application/octet-stream" }, coding);
+
+            if (request.Headers.Range.Count == 0 && Accepts(request, coding)
+                && await found.Collection.FindAsync(file.Path + extension, request.HttpContext.RequestAborted) is { } smaller)
+                return (smaller with { ContentType = file.ContentType }, coding);
+        }
+
+        return (file, null);
+    }
+
+    private static bool Accepts(HttpRequest request, string coding) => request.GetTypedHeaders().AcceptEncoding
+        .Any(accepted => accepted.Quality is not 0 && accepted.Value.Equals(coding, StringComparison.OrdinalIgnoreCase));
+}

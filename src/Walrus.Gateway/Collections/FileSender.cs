@@ -1,0 +1,111 @@
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.Collections;
+using Walrus.Client.Reading;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Http;
+using Walrus.Gateway.Payments;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>Sends a file of a collection, or one range of it.</summary>
+internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadPayments payments)
+{
+    // Longer reads would only push the small files out of the cache.
+    private const int MaxCachedBytes = 1 << 20;
+
+    /// <summary>Sends a file. Ranges and conditions apply only to an answer of 200.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="status">The status of a whole answer.</param>
+    /// <param name="describe">Sets the type and caching, once nothing can keep the answer from starting.</param>
+    /// <param name="pass">Given back while the client is awaited.</param>
+    public async Task SendAsync(HttpContext http, ManifestFile file, int status, Action describe, IDisposable pass)
+    {
+        string tag = file.Hash.ToString();
+        ByteRange? part = null;
+        if (status == StatusCodes.Status200OK && !RangeHeader.TryRead(http.Request, tag, file.Size, out part))
+        {
+            await RangeHeader.RefuseAsync(http, file.Size);
+            return;
+        }
+
+        long length = part?.Length ?? file.Size;
+        List<(BlobId Blob, ByteRange Range)> runs = RunsOf(file, part ?? new ByteRange(0, length));
+        foreach ((BlobId blob, _) in runs)
+            await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
+
+        int? ended = status == StatusCodes.Status200OK ? Preconditions.Evaluate(http.Request, tag) : null;
+        if (ended is StatusCodes.Status412PreconditionFailed)
+            throw new RefusalException(ended.Value, $"If-Match does not name the file's tag, {tag}");
+        if (ended is not null || HttpMethods.IsHead(http.Request.Method) || length == 0)
+            Announce();
+        else
+            await CopyAsync(http, runs, length, Announce, pass);
+
+        void Announce()
+        {
+            http.Response.StatusCode = ended ?? status;
+            http.Response.Headers.ETag = $"\"{tag}\"";
+            http.Response.Headers.AcceptRanges = "bytes";
+            describe();
+            if (ended is not null)
+                return;
+            RangeHeader.Announce(http.Response, part, file.Size);
+            http.Response.ContentLength = length;
+        }
+    }
+
+    /// <summary>The ranges of blobs that hold a range of a file. Neighbouring chunks are read as one.</summary>
+    private static List<(BlobId Blob, ByteRange Range)> RunsOf(ManifestFile file, ByteRange wanted)
+    {
+        List<(BlobId Blob, ByteRange Range)> runs = [];
+        long position = 0;
+        foreach (Chunk chunk in file.Chunks)
+        {
+            long skipped = Math.Max(wanted.Offset - position, 0);
+            ByteRange range = new(chunk.Offset + skipped, Math.Min(wanted.End - position, chunk.Length) - skipped);
+            position += chunk.Length;
+            if (range.Length <= 0)
+                continue;
+            if (runs is [.., var last] && last.Blob == chunk.Blob && last.Range.End == range.Offset)
+                runs[^1] = (chunk.Blob, new ByteRange(last.Range.Offset, last.Range.Length + range.Length));
+            else
+                runs.Add((chunk.Blob, range));
+        }
+
+        return runs;
+    }
+
+    private async Task CopyAsync(HttpContext http, List<(BlobId Blob, ByteRange Range)> runs, long length, Action announce, IDisposable pass)
+    {
+        CancellationToken aborted = http.RequestAborted;
+        using PaidRead paid = await payments.AdmitAsync(http.Request, length, aborted);
+        foreach ((int index, (BlobId blob, ByteRange range)) in runs.Index())
+        {
+            // Nodes are paid for what they serve, so a paid read goes to them.
+            if (range.Length <= MaxCachedBytes && paid == PaidRead.Free)
+            {
+                ReadOnlyMemory<byte> bytes = await pieces.ReadAsync(blob, range, aborted);
+                Begin(index);
+                await http.Response.BodyWriter.WriteAsync(bytes, aborted);
+                aborted.ThrowIfCancellationRequested();
+                continue;
+            }
+
+            await using BlobRead read = paid.Count(
+                await aggregator.OpenAsync(await pieces.FindAsync(blob, range, aborted), range, ConsistencyCheck.Default, aborted));
+            Begin(index);
+            await read.CopyToAsync(http.Response.BodyWriter, aborted);
+        }
+
+        void Begin(int index)
+        {
+            if (index > 0)
+                return;
+            announce();
+            pass.Dispose();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Http;
+using Walrus.Gateway.LedgerApi;
+using Walrus.Gateway.Websites;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>What publishers ask: which collections and sites exist, where they are served, and who holds their blobs (collections 5).</summary>
+internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, SiteHosts hosts)
+{
+    private const uint DefaultLimit = 100;
+    private const int MaxOwned = 16;
+
+    private readonly LedgerReads _reads = new(replica, clock);
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        _reads.Map(routes, "/v1/collections", (http, query) => ListAsync(http, query, static published => published.Collections));
+        _reads.Map(routes, "/v1/sites", (http, query) => ListAsync(http, query, static published => published.Sites));
+        _reads.Map(routes, "/v1/origins/{id}", (http, _) => FindOriginAsync(http));
+        _reads.Map(routes, "/v1/holdings", FindHoldingsAsync);
+    }
+
+    private static HoldingBody ToBody(Holding holding, Keeping keeping) => new(
+        holding.Blob, holding.End?.Value, holding.PermanentEnd?.Value,
+        [
+            .. holding.Owned.OrderByDescending(static copy => copy.End).Take(MaxOwned).Select(static copy =>
+                new OwnedCopyBody(copy.Id, copy.End.Value, copy.Deletable, copy.Attributes?.Find(PublishedObjects.TypeAttribute))),
+        ],
+        holding.Kept is { } kept ? new(kept.Id, kept.Blob.Size, kept.Blob.End.Value, kept.Funds, keeping.FundedUntil(kept).Value) : null);
+
+    private static BlobId[] ParseBlobs(string? list)
+    {
+        string[] ids = list?.Split(',') ?? [];
+        return ids.Length is >= 1 and <= HoldingsBody.MaxBlobs && ids.All(static id => BlobId.TryParse(id, out _))
+            ? Array.ConvertAll(ids, BlobId.Parse)
+            : throw RefusalException.Malformed($"query parameter 'blobs' must list 1 to {HoldingsBody.MaxBlobs} blob ids, with commas between");
+    }
+
+    /// <summary>A client deletes what it does not find in a list, so an outdated one is worse than none.</summary>
+    private async Task ListAsync(HttpContext http, QueryReader query, Func<PublishedObjects, ObjectIndex> index)
+    {
+        Address? owner = query.Address("owner");
+        ObjectId? after = query.Text("after") is not { } text ? null
+            : ObjectId.TryParse(text, out ObjectId id) ? id : throw RefusalException.Malformed("'after' must be an object id");
+        int limit = query.Limit(DefaultLimit);
+        await replica.RequireCaughtUpAsync(http.RequestAborted);
+        await _reads.TryAnswerAsync(http, machine =>
+        {
+            ObjectId[] page = [.. index(machine.Published).List(owner, after).Take(limit + 1)];
+            IEnumerable<BlobObject> objects = page.Take(limit).Select(machine.FindBlobObject).OfType<BlobObject>();
+            return new ObjectPageBody([.. objects.Select(LedgerJson.Of)], page.Length > limit ? page[limit - 1] : null);
+        });
+    }
+
+    private Task<bool> FindOriginAsync(HttpContext http)
+    {
+        string text = (string)http.Request.RouteValues["id"]!;
+        Bytes32 id = SiteHosts.ParseId(text) ?? throw RefusalException.Malformed("the path does not hold the id of a collection or a site");
+        string below = BlobId.TryParse(text, out _) ? $"collections/{text}" : $"sites/{new ObjectId(id)}";
+        if (!Uri.TryCreate($"{http.Request.Scheme}://{http.Request.Host}", UriKind.Absolute, out Uri? gateway))
+            throw RefusalException.Malformed("the request needs a Host header");
+        OriginBody origin = new(hosts.FindUrl(gateway, id) ?? $"{gateway.AbsoluteUri}v1/{below}/");
+        return _reads.TryAnswerAsync(http, _ => origin);
+    }
+
+    private async Task FindHoldingsAsync(HttpContext http, QueryReader query)
+    {
+        BlobId[] blobs = ParseBlobs(query.Text("blobs"));
+        Address? owner = query.Address("owner");
+        await replica.RequireCaughtUpAsync(http.RequestAborted);
+        await _reads.TryAnswerAsync(http, machine =>
+        {
+            var keeping = Keeping.Of(machine);
+            // A blob with many copies is looked up once, however often the query repeats it.
+            Dictionary<BlobId, HoldingBody> found =
+                blobs.Distinct().ToDictionary(static blob => blob, blob => ToBody(machine.FindHolding(blob, owner), keeping));
+            return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, Array.ConvertAll(blobs, blob => found[blob]));
+        });
+    }
+}

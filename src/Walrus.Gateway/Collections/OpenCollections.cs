@@ -1,0 +1,89 @@
+using System.Text;
+using Walrus.Client.Collections;
+using Walrus.Client.Http;
+using Walrus.Client.Reading;
+using Walrus.Core.Buffers;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Websites;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>Opens collections, and keeps their roots, pages and rules. None of them can change, but a collection can end.</summary>
+internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
+{
+    private const int RootBytes = 64 << 20, PageBytes = 64 << 20, RuleBytes = 16 << 20;
+
+    // A parsed root or rule takes several times its bytes.
+    private const int RootGrowth = 3, RuleGrowth = 32, EntryBytes = 512;
+
+    private readonly LruCache<BlobId, Manifest> _roots = new(RootBytes);
+    private readonly LruCache<BlobId, WebsiteRules> _rules = new(RuleBytes);
+    private readonly PageCache _pages = new(PageBytes);
+    private readonly KeyedTurns<BlobId> _loads = new(8);
+
+    /// <exception cref="RefusalException">There is no such blob, or it is blocked.</exception>
+    /// <exception cref="InvalidManifestException">The blob is not a collection.</exception>
+    public async ValueTask<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await aggregator.RequireCertifiedAsync(id, cancellationToken);
+        }
+        catch (RefusalException missing) when (missing.Reason == "BLOB_NOT_FOUND")
+        {
+            throw new RefusalException(ErrorStatus.NotFound, "COLLECTION_NOT_FOUND", $"the collection {id} is unknown, expired or deleted");
+        }
+
+        return _roots.Find(id) ?? await _loads.RunAsync(id, async () => _roots.Find(id) ?? await LoadAsync(id, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>How a collection behaves at an origin of its own (collections 6).</summary>
+    public async ValueTask<WebsiteRules> GetRulesAsync(Manifest collection, CancellationToken cancellationToken)
+    {
+        if (_rules.Find(collection.Id) is { } known)
+            return known;
+
+        string redirects = await ReadRulesAsync(collection, SiteFiles.Redirects, cancellationToken);
+        string headers = await ReadRulesAsync(collection, SiteFiles.Headers, cancellationToken);
+        bool hasIndex = await collection.FindAsync(WebsiteRules.Plain.Index, cancellationToken) is not null;
+        // The publisher has seen the warnings.
+        WebsiteRules rules = new()
+        {
+            Redirects = SiteFiles.ReadRedirects(redirects, warn: static _ => { }),
+            Headers = SiteFiles.ReadHeaders(headers, warn: static _ => { }),
+            ErrorPage = "404.html",
+            AddsHtml = true,
+            ListsFolders = !hasIndex,
+            FallsBackToIndex = hasIndex,
+        };
+        return _rules.GetOrAdd(collection.Id, rules, EntryBytes + RuleGrowth * (redirects.Length + headers.Length));
+    }
+
+    private async Task<Manifest> LoadAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        long length = (await aggregator.FindAsync(id, cancellationToken)).UnencodedLength;
+        // The first bytes tell most other blobs apart, so those are not read whole.
+        if (length is 0 or > ManifestRoot.MaxBytes
+            || !(await pieces.ReadAsync(id, new ByteRange(0, Math.Min(length, 4)), cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
+            throw new InvalidManifestException("the blob is not a collection");
+
+        var root = ManifestRoot.Parse((await pieces.ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);
+        return _roots.GetOrAdd(id, new Manifest(id, root, FetchAsync, _pages), EntryBytes + RootGrowth * length);
+    }
+
+    private async Task<string> ReadRulesAsync(Manifest collection, string path, CancellationToken cancellationToken)
+    {
+        if (await collection.FindAsync(path, cancellationToken) is not { Chunks: [{ Length: <= SiteFiles.MaxBytes }] } file)
+            return "";
+        return Encoding.UTF8.GetString((await FetchAsync(file.Chunks, cancellationToken))[0].Span);
+    }
+
+    private async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
+    {
+        var fetched = new ReadOnlyMemory<byte>[chunks.Count];
+        foreach ((int index, Chunk chunk) in chunks.Index())
+            fetched[index] = await pieces.ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
+        return fetched;
+    }
+}

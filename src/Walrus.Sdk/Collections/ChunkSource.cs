@@ -1,0 +1,99 @@
+using Walrus.Client.Collections;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+
+namespace Walrus.Sdk;
+
+/// <summary>A blob with its unencoded size.</summary>
+internal readonly record struct SizedBlob(BlobId Id, long Size);
+
+/// <summary>Reads the parts of collections from blobs. It checks a root against its id; the callers check chunks against their hashes.</summary>
+internal sealed class ChunkSource(ClientParts parts)
+{
+    private const int CachedPageBytes = 16 << 20;
+    private const int RangesAtOnce = 4;
+
+    // Skipping a short gap costs more than reading it. The limit on all gaps keeps a hostile layout from multiplying a download.
+    private const int MaxGap = 256 << 10, MaxGaps = 16 << 20;
+
+    public static BlobId IdOf(byte[] bytes, RedStuffParameters encoding) =>
+        new BlobEncoder(encoding).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
+
+    /// <exception cref="WalrusException">The blob is missing, is not what its id says, or is not a valid collection.</exception>
+    public async Task<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken) =>
+        (await TryOpenAsync(id, cancellationToken).ConfigureAwait(false)).Manifest
+        ?? throw new WalrusException(WalrusError.Refused, $"Blob {id} is not a collection.", new InvalidManifestException("it has no root"));
+
+    /// <summary>The blobs of a collection with its root last, or else the one blob with this id.</summary>
+    public async Task<SizedBlob[]> ListBlobsAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        (Manifest? manifest, long size) = await TryOpenAsync(id, cancellationToken).ConfigureAwait(false);
+        return [.. manifest?.Root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)) ?? [], new SizedBlob(id, size)];
+    }
+
+    /// <summary>Fetches chunks that lie close together with one request.</summary>
+    public async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
+    {
+        var fetched = new ReadOnlyMemory<byte>[chunks.Count];
+        ParallelOptions turns = new() { MaxDegreeOfParallelism = RangesAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(Join(chunks), turns, async (range, stop) =>
+        {
+            byte[] bytes = GC.AllocateUninitializedArray<byte>((int)(range.End - range.Start));
+            await parts.Client.ReadRangeAsync(range.Blob, range.Start, bytes, stop).ConfigureAwait(false);
+            foreach (int index in range.Chunks)
+                fetched[index] = bytes.AsMemory((int)(chunks[index].Offset - range.Start), chunks[index].Length);
+        }).ConfigureAwait(false);
+        return fetched;
+    }
+
+    private static List<JoinedRange> Join(IReadOnlyList<Chunk> chunks)
+    {
+        List<JoinedRange> ranges = [];
+        long gaps = 0;
+        foreach ((int index, Chunk chunk) in chunks.Index().OrderBy(static entry => (entry.Item.Blob, entry.Item.Offset)))
+        {
+            if (ranges is [.., var last] && last.Blob == chunk.Blob && chunk.Offset - last.End <= Math.Min(MaxGap, MaxGaps - gaps))
+                gaps += Math.Max(chunk.Offset - last.End, 0);
+            else
+                ranges.Add(new JoinedRange(chunk.Blob, chunk.Offset));
+            ranges[^1].End = Math.Max(ranges[^1].End, chunk.End);
+            ranges[^1].Chunks.Add(index);
+        }
+
+        return ranges;
+    }
+
+    /// <summary>The manifest is null for a blob that does not start like a root.</summary>
+    private async Task<(Manifest? Manifest, long Size)> TryOpenAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        using Stream content = await parts.Client.OpenStoredAsync(id, cancellationToken).ConfigureAwait(false);
+        if (content.Length > ManifestRoot.MaxBytes)
+            return (null, content.Length);
+
+        byte[] bytes = new byte[content.Length];
+        await content.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
+        RedStuffParameters encoding = parts.Verified?.Limits.Encoding
+            ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
+        if (bytes.Length > encoding.MaxBlobSize || IdOf(bytes, encoding) != id)
+            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent other bytes than those of blob {id}.");
+
+        try
+        {
+            return bytes.AsSpan().StartsWith(ManifestRoot.Magic)
+                ? (new Manifest(id, ManifestRoot.Parse(bytes), FetchAsync, new PageCache(CachedPageBytes)), bytes.Length)
+                : (null, bytes.Length);
+        }
+        catch (InvalidManifestException invalid)
+        {
+            throw GatewayConnection.Translate(invalid)!;
+        }
+    }
+
+    private sealed record JoinedRange(BlobId Blob, long Start)
+    {
+        public long End { get; set; }
+
+        public List<int> Chunks { get; } = [];
+    }
+}

@@ -1,0 +1,125 @@
+using Walrus.Client.Collections;
+using Walrus.Client.Text;
+
+namespace Walrus.Sdk;
+
+/// <summary>A file or a folder cannot be published or saved as it is.</summary>
+/// <param name="message">What is wrong.</param>
+/// <param name="advice">What the user can do.</param>
+internal sealed class FolderException(string message, string advice) : IOException(message)
+{
+    public string Advice => advice;
+}
+
+/// <summary>The files below a folder. A link counts as what it points to, but must not leave the folder unless that is allowed.</summary>
+internal sealed class FolderScan
+{
+    public const string IgnoreFile = ".walrusignore";
+
+    private static readonly string[] Defaults = [".git", ".env", ".env.*", ".DS_Store", "Thumbs.db", IgnoreFile];
+
+    // Hidden files such as .well-known count, and a folder that cannot be read is an error.
+    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    private readonly string _root;
+    private readonly IgnoreRules _rules;
+    private readonly bool _followsLinks;
+
+    private FolderScan(string root, IgnoreRules rules, bool followsLinks) => (_root, _rules, _followsLinks) = (root, rules, followsLinks);
+
+    public List<CollectionFile> Files { get; } = [];
+
+    /// <summary>The files and folders that rules name.</summary>
+    public List<string> LeftOut { get; } = [];
+
+    public long Size { get; private set; }
+
+    /// <summary>The folder's path without links.</summary>
+    public string Root => _root;
+
+    public string Name => Path.GetFileName(_root);
+
+    /// <exception cref="IOException">The folder is missing, or has a bad name or link.</exception>
+    public static FolderScan Of(string folder, IEnumerable<string> ignored, bool followsLinks)
+    {
+        if (!Directory.Exists(folder))
+            throw new FolderException($"There is no folder '{folder}'.", File.Exists(folder) ? "Use `walrus store` for one file." : "Check the path.");
+
+        string root = Resolve(Path.GetFullPath(folder));
+        string file = Path.Combine(root, IgnoreFile);
+        string[] own = File.Exists(file) ? TextFile.Read(file).Split('\n') : [];
+        FolderScan scan = new(root, new IgnoreRules([.. Defaults, .. own, .. ignored]), followsLinks);
+        scan.Add(root, prefix: "", open: []);
+        return scan;
+    }
+
+    /// <summary>An absolute path without links in any of its names.</summary>
+    private static string Resolve(string path, int links = 0)
+    {
+        const int MaxLinks = 40;
+        string resolved = Path.GetPathRoot(path)!;
+        foreach (string name in path[resolved.Length..].Split([Path.DirectorySeparatorChar, '/'], StringSplitOptions.RemoveEmptyEntries))
+        {
+            string next = name switch { "." => resolved, ".." => Path.GetDirectoryName(resolved) ?? resolved, _ => Path.Join(resolved, name) };
+            if (new FileInfo(next).LinkTarget is not { } target)
+                resolved = next;
+            else if (++links < MaxLinks)
+                resolved = Resolve(Path.Combine(resolved, target), links);
+            else
+                throw new FolderException($"The link '{next}' leads in a circle.", "Remove it, or leave it out.");
+        }
+
+        return resolved;
+    }
+
+    private static Stream Open(string path, long size) =>
+        // A pipe or a device has no size, and opening it could block.
+        size == 0 && new FileInfo(path).Length == 0
+            ? new MemoryStream([])
+            : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+
+    /// <summary><paramref name="open"/> has the folders above this one.</summary>
+    private void Add(string folder, string prefix, HashSet<string> open)
+    {
+        if (!open.Add(folder))
+            throw new FolderException($"The link '{prefix.TrimEnd('/')}' points to a folder above it.", "Remove it, or leave it out.");
+
+        foreach (FileSystemInfo entry in new DirectoryInfo(folder).EnumerateFileSystemInfos("*", Everything))
+        {
+            string path = prefix + entry.Name;
+            if (_rules.Ignores(path, isFolder: entry is DirectoryInfo))
+            {
+                LeftOut.Add(entry is DirectoryInfo ? $"{path}/" : path);
+                continue;
+            }
+
+            switch (Follow(entry, path))
+            {
+                case DirectoryInfo below:
+                    Add(below.FullName, $"{path}/", open);
+                    break;
+                case FileInfo { FullName: string source, Length: long size }:
+                    Files.Add(new CollectionFile(path, () => Open(source, size)));
+                    Size += size;
+                    break;
+            }
+        }
+
+        open.Remove(folder);
+    }
+
+    private FileSystemInfo Follow(FileSystemInfo entry, string path)
+    {
+        if ((entry.Exists ? CollectionPath.FindFault(path) : "its name is not valid UTF-8, or it has just been removed") is { } fault)
+            throw new FolderException($"'{path}' cannot be published: {fault}.", "Rename it, or leave it out.");
+        if (!entry.Attributes.HasFlag(FileAttributes.ReparsePoint) || entry.LinkTarget is null)
+            return entry;
+
+        string target = Resolve(entry.FullName);
+        if (!Path.Exists(target))
+            throw new FolderException($"The link '{path}' points to nothing.", "Remove it, or leave it out.");
+        if (!_followsLinks && !$"{target}{Path.DirectorySeparatorChar}".StartsWith(_root + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+            throw new FolderException($"The link '{path}' points outside the folder.", "Leave it out, or publish its target with --follow-links.");
+        return Directory.Exists(target) ? new DirectoryInfo(target) : new FileInfo(target);
+    }
+}

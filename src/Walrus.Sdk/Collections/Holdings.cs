@@ -1,0 +1,158 @@
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Proofs;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Sdk;
+
+/// <summary>What a collection needs of each of its blobs (collections 2).</summary>
+/// <param name="End">The epoch until which it must last.</param>
+/// <param name="IsPermanent">Whether nobody may be able to delete it.</param>
+/// <param name="HasAccount">Without an account, the client has to rely on the copies of others.</param>
+internal sealed record Need(Epoch End, bool IsPermanent, bool HasAccount)
+{
+    /// <summary>Whether the blobs are about to be funded, so that any kept one will last.</summary>
+    public bool WillBeKept { get; init; }
+
+    public static bool IsOfCollection(OwnedCopyBody copy) => copy.ContentType is PublishedObjects.RootType or PublishedObjects.PartType;
+
+    public bool IsUsable(HoldingBody blob) => IsMet(blob) || FindOwned(blob) is not null;
+
+    /// <summary>The account's copy that ends last.</summary>
+    public OwnedCopyBody? FindOwned(HoldingBody blob) =>
+        blob.Owned.Where(copy => IsOfCollection(copy) && !(IsPermanent && copy.Deletable)).MaxBy(static copy => copy.EndEpoch);
+
+    /// <summary>The epochs by which the account has to extend its copy.</summary>
+    public uint MissingEpochs(HoldingBody blob) => !IsMet(blob) && FindOwned(blob) is { } copy ? End.Value - copy.EndEpoch : 0;
+
+    private bool IsMet(HoldingBody blob) =>
+        FindOwned(blob)?.EndEpoch >= End.Value
+        || blob.PermanentEndEpoch >= End.Value
+        || (blob.Kept is { } kept && (WillBeKept || kept.FundedUntilEpoch >= End.Value))
+        || (!HasAccount && !IsPermanent && blob.EndEpoch >= End.Value);
+}
+
+/// <summary>The network's prices and calendar at one moment.</summary>
+internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, EpochCalendar Calendar)
+{
+    private const uint MaxKeptEpochs = 1_000_000_000;
+
+    /// <summary>About what the transactions of one store pay. Keeping one blob takes no more.</summary>
+    public ulong StoreFee => Info.Fees?.StoreFee.Value ?? 0;
+
+    public static async Task<Prices> GetAsync(GatewayConnection gateway, CancellationToken cancellationToken)
+    {
+        NetworkDetails network = await gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
+        return new Prices(network.Info, WalrusClient.LimitsOf(network).Encoding, EpochCalendar.Of(network));
+    }
+
+    /// <summary>The first epoch that begins no earlier than this long from now.</summary>
+    public Epoch EpochAfter(TimeSpan duration)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, DateTimeOffset.MaxValue - Calendar.Now);
+        return Calendar.Current.Plus(Calendar.EpochsUntil(Calendar.Now + duration, MaxKeptEpochs));
+    }
+
+    public ulong EncodedSize(long size) => (ulong)Encoding.EncodedLength(Math.Min(size, Encoding.MaxBlobSize));
+
+    public ulong OfExtension(long size, uint epochs) => Pricing.Storage(Info.StoragePrice, EncodedSize(size), epochs);
+
+    public ulong OfStore(long size, uint epochs) => OfExtension(size, epochs) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size)) + StoreFee;
+
+    public Keeping KeepingWith(ulong renewalFee) => new(Info.MaxEpochsAhead, Info.StoragePrice, renewalFee);
+}
+
+/// <summary>Asks the gateway who holds the blobs of a collection, and extends those of the account.</summary>
+internal sealed class Holdings(ClientParts parts)
+{
+    private const int ProofsAtOnce = 8;
+
+    /// <summary>One entry for each blob, in order.</summary>
+    public async Task<HoldingsBody> GetAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
+    {
+        string owner = parts.Account is { } account ? $"&owner={account.Address}" : "";
+        HoldingsBody page = new(0, 0, []);
+        List<HoldingBody> all = [];
+        foreach (BlobId[] some in blobs.Chunk(HoldingsBody.MaxBlobs))
+        {
+            page = await parts.Gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={string.Join(',', some)}{owner}", cancellationToken)
+                .ConfigureAwait(false);
+            if (!page.Blobs.Select(static blob => blob.BlobId).SequenceEqual(some))
+                throw new WalrusException(WalrusError.VerificationFailed, "The gateway reports other blobs than it was asked for.");
+            all.AddRange(page.Blobs);
+        }
+
+        return page with { Blobs = [.. all] };
+    }
+
+    public async Task<HoldingBody> GetAsync(BlobId blob, CancellationToken cancellationToken) =>
+        (await GetAsync([blob], cancellationToken).ConfigureAwait(false)).Blobs[0];
+
+    /// <summary>Extends the account's copies that end too early. Returns the price of that.</summary>
+    /// <exception cref="WalrusException">A blob would end too early, and the account has no copy of it.</exception>
+    public async Task<ulong> ExtendAsync(SizedBlob[] blobs, Need need, CancellationToken cancellationToken)
+    {
+        HoldingBody[] holdings = (await GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false)).Blobs;
+        if (Array.Find(holdings, blob => !need.IsUsable(blob)) is { } lost)
+        {
+            string state = lost.EndEpoch is null ? "has expired or was deleted" : $"ends before epoch {need.End}, and the account has no copy";
+            throw new WalrusException(WalrusError.Refused, $"Blob {lost.BlobId} of the collection {state}. Publish the collection again.");
+        }
+
+        (HoldingBody Holding, SizedBlob Blob)[] ending = [.. holdings.Zip(blobs).Where(pair => need.MissingEpochs(pair.First) > 0)];
+        if (ending.Length == 0)
+            return 0;
+
+        Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
+        IEnumerable<ExtendBlob> extensions =
+            ending.Select(pair => new ExtendBlob(need.FindOwned(pair.Holding)!.ObjectId, need.MissingEpochs(pair.Holding)));
+        await parts.Account!.SubmitAllAsync(extensions, static (all, extension) => all.Add(extension), 1, cancellationToken).ConfigureAwait(false);
+        return ending.Aggregate(0UL, (sum, pair) => sum + prices.OfExtension(pair.Blob.Size, need.MissingEpochs(pair.Holding)));
+    }
+
+    public async Task<CollectionStatus> GetStatusAsync(SizedBlob[] blobs, CancellationToken cancellationToken)
+    {
+        HoldingsBody answer = await GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
+        HoldingBody[] holdings = answer.Blobs;
+        Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
+        EpochCalendar calendar = parts.Verified is null ? prices.Calendar : await ProveAsync(holdings, cancellationToken).ConfigureAwait(false);
+
+        int missing = holdings.Count(static blob => blob.EndEpoch is null);
+        Epoch end = new(holdings.Min(blob => blob.EndEpoch ?? calendar.Current.Value));
+        bool isPermanent = Array.TrueForAll(holdings, blob => blob.PermanentEndEpoch >= end.Value);
+        KeptStatus? kept = null;
+        if (missing == 0 && Array.TrueForAll(holdings, static blob => blob.Kept is not null))
+        {
+            Epoch until = new(holdings.Min(static blob => blob.Kept!.FundedUntilEpoch));
+            ulong funds = ulong.CreateSaturating(holdings.Aggregate(UInt128.Zero, static (sum, blob) => sum + blob.Kept!.Funds.Value));
+            kept = new KeptStatus(funds, until, calendar.StartOf(until), prices.KeepingWith(answer.RenewalFee).IsRunningLow(until, calendar.Current));
+        }
+
+        return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept);
+    }
+
+    /// <summary>Replaces the gateway's word on each blob's end with what the ledger proves. Returns the proven calendar.</summary>
+    private async Task<EpochCalendar> ProveAsync(HoldingBody[] holdings, CancellationToken cancellationToken)
+    {
+        VerifiedNetwork network = parts.Verified!;
+        EpochCalendar? calendar = null;
+        ParallelOptions turns = new() { MaxDegreeOfParallelism = ProofsAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, holdings.Length, turns, async (index, stop) =>
+        {
+            AvailabilityProof proof =
+                await parts.Gateway.RequestAsync(limit => network.ProveAsync(holdings[index].BlobId, limit), stop).ConfigureAwait(false);
+            uint? end = proof.Statement.CertifiedUntil?.Value;
+            holdings[index] = holdings[index] with { EndEpoch = end, PermanentEndEpoch = end is null ? null : proof.Evidence.Value?.PermanentEnd?.Value };
+            calendar = EpochCalendar.Of(proof.Statement, network.Limits.EpochDuration);
+        }).ConfigureAwait(false);
+        return calendar!;
+    }
+}
+
+/// <summary>The account cannot pay for all of some work, so none of it was begun.</summary>
+internal sealed class InsufficientFundsException(string message) : Exception(message);

@@ -1,0 +1,78 @@
+using System.IO.Enumeration;
+
+namespace Walrus.Sdk;
+
+/// <summary>Patterns in the syntax of <c>.gitignore</c>. The last one that matches decides.</summary>
+internal sealed class IgnoreRules(IEnumerable<string> lines)
+{
+    private const string AnyFolders = "**";
+
+    private readonly Rule[] _rules = [.. lines.Select(Parse).OfType<Rule>()];
+
+    private sealed record Rule(string[] Names, bool IsNegated, bool NeedsFolder);
+
+    /// <summary>The caller does not look into an ignored folder, so nothing in it can be included again.</summary>
+    public bool Ignores(string path, bool isFolder)
+    {
+        string[] names = path.Split('/');
+        return Array.FindLast(_rules, rule => (isFolder || !rule.NeedsFolder) && Matches(rule.Names, names)) is { IsNegated: false };
+    }
+
+    private static Rule? Parse(string line)
+    {
+        string pattern = line.TrimEnd('\r');
+        while (pattern is [.., ' '] and not [.., '\\', ' '])
+            pattern = pattern[..^1];
+        if (pattern is "" or ['#', ..])
+            return null;
+
+        bool isNegated = pattern[0] == '!';
+        pattern = isNegated ? pattern[1..] : pattern;
+        string[] names = pattern.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        // Only a slash before the end ties a pattern to the top.
+        bool isAnchored = pattern.TrimEnd('/').Contains('/', StringComparison.Ordinal);
+        return names.Length == 0 ? null : new Rule(isAnchored ? names : [AnyFolders, .. names], isNegated, NeedsFolder: pattern.EndsWith('/'));
+    }
+
+    private static bool Matches(ReadOnlySpan<string> patterns, ReadOnlySpan<string> names) => patterns switch
+    {
+        _ when patterns.IsEmpty || names.IsEmpty => patterns.IsEmpty && names.IsEmpty,
+        [AnyFolders] => true,
+        [AnyFolders, .. var rest] => Matches(rest, names) || Matches(patterns, names[1..]),
+        _ => MatchesName(patterns[0], names[0]) && Matches(patterns[1..], names[1..]),
+    };
+
+    private static bool MatchesName(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
+    {
+        if (name.IsEmpty)
+            return !pattern.ContainsAnyExcept('*');
+
+        int open = pattern.IndexOf('[');
+        int close = open < 0 || (open > 0 && pattern[open - 1] == '\\') ? -1 : pattern[open..].IndexOf(']') + open;
+        if (close <= open + 1)
+            return FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+
+        // A class stands for one letter, somewhere in the name.
+        for (int at = 0; at < name.Length; at++)
+        {
+            if (IsInClass(pattern[(open + 1)..close], name[at]) && MatchesName(pattern[..open], name[..at])
+                && MatchesName(pattern[(close + 1)..], name[(at + 1)..]))
+                return true;
+        }
+
+        return false;
+    }
+
+    private static bool IsInClass(ReadOnlySpan<char> letters, char letter) => letters switch
+    {
+        ['!' or '^', .. var rest] => !IsListed(rest, letter),
+        _ => IsListed(letters, letter),
+    };
+
+    private static bool IsListed(ReadOnlySpan<char> letters, char letter) => letters switch
+    {
+        [var first, '-', var last, .. var rest] => (letter >= first && letter <= last) || IsListed(rest, letter),
+        [var only, .. var rest] => letter == only || IsListed(rest, letter),
+        _ => false,
+    };
+}

@@ -1,0 +1,150 @@
+using Walrus.Client.Buffers;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Publishing;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Sdk;
+
+/// <summary>
+/// The work and the price of keeping some blobs until an epoch (collections 3). It follows from the ledger alone, so a plan that is made
+/// after an interruption has only what is left.
+/// </summary>
+internal sealed class KeepPlan
+{
+    private const int CommandsPerBlob = 4;
+
+    private readonly ClientParts _parts;
+    private readonly SizedBlob[] _blobs;
+    private readonly Prices _prices;
+    private readonly Step[] _steps;
+
+    private KeepPlan(ClientParts parts, SizedBlob[] blobs, Epoch until, Prices prices, HoldingsBody holdings)
+    {
+        (_parts, _blobs, _prices, Until) = (parts, blobs, prices, until);
+        Keeping keeping = prices.KeepingWith(holdings.RenewalFee);
+        _steps = [.. blobs.Zip(holdings.Blobs, (blob, holding) => Plan(blob, holding, until, prices, keeping)).OfType<Step>()];
+        Cost = ulong.CreateSaturating(_steps.Aggregate(UInt128.Zero, (sum, step) => sum + step.CostAt(prices)));
+    }
+
+    /// <summary>What one blob needs.</summary>
+    /// <param name="Blob">The blob.</param>
+    /// <param name="Holding">Its copies.</param>
+    /// <param name="Owned">The account's permanent object that will be shared; null if the blob is kept already, or has to be stored.</param>
+    /// <param name="Epochs">By how much that object is extended first.</param>
+    /// <param name="Funds">FROST to add.</param>
+    private sealed record Step(SizedBlob Blob, HoldingBody? Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
+    {
+        public bool NeedsCopy => Owned is null && Holding?.Kept is null;
+
+        public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs) + prices.StoreFee;
+    }
+
+    /// <summary>The epoch at whose start the funds run out.</summary>
+    public Epoch Until { get; }
+
+    public DateTimeOffset UntilDate => _prices.Calendar.StartOf(Until);
+
+    /// <summary>About what the account pays, in FROST.</summary>
+    public ulong Cost { get; }
+
+    /// <summary>The bytes that have to be stored again, because the account has no permanent copy of them.</summary>
+    public long CopiedBytes => _steps.Where(static step => step.NeedsCopy).Sum(static step => step.Blob.Size);
+
+    /// <exception cref="WalrusException">A blob is gone.</exception>
+    public static async Task<KeepPlan> CreateAsync(ClientParts parts, SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)
+    {
+        _ = parts.Client.Account;
+        HoldingsBody holdings = await new Holdings(parts).GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
+        if (Array.Find(holdings.Blobs, static blob => blob.EndEpoch is null) is { } lost)
+            throw new WalrusException(WalrusError.NotFound, $"Blob {lost.BlobId} has expired or was deleted. Publish the collection again.");
+        return new KeepPlan(parts, blobs, until, await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false), holdings);
+    }
+
+    /// <summary>What it will cost to keep a blob. The holding is null for one that is about to be stored until <paramref name="end"/>.</summary>
+    public static UInt128 Estimate(long size, HoldingBody? holding, Epoch end, Epoch until, Prices prices, Keeping keeping)
+    {
+        SizedBlob blob = new(default, size);
+        Step? step = holding is null ? Share(blob, null, null, end, until, prices, keeping) : Plan(blob, holding, until, prices, keeping);
+        return step?.CostAt(prices) ?? 0;
+    }
+
+    /// <exception cref="WalrusException">The account's balance is too low, or the network failed.</exception>
+    public async Task<CollectionStatus> RunAsync(CancellationToken cancellationToken)
+    {
+        WalrusAccountClient account = _parts.Client.Account;
+        await account.RequireBalanceAsync(Cost, cancellationToken).ConfigureAwait(false);
+        KeepPlan plan = this;
+        if (Array.FindAll(_steps, static step => step.NeedsCopy) is { Length: > 0 } copies)
+        {
+            foreach (Step step in copies)
+                await CopyAsync(step, cancellationToken).ConfigureAwait(false);
+            plan = await CreateAsync(_parts, _blobs, Until, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (Array.Find(plan._steps, static step => step.NeedsCopy) is { } missing)
+            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {missing.Blob.Id}, but not for the account.");
+        await account.SubmitAllAsync(plan._steps, AddCommands, CommandsPerBlob, cancellationToken).ConfigureAwait(false);
+        return await new Holdings(_parts).GetStatusAsync(_blobs, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static Step? Plan(SizedBlob blob, HoldingBody holding, Epoch until, Prices prices, Keeping keeping)
+    {
+        if (holding.Kept is { } kept)
+        {
+            UInt128 needed = keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(new Epoch(kept.EndEpoch), until));
+            return needed > kept.Funds.Value ? new Step(blob, holding, Owned: null, Epochs: 0, needed - kept.Funds.Value) : null;
+        }
+
+        OwnedCopyBody? owned = holding.Owned.Where(static copy => !copy.Deletable).MaxBy(static copy => copy.EndEpoch);
+        Epoch end = owned is null ? prices.Calendar.Current.Plus(CopyEpochs(prices)) : new Epoch(owned.EndEpoch);
+        return Share(blob, holding, owned?.ObjectId, end, until, prices, keeping);
+    }
+
+    /// <summary>A long first life gives gateways a long time for the first renewal.</summary>
+    private static Step Share(SizedBlob blob, HoldingBody? holding, ObjectId? owned, Epoch end, Epoch until, Prices prices, Keeping keeping)
+    {
+        Epoch limit = prices.Calendar.Current.Plus(prices.Info.MaxEpochsAhead);
+        uint epochs = Math.Min(EpochsBetween(end, until), EpochsBetween(end, limit));
+        return new Step(blob, holding, owned, epochs, keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(end.Plus(epochs), until)));
+    }
+
+    private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
+
+    /// <summary>A copy only has to outlast the transaction that keeps it, also if its upload takes long.</summary>
+    private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
+
+    private static void AddCommands(TransactionBuilder commands, Step step)
+    {
+        ObjectArgument shared = step.Holding!.Kept?.ObjectId ?? default;
+        if (step.Owned is { } owned)
+        {
+            if (step.Epochs > 0)
+                commands.Add(new ExtendBlob(owned, step.Epochs));
+            commands.Add(new SetAttribute(owned, Keeping.Attribute, "1")).Add(new ShareBlob(owned), out shared);
+        }
+
+        if (step.Funds > 0)
+            commands.Add(new FundSharedBlob(shared, (ulong)step.Funds));
+    }
+
+    /// <summary>A deletable object cannot become permanent, and another account's cannot be shared.</summary>
+    private async Task CopyAsync(Step step, CancellationToken cancellationToken)
+    {
+        StoreOptions options = new() { Permanent = true, Epochs = CopyEpochs(_prices), IsVerbatim = true };
+        if (_blobs.Length > 1)
+            options = options with { ContentType = step.Blob == _blobs[^1] ? PublishedObjects.RootType : PublishedObjects.PartType };
+        if (step.Holding!.Owned is [var first, ..])
+        {
+            WalrusBlob original = await _parts.Client.GetPropertiesAsync(first.ObjectId, cancellationToken).ConfigureAwait(false);
+            options = options with { Name = original.Name, ContentType = options.ContentType ?? original.ContentType };
+        }
+
+        using FileStream file = TemporaryFile.Create();
+        using (Stream content = await _parts.Client.OpenStoredAsync(step.Blob.Id, cancellationToken).ConfigureAwait(false))
+            await content.CopyToAsync(file, cancellationToken).ConfigureAwait(false);
+        file.Position = 0;
+        await _parts.Client.StoreAsync(file, options, cancellationToken).ConfigureAwait(false);
+    }
+}

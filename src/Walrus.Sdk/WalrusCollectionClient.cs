@@ -1,0 +1,245 @@
+using System.Runtime.CompilerServices;
+using Walrus.Client.Collections;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Sdk;
+
+namespace Walrus;
+
+/// <summary>Publishes folders under one id, and reads, extends, keeps and deletes them. Collections are public and not encrypted.</summary>
+/// <example><code>
+/// PublishedCollection published = await walrus.Collections.PublishAsync("dist");
+/// WalrusCollection collection = await walrus.Collections.OpenAsync(published.Id);
+/// byte[] page = await collection.ReadAllBytesAsync("index.html");
+/// </code></example>
+public sealed class WalrusCollectionClient
+{
+    private readonly ClientParts _parts;
+    private readonly Holdings _holdings;
+
+    internal WalrusCollectionClient(ClientParts parts) => (_parts, _holdings) = (parts, new Holdings(parts));
+
+    /// <summary>Publishes a folder. It leaves out <c>.git</c>, <c>.env</c> and what its <c>.walrusignore</c> names.</summary>
+    /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
+    /// <exception cref="IOException">A file cannot be read, has changed meanwhile, or is a link that leaves the folder.</exception>
+    public Task<PublishedCollection> PublishAsync(string folder, PublishOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(folder);
+        var scan = FolderScan.Of(folder, ignored: [], followsLinks: false);
+        options ??= new();
+        return PublishAsync(scan.Files, options with { Name = options.Name ?? scan.Name }, cancellationToken);
+    }
+
+    /// <summary>Publishes files, given in any order.</summary>
+    /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
+    /// <exception cref="ArgumentException">A path or a content type is invalid, or two paths are equal.</exception>
+    public async Task<PublishedCollection> PublishAsync(
+        IEnumerable<CollectionFile> files, PublishOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        Publication publication = await PlanAsync(files, options ?? new(), hashing: null, cancellationToken).ConfigureAwait(false);
+        return await publication.RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Opens a collection. Every byte that it returns is verified against the id, whatever the gateway does.</summary>
+    /// <exception cref="WalrusException">There is no such collection, or it is invalid.</exception>
+    public async Task<WalrusCollection> OpenAsync(BlobId id, CancellationToken cancellationToken = default)
+    {
+        ChunkSource source = new(_parts);
+        return new WalrusCollection(await source.OpenAsync(id, cancellationToken).ConfigureAwait(false), source);
+    }
+
+    /// <summary>The best address of a collection at the gateway. It ends in a slash.</summary>
+    public Task<Uri> GetUrlAsync(BlobId id, CancellationToken cancellationToken = default) =>
+        _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken);
+
+    /// <summary>
+    /// Finds out how long a collection, or a single blob, lasts. With a trusted genesis, each blob's end is proven; its funds are not.
+    /// </summary>
+    /// <exception cref="WalrusException">The id is unknown or has expired.</exception>
+    public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
+    {
+        SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
+        return await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Lists the roots of the account's collections that have not expired. Kept collections have no owner.</summary>
+    /// <exception cref="InvalidOperationException">The client has no account.</exception>
+    public async IAsyncEnumerable<WalrusBlob> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var calendar = EpochCalendar.Of(await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
+        IAsyncEnumerable<LedgerBlob> roots = _parts.Gateway.ListOwnedAsync("collections", _parts.Client.Account.Address, cancellationToken);
+        await foreach (LedgerBlob root in roots.ConfigureAwait(false))
+        {
+            if (root.Storage.End > calendar.Current)
+                yield return WalrusBlob.Of(root, calendar);
+        }
+    }
+
+    /// <summary>Pays for the epochs, if any, that the account's collection lacks to last until a date.</summary>
+    public async Task<CollectionStatus> ExtendAsync(BlobId id, DateTimeOffset expiresOn, CancellationToken cancellationToken = default)
+    {
+        NetworkDetails network = await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
+        Epoch end = network.Info.Epoch.Plus(EpochCalendar.Of(network).EpochsUntil(expiresOn, network.Info.MaxEpochsAhead));
+        return await ExtendAsync(id, end, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Funds a collection, or a single blob, so that every gateway renews it. Nobody can delete it afterwards, or take the funds back.
+    /// A later call adds only what is missing. A blob that the account does not own as a permanent one is stored again.
+    /// </summary>
+    /// <param name="id">The collection or blob.</param>
+    /// <param name="duration">How long from now the funds last at today's price.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<CollectionStatus> KeepAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken = default)
+    {
+        KeepPlan plan = await PlanKeepingAsync(id, duration, cancellationToken).ConfigureAwait(false);
+        return await plan.RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Deletes the account's copy of a collection, except for the blobs that its other collections list. Returns how many it deleted.
+    /// </summary>
+    /// <exception cref="WalrusException">The account has no deletable copy, or one of its sites shows the collection.</exception>
+    public async Task<int> DeleteAsync(BlobId id, CancellationToken cancellationToken = default)
+    {
+        WalrusAccountClient account = _parts.Client.Account;
+        await foreach (WalrusSite site in _parts.Client.Sites.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (site.CollectionId == id)
+                throw Refused($"The site {site.Name ?? site.Id.ToString()} shows collection {id}. Move or delete the site first.");
+        }
+
+        Manifest manifest = await new ChunkSource(_parts).OpenAsync(id, cancellationToken).ConfigureAwait(false);
+        HashSet<BlobId> spared = await ListOthersBlobsAsync(id, cancellationToken).ConfigureAwait(false);
+        HoldingBody[] holdings = (await _holdings.GetAsync(manifest.Blobs, cancellationToken).ConfigureAwait(false)).Blobs;
+        if (!Deletable(holdings[^1]).Any())
+            throw Refused($"Account {account.Address} has no deletable copy of collection {id}.");
+
+        // The root goes last, so that an interrupted call can be repeated.
+        ObjectId[] copies = [.. holdings.Where(holding => holding.BlobId == id || !spared.Contains(holding.BlobId)).SelectMany(Deletable)];
+        await account.SubmitAllAsync(copies, static (all, copy) => all.Add(new DeleteBlob(copy)), 1, cancellationToken).ConfigureAwait(false);
+        return copies.Length;
+
+        static IEnumerable<ObjectId> Deletable(HoldingBody holding) =>
+            holding.Owned.Where(static copy => copy.Deletable && Need.IsOfCollection(copy)).Select(static copy => copy.ObjectId);
+    }
+
+    /// <summary>Hashes the files and finds the price. It pays for nothing.</summary>
+    internal Task<Publication> PlanAsync(
+        IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(files);
+        if (_parts.Gateway.Options.Encryption is not null)
+            throw new InvalidOperationException("Collections are not encrypted. Publish with a client that has no Encryption.");
+        if (options.KeepFor is not null)
+            _ = _parts.Client.Account;
+        return Publication.PlanAsync(_parts, files, options, hashing, cancellationToken);
+    }
+
+    internal async Task<KeepPlan> PlanKeepingAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
+        Prices prices = await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false);
+        return await KeepPlan.CreateAsync(_parts, blobs, prices.EpochAfter(duration), cancellationToken).ConfigureAwait(false);
+    }
+
+    internal async Task<CollectionStatus> ExtendAsync(BlobId id, Epoch end, CancellationToken cancellationToken)
+    {
+        SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
+        _ = _parts.Client.Account;
+        await _holdings.ExtendAsync(blobs, new Need(end, IsPermanent: false, HasAccount: true), cancellationToken).ConfigureAwait(false);
+        return await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static WalrusException Refused(string message) => new(WalrusError.Refused, message);
+
+    private async Task<HashSet<BlobId>> ListOthersBlobsAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        HashSet<BlobId> listed = [];
+        await foreach (WalrusBlob other in ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            try
+            {
+                if (other.BlobId != id)
+                    listed.UnionWith((await new ChunkSource(_parts).OpenAsync(other.BlobId, cancellationToken).ConfigureAwait(false)).Blobs);
+            }
+            catch (WalrusException invalid) when (invalid.InnerException is InvalidManifestException)
+            {
+                // Anyone can give the account an object that only claims to be a collection. It lists nothing.
+            }
+        }
+
+        return listed;
+    }
+}
+
+/// <summary>A file to publish.</summary>
+/// <param name="Path">Its path in the collection, with <c>/</c> between names.</param>
+/// <param name="Open">Opens its content as a seekable stream, which the client disposes. It is called more than once.</param>
+/// <param name="ContentType">Its media type; by default, that of its extension.</param>
+public sealed record CollectionFile(string Path, Func<Stream> Open, string? ContentType = null)
+{
+    /// <summary>A file with these bytes.</summary>
+    public static CollectionFile FromBytes(string path, byte[] content) => new(path, () => new MemoryStream(content, writable: false));
+}
+
+/// <summary>Options for publishing a collection.</summary>
+public sealed record PublishOptions
+{
+    /// <summary>A public name for lists and the dashboard; by default, that of the folder.</summary>
+    public string? Name { get; init; }
+
+    /// <inheritdoc cref="StoreOptions.ExpiresOn"/>
+    public DateTimeOffset? ExpiresOn { get; init; }
+
+    /// <inheritdoc cref="StoreOptions.Epochs"/>
+    public uint? Epochs { get; init; }
+
+    /// <inheritdoc cref="StoreOptions.Permanent"/>
+    public bool Permanent { get; init; }
+
+    /// <summary>Also keeps the collection for so long, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
+    public TimeSpan? KeepFor { get; init; }
+
+    /// <summary>An earlier version. What it already has is not sent again.</summary>
+    public BlobId? Previous { get; init; }
+
+    /// <summary>
+    /// A file in which the client notes its progress, and then the collection's id. A later call with the same file continues where this
+    /// one stopped, or uses this collection as its <see cref="Previous"/>.
+    /// </summary>
+    public string? StateFile { get; init; }
+
+    /// <summary>Receives the bytes that have been stored, out of those that have to be.</summary>
+    public IProgress<TransferProgress>? Progress { get; init; }
+}
+
+/// <summary>The result of publishing.</summary>
+/// <param name="Id">The collection's id, which fixes every path and byte.</param>
+/// <param name="Url">Its best address at the gateway. It ends in a slash.</param>
+/// <param name="FileCount">The number of its files.</param>
+/// <param name="Size">Their bytes.</param>
+/// <param name="UploadedBytes">The bytes that had to be sent.</param>
+/// <param name="Cost">What the gateway and the account paid, in FROST, with the funds for keeping.</param>
+/// <param name="Status">How long it lasts.</param>
+public sealed record PublishedCollection(
+    BlobId Id, Uri Url, long FileCount, long Size, long UploadedBytes, ulong Cost, CollectionStatus Status);
+
+/// <summary>How long a collection lasts: as long as its shortest blob.</summary>
+/// <param name="Blobs">The number of its blobs, with the root.</param>
+/// <param name="MissingBlobs">How many of them have expired or were deleted.</param>
+/// <param name="EndEpoch">The first blob expires when this epoch begins, unless it is renewed. The current epoch if one is missing.</param>
+/// <param name="ExpiresOn">The earliest start of that epoch.</param>
+/// <param name="IsPermanent">Whether nobody can delete any blob before that.</param>
+/// <param name="Kept">Its funds; null unless every blob is kept.</param>
+public sealed record CollectionStatus(
+    int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept);
+
+/// <summary>The funds from which gateways renew a collection.</summary>
+/// <param name="Funds">FROST that are left, over all its blobs.</param>
+/// <param name="EndEpoch">At today's price, the first blob runs out of funds and expires when this epoch begins.</param>
+/// <param name="Until">The earliest start of that epoch.</param>
+/// <param name="IsRunningLow">Whether that is nearer than the longest lifetime that the network sells.</param>
+public sealed record KeptStatus(ulong Funds, Epoch EndEpoch, DateTimeOffset Until, bool IsRunningLow);
