@@ -11,6 +11,9 @@ internal static class Site
     public static async Task<(string Name, string Path)[]> FillAsync(Network network)
     {
         StoredBlob blob = await StoreAsync(network);
+        using WalrusClient walrus = new(network.Gateway);
+        CollectionFile[] files = [CollectionFile.FromBytes("index.html", [1]), CollectionFile.FromBytes("levels/1.glb", [2])];
+        PublishedCollection collection = await walrus.Collections.PublishAsync(files, new() { Name = "game" });
         LedgerInfo info = await new LedgerClient(network.Gateway).GetInfoAsync();
         uint epoch = info.Epoch.Value;
         string node = info.Members.First(static member => member.Name == "node-7").Node.ToString();
@@ -19,6 +22,7 @@ internal static class Site
         [
             ("overview", "/"), ("epochs", "/epochs"), ("epoch", $"/epochs/{epoch - 1}"), ("nodes", "/nodes"), ("node", $"/nodes/{node}"),
             ("status", "/status"), ("blobs", "/blobs"), ("blob", $"/blobs/{blob.BlobId}"), ("no-blob", "/blobs/nothing"),
+            ("collections", "/collections"), ("collection", $"/collections/{collection.Id}"),
             ("challenges", "/challenges"), ("challenge", $"/challenges/{epoch - 1}"),
             ("ledger", "/ledger"), ("block", $"/ledger/blocks/{info.HeadHeight - 3}"), ("no-block", "/ledger/blocks/99999999"),
             ("transaction", $"/ledger/transactions/{transaction}"), ("account", $"/ledger/accounts/{account}"),

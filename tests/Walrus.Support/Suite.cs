@@ -44,6 +44,9 @@ public enum Suite
     /// <summary>Rolling upgrades from every earlier release.</summary>
     Upgrades,
 
+    /// <summary>Large folders, real web builds, and keeping over many epochs.</summary>
+    Publishing,
+
     /// <summary>Real S3 clients and applications.</summary>
     S3Clients,
 

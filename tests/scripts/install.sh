@@ -83,6 +83,9 @@ install_for_suite() {
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
+    publishing)
+      from_npm vite vite@6.4.1 create-vite@6.5.0
+      ;;
     release)
       from_debian /usr/lib/wine/wine64 wine64 /usr/bin/wine wine /usr/bin/qemu-aarch64 qemu-user
       [ -d artifacts/arm64 ] || fetch_arm64_libraries

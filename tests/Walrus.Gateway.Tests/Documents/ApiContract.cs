@@ -52,7 +52,8 @@ internal sealed class ApiContract(JsonNode document)
                 || (path.StartsWith("/v1", StringComparison.Ordinal) && !path.StartsWith("/v1/api/", StringComparison.Ordinal))))
         // The name of a file takes the rest of its path, for which the document has no sign.
         .SelectMany(static route => route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods.Select(method =>
-            $"{method} {route.RoutePattern.RawText!.Replace("{**file}", "{quilt_id}/{identifier}", StringComparison.Ordinal)}"))
+            $"{method} {route.RoutePattern.RawText}".Replace("{**file}", "{quilt_id}/{identifier}", StringComparison.Ordinal)
+                .Replace("**", "", StringComparison.Ordinal)))
         .Order(StringComparer.Ordinal);
 
     /// <summary>Parameters that the page puts into the sample of a call.</summary>
@@ -204,7 +205,7 @@ internal sealed class ApiContract(JsonNode document)
 
         public JsonObject Answers => Description["responses"]!.AsObject();
 
-        public bool Fits(string[] path) => (path.Length == Path.Length || (path.Length > Path.Length && Path[^1] == "{identifier}"))
+        public bool Fits(string[] path) => (path.Length == Path.Length || (path.Length > Path.Length && Path[^1] is "{identifier}" or "{path}"))
             && path.Zip(Path).All(static pair => IsVariable(pair.Second) || pair.First == pair.Second);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Walrus.Core.Identifiers;
 using Walrus.Gateway.Tests.Publishing;
 using Walrus.Hosting.Gateway;
 using Walrus.Testing;
@@ -32,7 +33,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await using GatewayHost gateway =
             new(fixture.Network.Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(Test);
-        using HttpClient http = new() { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
+        using HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
         ApiContract contract = new(JsonNode.Parse(await http.GetStringAsync(new Uri("/openapi/v1.json", UriKind.Relative), Test))!);
         _client = new ContractClient(http, contract);
         await using SocketGateway small = await SocketGateway.StartAsync(
@@ -44,6 +45,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         string[] reads = Reads($"{blob.BlobId}", $"{blob.Object}", quilt.Id, quilt.Patches["a.txt"]);
 
         await ReadAsync(reads, _client.Of(small.Http));
+        string[] files = await ReadCollectionsAsync(_client.Of(small.Http));
         await ConcatAsync($"{blob.BlobId}", _client.Of(small.Http));
         await StoreAsync(_client.Of(small.Http));
         await StoreWithTokensAsync();
@@ -54,7 +56,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await EndEpochAsync();
         await ReadLedgerAsync(blob);
         await SubmitAsync();
-        await PayAsync(reads, $"{blob.BlobId}");
+        await PayAsync([.. reads, .. files], $"{blob.BlobId}");
         await _client.ReadAsync(200, "/v1/tip-config");
         await _client.ReadAsync(200, "/v1/api");
         await _client.ReadAsync(200, "/status");
@@ -102,6 +104,35 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
             await _client.ReadAsync(404, path);
         foreach (string path in Reads("nonsense", "nonsense", "nonsense", "nonsense"))
             await _client.ReadAsync(400, path);
+    }
+
+    /// <summary>Returns the paths of a file in a collection and in a site.</summary>
+    private async Task<string[]> ReadCollectionsAsync(ContractClient small)
+    {
+        using WalrusAccount account = await fixture.Network.CreateAccountAsync();
+        using WalrusClient walrus = fixture.Network.CreateClient(new() { Account = account });
+        BlobId id = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("d/a.txt", [1, 2, 3])], new() { KeepFor = TimeSpan.FromDays(9) })).Id;
+        string[] folders = [$"/v1/collections/{id}/d", $"/v1/sites/{(await walrus.Sites.CreateAsync(id)).Id}/d"];
+        foreach (string folder in folders)
+        {
+            await _client.ReadAsync(200, $"{folder}/a.txt");
+            await _client.ReadAsync(206, $"{folder}/a.txt", ("Range", "bytes=0-1"));
+            await _client.ReadAsync(416, $"{folder}/a.txt", ("Range", "bytes=9-"));
+            await _client.ReadAsync(304, $"{folder}/a.txt", ("If-None-Match", "*"));
+            await _client.ReadAsync(412, $"{folder}/a.txt", ("If-Match", "another"));
+            await _client.ReadAsync(302, folder);
+            await _client.ReadAsync(404, $"{folder}/b.txt");
+            await _client.ReadAsync(400, $"/v1/{folder.Split('/')[2]}/nonsense/a.txt");
+            await small.ReadAsync(403, $"{folder}/a.txt");
+        }
+
+        foreach (string path in (string[])["/v1/collections", "/v1/sites", $"/v1/origins/{id}", $"/v1/holdings?blobs={id},{UnknownId}"])
+        {
+            await _client.ReadAsync(200, path);
+            await _client.ReadAsync(400, WithNonsense(path));
+        }
+
+        return [.. folders.Select(static folder => $"{folder}/a.txt")];
     }
 
     private async Task ConcatAsync(string blob, ContractClient small)

@@ -14,11 +14,11 @@ public sealed class AccessTests(Networks networks)
 
     private static readonly string[] Settings =
         ["acl", "policy", "ownershipControls", "publicAccessBlock", "versioning", "object-lock", "cors", "lifecycle", "tagging",
-            "encryption"];
+            "encryption", "website"];
 
     private static readonly string[] SettingReads =
     [
-        .. Settings.Concat(["location", "requestPayment", "website", "policyStatus", "logging", "notification", "accelerate"])
+        .. Settings.Concat(["location", "requestPayment", "policyStatus", "logging", "notification", "accelerate"])
             .Select(static name => $"GET ?{name}"),
     ];
 

@@ -33,7 +33,7 @@ public sealed class RefusalTests(Networks networks)
     [InlineData("GET ?list-type=2&continuation-token=*", "", "400 InvalidArgument", "earlier page")]
     [InlineData("GET ?object-lock", "", "404 ObjectLockConfigurationNotFoundError", "object-lock")]
     [InlineData("GET ?policy", "", "404 NoSuchBucketPolicy", "policy")]
-    [InlineData("PUT ?website", "", "501 NotImplemented", "?website")]
+    [InlineData("PUT ?inventory", "", "501 NotImplemented", "?inventory")]
     [InlineData("PUT key?renameObject", "", "501 NotImplemented", "?renameObject")]
     [InlineData("PUT key", "x-amz-server-side-encryption: aws:kms", "501 NotImplemented", "KMS")]
     [InlineData("PUT key", "x-amz-server-side-encryption: ROT13", "400 InvalidArgument", "AES256")]

@@ -1,0 +1,297 @@
+using System.Text;
+using System.Text.Json;
+using Walrus.Cli.Tests.Support;
+using Walrus.Client.Collections;
+using Walrus.Core.Identifiers;
+using Walrus.Sdk;
+using Walrus.Testing;
+
+namespace Walrus.Cli.Tests.Publishing;
+
+/// <summary>The network's blobs hold about 1 MB, so a few megabytes make several packs.</summary>
+public sealed class PublishTests(LiveNetwork live) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private string? _wallet;
+
+    private string Site => _folder.Of("site");
+
+    private string Copy => _folder.Of("copy");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_folder_comes_back_equal_without_what_was_left_out()
+    {
+        string[] kept = ["a b/100%#+.txt", "日本語/ファイル", ".well-known/x", "keep.log", "empty"];
+        string[] left = [".git/HEAD", ".env.local", "debug.log", "cache/x", "a b/x.tmp"];
+        foreach (string path in (string[])[.. kept, .. left])
+            Write(path, path == "empty" ? [] : Encoding.UTF8.GetBytes(path));
+        Write("large.bin", Bytes(2_500_000));
+        Write(".walrusignore", "*.log\r\n!keep.log\r\n/cache/\r\n"u8.ToArray());
+
+        CliRun run = await RunPublishAsync("--ignore", "*.tmp");
+        Assert.StartsWith("Left out: .env.local, .git/, .walrusignore, a b/x.tmp, cache/ and 1 more", run.Error, StringComparison.Ordinal);
+        JsonElement published = JsonElement.Parse(run.Out);
+        Assert.Matches(@"^http://[0-9a-z]{50}\.localhost:31415/$", Text(published, "url"));
+
+        await live.RunAsync("download", Text(published, "collectionId"), Copy);
+        Assert.Equal(kept.Append("large.bin").Order(), FilesIn(Copy));
+        Assert.All(FilesIn(Copy), path => Assert.Equal(File.ReadAllBytes(Path.Join(Site, path)), File.ReadAllBytes(Path.Join(Copy, path))));
+    }
+
+    [Theory]
+    [InlineData("*.log", "a/b.log", true)]
+    [InlineData("/b.log", "a/b.log", false)]
+    [InlineData("a/*.log", "x/a/b.log", false)]
+    [InlineData("a/**/b.log", "a/b.log", true)]
+    [InlineData("a/**", "a/x/y", true)]
+    [InlineData("a/**", "a", false)]
+    [InlineData("build/", "build", false)]
+    [InlineData("*.py[cod]  ", "m.pyc", true)]
+    [InlineData("[!a-c]?", "bx", false)]
+    [InlineData("\\#1", "#1", true)]
+    [InlineData("#1", "#1", false)]
+    public void Ignore_rules_are_those_of_git(string pattern, string file, bool isIgnored) =>
+        Assert.Equal(isIgnored, new IgnoreRules([pattern]).Ignores(file, isFolder: false));
+
+    [Fact]
+    public async Task A_second_version_sends_what_changed_and_deleting_the_first_spares_it()
+    {
+        Write("a.bin", Bytes(2_000_000));
+        Write("z.txt", [1]);
+        JsonElement first = await PublishAsync("--epochs", "2");
+        Assert.Equal(Number(first, "cost"), Number(await PublishAsync("--epochs", "2", "--dry-run", "--state", _folder.Of("new")), "cost"));
+        JsonElement same = await PublishAsync("--epochs", "2");
+        Assert.Equal((Text(first, "collectionId"), 0, 0), (Text(same, "collectionId"), Number(same, "cost"), Number(same, "uploadedBytes")));
+
+        // Blobs under 1 MiB are sent again, and here all are. The ledger still charges for them once.
+        Write("z.txt", [2]);
+        JsonElement second = await PublishAsync("--epochs", "9");
+        Assert.Equal(Number(first, "endEpoch") + 7, Number(second, "endEpoch"));
+
+        (await RunAsync("collection", "delete", Text(first, "collectionId"), "--yes")).AssertDone();
+        (await live.RunAsync("collection", "status", Text(first, "collectionId"))).AssertFails(1, "unknown, expired");
+        (await live.RunAsync("download", Text(second, "collectionId"), Copy)).AssertDone();
+        Assert.Equal(Number(second, "endEpoch") + 3, Number((await RunAsync("collection", "extend", Text(second, "collectionId"), "--epochs", "12", "--json")).Json(), "endEpoch"));
+        Assert.Equal("site", Text((await RunAsync("collection", "list", "--json")).Json().EnumerateArray().Single(), "name"));
+    }
+
+    [Fact]
+    public async Task An_interrupted_run_continues_and_pays_for_each_blob_once()
+    {
+        Write("large.bin", Bytes(4_500_000));
+        int stores = 0;
+        using Meddler lossy = new(await live.CreateHandlerAsync(), (request, body) =>
+            request.Method == HttpMethod.Put && Interlocked.Increment(ref stores) > 2 ? throw new OperationCanceledException() : body);
+        using WalrusAccount account = WalrusAccount.FromFile(_wallet = await live.CreateWalletAsync());
+        using HttpClient http = new(lossy) { BaseAddress = new Uri("http://localhost") };
+        using WalrusClient walrus = new(http, new() { Account = account, MaxAttempts = 1 });
+        await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.PublishAsync(Site, new() { StateFile = _folder.Of("state") }));
+
+        JsonElement published = await PublishAsync();
+        Assert.InRange(Number(published, "uploadedBytes"), 1, 4_000_000);
+        List<WalrusBlob> owned = await walrus.Account.ListBlobsAsync().ToListAsync();
+        Assert.Equal((6, 6, 6), (Number(published, "blobs"), owned.Count, owned.DistinctBy(static blob => blob.BlobId).Count()));
+    }
+
+    [Fact]
+    public async Task A_file_that_changes_meanwhile_is_named()
+    {
+        int opened = 0;
+        CollectionFile restless = new("log.txt", () => new MemoryStream([(byte)++opened]));
+        WalrusClient walrus = (await live.GetAsync()).Walrus;
+        IOException changed = await Assert.ThrowsAnyAsync<IOException>(() => walrus.Collections.PublishAsync([restless]));
+        Assert.Equal("'log.txt' changed while it was being published.", changed.Message);
+        await Assert.ThrowsAsync<ArgumentException>(() => walrus.Collections.PublishAsync([restless, restless with { Path = "log.txt/b" }]));
+    }
+
+    [Fact, Trait("Needs", "Unix")]
+    public async Task Links_are_followed_inside_the_folder_and_refused_outside_it()
+    {
+        Write("real/a", [1]);
+        File.CreateSymbolicLink(Path.Join(Site, "alias"), "real");
+        Assert.Equal(2, Number(await PublishAsync(), "files"));
+
+        string outside = _folder.Write("outside", [2]);
+        (string Target, string Error)[] refused = [("../outside", "outside the folder"), ("missing", "points to nothing"), (".", "above it"), ("link", "circle")];
+        foreach ((string target, string error) in refused)
+        {
+            FileSystemInfo link = File.CreateSymbolicLink(Path.Join(Site, "link"), target);
+            (await RunPublishAsync()).AssertFails(1, "link", error);
+            link.Delete();
+        }
+
+        File.CreateSymbolicLink(Path.Join(Site, "link"), outside);
+        Assert.Equal(3, Number(await PublishAsync("--follow-links"), "files"));
+        Write("line\nbreak", []);
+        (await RunPublishAsync("--follow-links")).AssertFails(1, @"line\nbreak", "control character");
+    }
+
+    [Theory]
+    [InlineData("AAcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcH")]
+    [InlineData("suiprivkey1qqrswpc8qurswpc8qurswpc8qurswpc8qurswpc8qurswpc8qurswxzszc4")]
+    public async Task A_key_is_not_published_but_works_as_a_wallet(string key)
+    {
+        Write("notes.txt", Encoding.ASCII.GetBytes($"{key}\n"));
+        (await RunPublishAsync()).AssertFails(1, "secret keys in 'notes.txt'", "--allow-secrets");
+        Assert.Equal(1, Number(await PublishAsync("--allow-secrets"), "files"));
+
+        using WalrusAccount read = WalrusAccount.FromFile(Path.Join(Site, "notes.txt")), expected = WalrusAccount.FromSeed([.. Enumerable.Repeat<byte>(7, 32)]);
+        Assert.Equal(expected.Address, read.Address);
+        Assert.Throws<InvalidDataException>(() => WalrusAccount.FromFile(_folder.Write("typo", Encoding.ASCII.GetBytes(key.Replace('q', 'p').Replace('A', 'B')))));
+    }
+
+    [Fact]
+    public async Task A_site_keeps_its_address_and_rolls_back_with_one_command()
+    {
+        Write("index.html", [1]);
+        JsonElement first = await PublishAsync("--site", "blog");
+        Write("index.html", [2]);
+        JsonElement second = await PublishAsync("--site", Text(first, "siteId"));
+        Assert.Equal(Text(first, "url"), Text(second, "url"));
+        Assert.NotEqual(Text(first, "collectionId"), Text(second, "collectionId"));
+
+        Assert.Equal(Text(first, "collectionId"), Text((await RunAsync("site", "rollback", "blog", "--json")).Json(), "collectionId"));
+        (await RunAsync("site", "rollback", "other")).AssertFails(1, "has no site 'other'");
+        (await RunAsync("site", "move", "blog", new string('A', 43))).AssertFails(1, "unknown");
+        (await RunAsync("site", "delete", "blog", "--yes")).AssertDone();
+        Assert.Empty((await RunAsync("site", "list", "--json")).Json().EnumerateArray());
+    }
+
+    [Fact]
+    public async Task Keeping_says_its_price_first_and_warns_of_low_funds()
+    {
+        Write("kept", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId");
+        (await live.RunAsync(answer: "n", ["keep", id, "--for", "5y", "--wallet", _wallet!])).AssertFails(1, "costs", "cannot be taken back", "Cancelled");
+        (await RunAsync("keep", id, "--for", "5 years")).AssertFails(2, "Invalid value '5 years' for --for");
+
+        Assert.Equal(0, (await RunAsync("keep", id, "--for", "1d")).ExitCode);
+        Assert.StartsWith("Warning: the funds run out on ", (await live.RunAsync("collection", "status", id)).Error, StringComparison.Ordinal);
+        long price = Number((await RunAsync("keep", id, "--for", "1w", "--dry-run", "--json")).Json(), "cost");
+        long before = Number((await RunAsync("balance", "--json")).Json(), "balance");
+        await RunAsync("keep", id, "--for", "1w");
+        Assert.Equal(price, before - Number((await RunAsync("balance", "--json")).Json(), "balance"));
+        (await live.RunAsync("collection", "status", id)).AssertDone();
+    }
+
+    [Fact]
+    public async Task Every_byte_that_a_gateway_changes_is_refused()
+    {
+        // Long names push the pages out of the root, so there are three kinds of blobs.
+        WalrusClient honest = (await live.GetAsync()).Walrus;
+        byte[] content = Bytes(100);
+        BlobId id = (await honest.Collections.PublishAsync(
+            Enumerable.Range(0, 400).Select(i => CollectionFile.FromBytes($"{string.Join('/', Enumerable.Repeat(new string('n', 200), 4))}/{i}", content)))).Id;
+        BlobId[] blobs = [.. (await honest.Collections.OpenAsync(id)).Blobs];
+        Assert.Equal(3, blobs.Length);
+
+        Random random = new(TestSeed.Value);
+        foreach (BlobId blob in blobs.SelectMany(static blob => Enumerable.Repeat(blob, 4)))
+        {
+            using Meddler liar = new(await live.CreateHandlerAsync(), (request, body) =>
+            {
+                if (request.RequestUri!.AbsolutePath == $"/v1/blobs/{blob}")
+                    body[random.Next(body.Length)] ^= 1;
+                return body;
+            });
+            CliRun run = await Task.Run(() => CliRun.Of(liar, "download", $"{id}", Copy));
+            run.AssertFails(1, blob == id ? "sent other bytes" : "do not have the listed SHA-256");
+            Assert.True(!Directory.Exists(Copy) || FilesIn(Copy) is []);
+        }
+    }
+
+    [Fact]
+    public async Task A_download_continues_and_overwrites_nothing()
+    {
+        Write("a", [1]);
+        Write("large.bin", Bytes(3_000_000));
+        string id = Text(await PublishAsync(), "collectionId");
+        Directory.CreateDirectory(Copy);
+        File.WriteAllBytes(Path.Join(Copy, "a"), [9]);
+        (await live.RunAsync("download", id, Copy)).AssertFails(1, "exists with other content");
+
+        File.WriteAllBytes(Path.Join(Copy, "a"), [1]);
+        byte[] large = File.ReadAllBytes(Path.Join(Site, "large.bin"));
+        File.WriteAllBytes(Path.Join(Copy, $".walrus-part-{Chunk.HashOf("large.bin"u8)}"), [.. large[..2_000_000], .. new byte[900_000]]);
+        Assert.InRange(Number((await live.RunAsync("download", id, Copy, "--json")).Json(), "downloadedBytes"), 1_000_000, 1_100_000);
+        Assert.Equal(["a", "large.bin"], FilesIn(Copy));
+        Assert.Equal(large, File.ReadAllBytes(Path.Join(Copy, "large.bin")));
+    }
+
+    [Fact, Trait("Needs", "Unix")]
+    public async Task A_hostile_manifest_writes_nothing_outside_the_folder_and_cannot_fill_the_disk()
+    {
+        WalrusNetwork network = await live.GetAsync();
+        byte[] bytes = Bytes(900_000);
+        BlobId blob = (await network.Walrus.StoreAsync(bytes)).BlobId;
+        Chunk chunk = new(blob, 0, bytes.Length, Chunk.HashOf(bytes));
+        ManifestFile file = new("a", "text/plain", bytes.Length, chunk.Hash, [chunk]);
+        Directory.CreateDirectory(Copy);
+        Directory.CreateSymbolicLink(Path.Join(Copy, "link"), _folder.Path);
+
+        await AssertRefusedAsync(file with { Path = "../escaped" }, file.Size, "must be relative");
+        await AssertRefusedAsync(file with { Path = _folder.Of("escaped") }, file.Size, "must be relative");
+        await AssertRefusedAsync(file with { Path = "link/escaped" }, file.Size, "is a link");
+        await AssertRefusedAsync(file, size: 1, "exceed the totals");
+        await AssertRefusedAsync(file, size: 1L << 52, "are free");
+        await AssertRefusedAsync(file with { Size = 2 * file.Size, Chunks = [chunk, chunk] }, 2 * file.Size, "does not have its listed SHA-256");
+        Assert.Equal([Copy], Directory.GetFileSystemEntries(_folder.Path));
+        Assert.Equal([Path.Join(Copy, "link")], Directory.GetFileSystemEntries(Copy));
+
+        async Task AssertRefusedAsync(ManifestFile hostile, long size, string error)
+        {
+            ManifestRoot root = new(1, size, [new(blob, (uint)bytes.Length)], [new(hostile.Path, null, ManifestPage.ToBytes([hostile]))]);
+            (await live.RunAsync("download", $"{(await network.Walrus.StoreAsync(root.ToBytes())).BlobId}", Copy)).AssertFails(1, error);
+        }
+    }
+
+    private static string Text(JsonElement json, string name) => json.GetProperty(name).GetString()!;
+
+    private static long Number(JsonElement json, string name) => long.Parse($"{json.GetProperty(name)}", provider: null);
+
+    private static string[] FilesIn(string folder) =>
+        [.. Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path).Replace('\\', '/')).Order()];
+
+    /// <summary>Bytes that no other test stores.</summary>
+    private static byte[] Bytes(int length)
+    {
+        byte[] bytes = new byte[length];
+        new Random(BitConverter.ToInt32(Chunk.HashOf(Encoding.UTF8.GetBytes(TestContext.Current.Test!.TestDisplayName)).ToArray())).NextBytes(bytes);
+        return bytes;
+    }
+
+    private void Write(string path, byte[] bytes)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Join(Site, path))!);
+        File.WriteAllBytes(Path.Join(Site, path), bytes);
+    }
+
+    private async Task<CliRun> RunAsync(params string[] arguments) =>
+        await live.RunAsync([.. arguments, "--wallet", _wallet ??= await live.CreateWalletAsync()]);
+
+    private Task<CliRun> RunPublishAsync(params string[] options) =>
+        RunAsync(["publish", Site, "--json", .. options, .. options.Contains("--state") ? [] : (string[])["--state", _folder.Of("state")]]);
+
+    private async Task<JsonElement> PublishAsync(params string[] options)
+    {
+        CliRun run = await RunPublishAsync(options);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return JsonElement.Parse(run.Out);
+    }
+
+    /// <summary>Changes or loses the answers of a gateway, after it has done its work.</summary>
+    private sealed class Meddler(HttpMessageHandler gateway, Func<HttpRequestMessage, byte[], byte[]> change) : DelegatingHandler(gateway)
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage answer = await base.SendAsync(request, cancellationToken);
+            HttpContent original = answer.Content;
+            answer.Content = new ByteArrayContent(change(request, await original.ReadAsByteArrayAsync(cancellationToken)));
+            foreach ((string name, IEnumerable<string> values) in original.Headers)
+                answer.Content.Headers.TryAddWithoutValidation(name, values);
+            return answer;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Walrus.Client.Collections;
+
+namespace Walrus.Client.Tests.Collections;
+
+public sealed class SiteFilesTests
+{
+    [Theory]
+    [InlineData("/old /new", "old/", "/new")]
+    [InlineData("/old /new", "older", null)]
+    [InlineData("/news/* /blog/:splat 302!", "news/2026/a b", "/blog/2026/a%20b")]
+    [InlineData("/news/* /blog/:splat", "news", "/blog/")]
+    [InlineData("/:year/:slug https://b.example:8080/:slug?y=:year # moved", "2026/é", "https://b.example:8080/%C3%A9?y=2026")]
+    [InlineData("/:year/:slug /x", "2026", null)]
+    [InlineData("/a%20b /grüße", "a b", "/gr%C3%BC%C3%9Fe")]
+    [InlineData("/* /:splat", "/\\evil.example", "/%5Cevil.example")]
+    [InlineData("/*.php /:splat.html", "a/b.php", "/a/b.html")]
+    public void A_redirect_fills_in_what_its_pattern_matched(string line, string path, string? target) =>
+        Assert.Equal(target, Assert.Single(SiteFiles.ReadRedirects($"\ufeff# Rules\r\n\r\n{line}\r\n", Assert.Fail)).FindTarget(path));
+
+    [Theory]
+    [InlineData("/only", "expected a path")]
+    [InlineData("https://a.example/* /b", "expected a path")]
+    [InlineData("/a /b 302 Country=au", "not supported")]
+    [InlineData("/store id=:id /blog/:id", "must be a path or a URL")]
+    [InlineData("/a javascript:alert(1)", "must be a path or a URL")]
+    [InlineData("/a /b 500", "status")]
+    [InlineData("/api/* https://api.example/:splat 200", "proxy")]
+    public void A_redirect_that_cannot_apply_is_skipped_with_its_line(string line, string reason)
+    {
+        List<string> warnings = [];
+        Assert.Equal(200, Assert.Single(SiteFiles.ReadRedirects($"/* /index.html 200\n{line}", warnings.Add)).Status);
+        Assert.Matches($"^_redirects, line 2 is skipped: .*{reason}", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public void Headers_belong_to_the_path_above_them_and_cannot_frame_the_answer_or_set_cookies()
+    {
+        const string Text = """
+              Early: 1
+            /*
+              Link: <https://a.example>; rel=preconnect
+              Content-Length: 0
+              set-cookie: a=b
+            https://other.example/*
+              Foreign: 1
+            /assets/*.js
+              Bad Name: 1
+              Cache-Control: immutable
+            """;
+        List<string> warnings = [];
+        List<HeaderRule> rules = SiteFiles.ReadHeaders(Text, warnings.Add);
+        Assert.Equal(["Link: <https://a.example>; rel=preconnect"], Matching("assets/a.css"));
+        Assert.Equal("Cache-Control: immutable", Matching("assets/deep/a.js")[1]);
+        Assert.Equal(["1", "4", "5", "7", "9"], warnings.Select(static warning => warning.Split(' ')[2]));
+
+        string[] Matching(string path) => [.. rules.Where(rule => rule.Pattern.Match(path) is not null).Select(static rule => $"{rule.Name}: {rule.Value}")];
+    }
+}

@@ -1,0 +1,62 @@
+using System.Text;
+
+namespace Walrus.S3.Tests.Protocol;
+
+public sealed class WebsiteTests(Networks networks)
+{
+    private const string Index = "<IndexDocument><Suffix>home.html</Suffix></IndexDocument>";
+
+    [Fact]
+    public async Task A_bucket_serves_index_and_error_pages_and_follows_its_rules()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        foreach (string key in (string[])["home.html", "a b/home.html", "error.html", "old/file", "api/there"])
+            await bucket.PutAsync(key, Encoding.UTF8.GetBytes(key), "x-amz-acl: public-read");
+        await bucket.PutAsync("private", [1]);
+        (await VisitAsync(bucket, "/")).Is("404 NoSuchWebsiteConfiguration");
+
+        await bucket.SetAsync("?website", "WebsiteConfiguration", $"""
+            {Index}<ErrorDocument><Key>error.html</Key></ErrorDocument><RoutingRules>
+            <RoutingRule><Condition><KeyPrefixEquals>old/</KeyPrefixEquals></Condition>
+            <Redirect><ReplaceKeyPrefixWith>#!/new/</ReplaceKeyPrefixWith></Redirect></RoutingRule>
+            <RoutingRule><Condition><KeyPrefixEquals>api/</KeyPrefixEquals><HttpErrorCodeReturnedEquals>404</HttpErrorCodeReturnedEquals></Condition>
+            <Redirect><HostName>api.example</HostName><Protocol>https</Protocol><HttpRedirectCode>307</HttpRedirectCode></Redirect></RoutingRule>
+            </RoutingRules>
+            """);
+        (string Path, string Outcome)[] expected =
+        [
+            ("/?acl&a=1&a=2", "200 home.html"), ("/a%20b/", "200 a b/home.html"), ("/a%20b", "302 ./a%20b/"), ("/missing", "404 error.html"),
+            ("/private", "404 error.html"), ("/old/file", $"301 http://{bucket.Name}.s3-website.localhost/#!/new/file"),
+            ("/api/there", "200 api/there"), ("/api/a%20b?q", "307 https://api.example/api/a%20b?q"),
+        ];
+        foreach ((string path, string outcome) in expected)
+        {
+            Reply reply = await VisitAsync(bucket, path);
+            Assert.Equal(outcome, $"{reply.Status} {reply.Headers.GetValueOrDefault("Location") ?? reply.Text}");
+        }
+
+        (await VisitAsync(bucket, "/home.html", HttpMethod.Delete)).Is("405 MethodNotAllowed");
+        Reply saved = await bucket.GetAsync("?website");
+        await bucket.PutAsync("?website", saved.Body);
+        Assert.Equal(saved.Text, (await bucket.GetAsync("?website")).Text);
+        Assert.Equal(["old/", "api/"], saved.All("KeyPrefixEquals"));
+        (await bucket.SendAsync("DELETE ?website")).Is("204");
+        (await bucket.SendAsync("GET ?website")).Is("404 NoSuchWebsiteConfiguration");
+    }
+
+    [Theory]
+    [InlineData("", "400 InvalidArgument")]
+    [InlineData("<IndexDocument><Suffix>a/b</Suffix></IndexDocument>", "400 InvalidArgument")]
+    [InlineData($"{Index}<RedirectAllRequestsTo><HostName>a</HostName></RedirectAllRequestsTo>", "400 InvalidArgument")]
+    [InlineData("<RedirectAllRequestsTo><HostName>a&#10;b</HostName></RedirectAllRequestsTo>", "400 InvalidRequest")]
+    [InlineData($"{Index}<RoutingRules/>", "400 MalformedXML")]
+    [InlineData($"{Index}<RoutingRules><RoutingRule><Redirect><Protocol>ftp</Protocol></Redirect></RoutingRule></RoutingRules>", "400 InvalidRequest")]
+    public async Task An_invalid_configuration_is_refused(string content, string outcome)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        (await bucket.SendAsync("PUT ?website", Encoding.UTF8.GetBytes($"<WebsiteConfiguration>{content}</WebsiteConfiguration>"))).Is(outcome);
+    }
+
+    private static Task<Reply> VisitAsync(TestBucket bucket, string path, HttpMethod? method = null) =>
+        bucket.SendAsync(new HttpRequestMessage(method ?? HttpMethod.Get, $"http://{bucket.Name}.s3-website.localhost{path}"));
+}
