@@ -241,5 +241,5 @@ public sealed record CollectionStatus(
 /// <param name="Funds">FROST that are left, over all its blobs.</param>
 /// <param name="EndEpoch">At today's price, the first blob runs out of funds and expires when this epoch begins.</param>
 /// <param name="Until">The earliest start of that epoch.</param>
-/// <param name="IsRunningLow">Whether that is nearer than the longest lifetime that the network sells.</param>
+/// <param name="IsRunningLow">Whether that is no further away than the longest lifetime that the network sells.</param>
 public sealed record KeptStatus(ulong Funds, Epoch EndEpoch, DateTimeOffset Until, bool IsRunningLow);

@@ -37,6 +37,20 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     }
 
     [Fact]
+    [Suite(Suite.Publishing)]
+    public async Task Publishing()
+    {
+        PageShell shell = await OpenAsync(ServerPorts.Find(), []);
+        shell.Paste($"cd {_folder.Path}\nexport XDG_DATA_HOME=$PWD\ndotnet {BesideTests("Walrus.Server.dll")} &\n{Healthy}");
+        shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
+        foreach (PageSection section in ManualPage.Read("use/publishing.md"))
+            shell.Paste(section.Commands);
+        string python = Repository.Read("docs/use/publishing.md").Split("```python\n")[1].Split("```")[0];
+        shell.Paste($"COLLECTION=$WALRUS_URL/v1/collections/$id {Repository.Find("artifacts/datasets/bin/python")} - <<'END'\n{python}END\nstop\n");
+        await shell.RunAsync();
+    }
+
+    [Fact]
     [Suite(Suite.Backups)]
     public async Task One_server_and_its_backup()
     {

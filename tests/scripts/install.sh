@@ -85,6 +85,7 @@ install_for_suite() {
       ;;
     publishing)
       from_npm vite vite@6.4.1 create-vite@6.5.0
+      from_conda_forge datasets python python-duckdb fsspec aiohttp requests
       ;;
     release)
       from_debian /usr/lib/wine/wine64 wine64 /usr/bin/wine wine /usr/bin/qemu-aarch64 qemu-user

@@ -56,8 +56,8 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
         return perEpoch == 0 ? forSale : (uint)UInt128.Min(forSale, (shared.Funds - RenewalFee) / perEpoch);
     }
 
-    /// <summary>Whether funds that last until then can no longer buy the longest lifetime.</summary>
-    public bool IsRunningLow(Epoch fundedUntil, Epoch now) => fundedUntil.Value < (ulong)now.Value + MaxEpochsAhead;
+    /// <summary>Whether funds that last until then buy no more than the longest lifetime.</summary>
+    public bool IsRunningLow(Epoch fundedUntil, Epoch now) => fundedUntil.Value <= (ulong)now.Value + MaxEpochsAhead;
 
     private UInt128 PricePerEpoch(ulong encodedSize) => (UInt128)StoragePrice * Pricing.Units(encodedSize);
 }
