@@ -28,7 +28,7 @@ public sealed record DashboardOptions(int? GatewayPort)
     /// <summary>Finds the origin of a collection or site, for a browser that reaches the gateway at this address.</summary>
     internal Func<Uri, Bytes32, string?> FindOrigin { get; init; } = static (_, _) => null;
 
-    /// <summary>The address of a collection or site, whose route is <c>/v1/</c> and <paramref name="route"/>; null without a gateway.</summary>
+    /// <summary>The origin of a collection or site, or else its route below <c>/v1/</c>; null without a gateway.</summary>
     internal string? FindSiteUrl(string address, Bytes32 id, string route) =>
         GatewayUrl(address) is { } gateway ? FindOrigin(new Uri(gateway), id) ?? $"{gateway}/v1/{route}/" : null;
 

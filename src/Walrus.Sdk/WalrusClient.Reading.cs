@@ -110,7 +110,8 @@ public sealed partial class WalrusClient
         await content.ReadExactlyAsync(destination, cancellationToken).ConfigureAwait(false);
 
         Task<Download> DownloadAsync(long from, CancellationToken limit) =>
-            _verified?.DownloadAsync(blob, null, from, end, limit) ?? Download.RequestAsync(_gateway, $"/v1/blobs/{blob}", from, end, limit);
+            _verified?.DownloadAsync(blob, null, from, end, limit)
+                ?? Download.RequestAsync(_gateway, $"/v1/blobs/{blob}", from, end, limit);
     }
 
     private async Task<Stream> OpenReadAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
@@ -125,7 +126,8 @@ public sealed partial class WalrusClient
         return await OpenOrBuyAsync(file is null ? blob : null, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);
 
         Task<Download> DownloadAsync(long offset, CancellationToken limit) =>
-            _verified?.DownloadAsync(blob, file, offset, end: null, limit) ?? Download.RequestAsync(_gateway, path, offset, end: null, limit);
+            _verified?.DownloadAsync(blob, file, offset, end: null, limit)
+                ?? Download.RequestAsync(_gateway, path, offset, end: null, limit);
     }
 
     /// <summary>Where reads cost, the account buys the blob, if one is named.</summary>
@@ -136,7 +138,8 @@ public sealed partial class WalrusClient
         {
             return await BlobStream.OpenAsync(_gateway, download, position, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && _verified is null && _account is not null && blob is not null)
+        catch (WalrusException refused)
+            when (refused.Error == WalrusError.PaymentRequired && _verified is null && _account is not null && blob is not null)
         {
             Stream bought = await _account.BuyAsync(blob.Value, cancellationToken).ConfigureAwait(false);
             bought.Position = position;

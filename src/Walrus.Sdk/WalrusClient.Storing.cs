@@ -72,7 +72,8 @@ public sealed partial class WalrusClient
         {
             IdempotencyKey = key,
             // A collection resumes by whole packs, which saves the gateway a copy of each on its disk.
-            IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1 && order.File.ContentType != PublishedObjects.PartType,
+            IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1
+                && order.File.ContentType != PublishedObjects.PartType,
             Progress = new UploadProgress(_options.Progress, source.Length),
         };
         try

@@ -29,7 +29,8 @@ public sealed class WalrusCollection
     /// <exception cref="WalrusException">The manifest cannot be read, or is invalid.</exception>
     public async IAsyncEnumerable<CollectionEntry> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (ManifestFile file in GatewayConnection.TranslateAsync(_manifest.ReadAllAsync(cancellationToken)).ConfigureAwait(false))
+        IAsyncEnumerable<ManifestFile> files = GatewayConnection.TranslateAsync(_manifest.ReadAllAsync(cancellationToken));
+        await foreach (ManifestFile file in files.ConfigureAwait(false))
             yield return ToEntry(file);
     }
 

@@ -24,7 +24,8 @@ public sealed class WalrusCollectionClient
     /// <summary>Publishes a folder. It leaves out <c>.git</c>, <c>.env</c> and what its <c>.walrusignore</c> names.</summary>
     /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
     /// <exception cref="IOException">A file cannot be read, has changed meanwhile, or is a link that leaves the folder.</exception>
-    public Task<PublishedCollection> PublishAsync(string folder, PublishOptions? options = null, CancellationToken cancellationToken = default)
+    public Task<PublishedCollection> PublishAsync(
+        string folder, PublishOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
         var scan = FolderScan.Of(folder, ignored: [], followsLinks: false);
@@ -119,7 +120,8 @@ public sealed class WalrusCollectionClient
 
         // The root goes last, so that an interrupted call can be repeated.
         ObjectId[] copies = [.. holdings.Where(holding => holding.BlobId == id || !spared.Contains(holding.BlobId)).SelectMany(Deletable)];
-        await account.SubmitAllAsync(copies, static (all, copy) => all.Add(new DeleteBlob(copy)), 1, cancellationToken).ConfigureAwait(false);
+        await account.SubmitAllAsync(copies, static (all, copy) => all.Add(new DeleteBlob(copy)), 1, cancellationToken)
+            .ConfigureAwait(false);
         return copies.Length;
 
         static IEnumerable<ObjectId> Deletable(HoldingBody holding) =>
@@ -163,7 +165,7 @@ public sealed class WalrusCollectionClient
             try
             {
                 if (other.BlobId != id)
-                    listed.UnionWith((await new ChunkSource(_parts).OpenAsync(other.BlobId, cancellationToken).ConfigureAwait(false)).Blobs);
+                    listed.UnionWith((await OpenAsync(other.BlobId, cancellationToken).ConfigureAwait(false)).Blobs);
             }
             catch (WalrusException invalid) when (invalid.InnerException is InvalidManifestException)
             {

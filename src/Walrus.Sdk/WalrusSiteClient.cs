@@ -95,9 +95,11 @@ public sealed class WalrusSiteClient
 
     private static WalrusSite ToSite(ObjectId id, SitePointer pointer) => new(id, pointer.Name, pointer.Collection, pointer.Previous);
 
-    private static WalrusSite? ToSite(LedgerBlob blob) => SitePointer.Of(BlobAttributes.From(blob.Attributes)) is { } pointer ? ToSite(blob.Id, pointer) : null;
+    private static WalrusSite? ToSite(LedgerBlob blob) =>
+        SitePointer.Of(BlobAttributes.From(blob.Attributes)) is { } pointer ? ToSite(blob.Id, pointer) : null;
 
-    private async Task<ObjectId> PointAsync(TransactionBuilder commands, ObjectArgument site, SitePointer pointer, CancellationToken cancellationToken)
+    private async Task<ObjectId> PointAsync(
+        TransactionBuilder commands, ObjectArgument site, SitePointer pointer, CancellationToken cancellationToken)
     {
         foreach ((string key, string value) in pointer.Attributes)
             commands.Add(new SetAttribute(site, key, value));

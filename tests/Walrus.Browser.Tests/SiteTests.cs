@@ -94,7 +94,8 @@ public sealed class SiteTests(Browser browser, Network network)
     private static async Task RunToolAsync(string folder, string script, params string[] arguments)
     {
         string tool = Repository.Find($"artifacts/vite/node_modules/{script}");
-        using Process node = Process.Start(new ProcessStartInfo("node", [tool, .. arguments]) { WorkingDirectory = folder, RedirectStandardOutput = true })!;
+        ProcessStartInfo start = new("node", [tool, .. arguments]) { WorkingDirectory = folder, RedirectStandardOutput = true };
+        using Process node = Process.Start(start)!;
         string output = await node.StandardOutput.ReadToEndAsync();
         await node.WaitForExitAsync();
         Assert.True(node.ExitCode == 0, output);

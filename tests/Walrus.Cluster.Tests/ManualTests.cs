@@ -46,7 +46,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         foreach (PageSection section in ManualPage.Read("use/publishing.md"))
             shell.Paste(section.Commands);
         string python = Repository.Read("docs/use/publishing.md").Split("```python\n")[1].Split("```")[0];
-        shell.Paste($"COLLECTION=$WALRUS_URL/v1/collections/$id {Repository.Find("artifacts/datasets/bin/python")} - <<'END'\n{python}END\nstop\n");
+        string interpreter = Repository.Find("artifacts/datasets/bin/python");
+        shell.Paste($"COLLECTION=$WALRUS_URL/v1/collections/$id {interpreter} - <<'END'\n{python}END\nstop\n");
         await shell.RunAsync();
     }
 

@@ -32,7 +32,8 @@ internal sealed class ClientOptions(AccountUse use)
         HelpName = "FILE",
     };
 
-    private readonly Option<string> _maxFee = WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
+    private readonly Option<string> _maxFee =
+        WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
     private readonly Option<string> _payUpTo = WalOption.Create("--pay-up-to", "Where reading costs, pay up to this amount for each blob.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly Option<string> _genesis = new("--genesis")
@@ -70,7 +71,8 @@ internal sealed class ClientOptions(AccountUse use)
 
     private WalrusClientOptions OptionsOf(ParseResult parsed, WalrusAccount? account, CommandConsole console)
     {
-        WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = parsed.Frost(_payUpTo) ?? 0 };
+        ulong readLimit = parsed.Frost(_payUpTo) ?? 0;
+        WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = readLimit };
         if (Stores)
             options.UploadTokens = UploadTokens.Read(parsed, _token, console).Next;
         if (parsed.GetValue(_genesis) is { } file)

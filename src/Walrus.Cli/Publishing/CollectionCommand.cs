@@ -14,7 +14,8 @@ internal static class CollectionCommand
 {
     public static Command Create(CommandConsole console) => new("collection", "Lists, checks, extends and deletes published folders.")
     {
-        CreateList(console), CreateStatus(console), CreateFiles(console), CreateBlobs(console), CreateExtend(console), CreateDelete(console),
+        CreateList(console), CreateStatus(console), CreateFiles(console), CreateBlobs(console),
+        CreateExtend(console), CreateDelete(console),
     };
 
     public static Command CreateDownload(CommandConsole console)
@@ -26,7 +27,8 @@ internal static class CollectionCommand
         {
             WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
             using TransferLine line = new(console, "Downloading");
-            long fetched = await collection.DownloadAsync(parsed.GetValue(folder)!, line, new LimitedWarnings(console).Add, cancellationToken);
+            LimitedWarnings warnings = new(console);
+            long fetched = await collection.DownloadAsync(parsed.GetValue(folder)!, line, warnings.Add, cancellationToken);
             return new Report(
                 new FieldReport().Add("folder", parsed.GetValue(folder))
                     .Add("verified", $"{HumanText.Count((int)collection.FileCount, "file")} ({HumanText.Size((ulong)collection.Size)})")
@@ -37,7 +39,8 @@ internal static class CollectionCommand
     }
 
     public static FieldReport AddLifetime(this FieldReport report, CollectionStatus status) => status.Kept is { } kept
-        ? report.Add("kept until", $"{HumanText.Time(kept.Until)}, epoch {kept.EndEpoch}, at today's price").Add("funds", HumanText.Wal(kept.Funds))
+        ? report.Add("kept until", $"{HumanText.Time(kept.Until)}, epoch {kept.EndEpoch}, at today's price")
+            .Add("funds", HumanText.Wal(kept.Funds))
         : report.Add("stored until", status.MissingBlobs > 0 ? null : $"{HumanText.Time(status.ExpiresOn)}, epoch {status.EndEpoch}");
 
     public static FieldReport AddLifetimeJson(this FieldReport report, CollectionStatus status) => report
@@ -76,10 +79,12 @@ internal static class CollectionCommand
     private static Command CreateList(CommandConsole console) => new ClientOptions(AccountUse.Signs).Runs(
         new Command("list", "Lists the account's collections. Kept ones have no owner, and are not listed."), console,
         static async (session, _, cancellationToken) => Rows(
-            await session.Walrus.Collections.ListAsync(cancellationToken).OrderBy(static root => root.EndEpoch).ToListAsync(cancellationToken),
+            await session.Walrus.Collections.ListAsync(cancellationToken)
+                .OrderBy(static root => root.EndEpoch).ToListAsync(cancellationToken),
             ["COLLECTION ID", "STORED UNTIL", "NAME"],
             static root => [root.BlobId.ToString(), $"{HumanText.Time(root.ExpiresOn!.Value)}, epoch {root.EndEpoch}", root.Name ?? ""],
-            static root => new FieldReport().Add("collectionId", root.BlobId.ToString()).Add("endEpoch", root.EndEpoch.Value).Add("name", root.Name)));
+            static root => new FieldReport().Add("collectionId", root.BlobId.ToString())
+                .Add("endEpoch", root.EndEpoch.Value).Add("name", root.Name)));
 
     private static Command CreateStatus(CommandConsole console)
     {
@@ -94,11 +99,12 @@ internal static class CollectionCommand
         if (status.MissingBlobs > 0)
         {
             throw new CommandFailedException(
-                $"Collection {id} is incomplete: {status.MissingBlobs} of its {status.Blobs} blobs have expired or were deleted.", "Publish it again.");
+                $"Collection {id} is incomplete: {status.MissingBlobs} of its {status.Blobs} blobs have expired or were deleted.",
+                "Publish it again.");
         }
 
         if (status.Kept is { IsRunningLow: true } kept)
-            console.Error.WriteLine($"Warning: the funds run out on {HumanText.Time(kept.Until)}. Anyone can add more: walrus keep {id} --for 1y");
+            console.Error.WriteLine($"Warning: the funds run out on {HumanText.Time(kept.Until)}. To add more: walrus keep {id} --for 1y");
         string kind = status.IsPermanent ? "permanent" : "deletable";
         return new Report(
             new FieldReport().Add("id", id.ToString()).Add("blobs", status.Blobs).Add("kind", kind).AddLifetime(status).WriteText,
@@ -116,7 +122,8 @@ internal static class CollectionCommand
                 await collection.ListAsync(cancellationToken).ToListAsync(cancellationToken),
                 ["SIZE", "TYPE", "PATH"],
                 static file => [HumanText.Size((ulong)file.Size), file.ContentType, file.Path],
-                static file => new FieldReport().Add("path", file.Path).Add("size", file.Size).Add("contentType", file.ContentType).Add("sha256", file.Sha256));
+                static file => new FieldReport().Add("path", file.Path).Add("size", file.Size)
+                    .Add("contentType", file.ContentType).Add("sha256", file.Sha256));
         });
     }
 
@@ -142,7 +149,8 @@ internal static class CollectionCommand
         {
             NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             Epoch end = network.Info.Epoch.Plus(lifetime.EpochsFrom(parsed, network));
-            return ReportStatus(console, IdOf(parsed, id), await session.Walrus.Collections.ExtendAsync(IdOf(parsed, id), end, cancellationToken));
+            CollectionStatus status = await session.Walrus.Collections.ExtendAsync(IdOf(parsed, id), end, cancellationToken);
+            return ReportStatus(console, IdOf(parsed, id), status);
         });
     }
 
@@ -150,7 +158,7 @@ internal static class CollectionCommand
     {
         Argument<string> id = Id();
         Option<string> yes = SharedOptions.Yes();
-        Command command = new("delete", "Deletes a collection, except for the blobs that the account's other collections list.") { id, yes };
+        Command command = new("delete", "Deletes a collection, but not what the account's other collections share.") { id, yes };
         return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             if (!parsed.Has(yes) && !console.Ask($"Delete collection {IdOf(parsed, id)}?"))

@@ -18,7 +18,8 @@ internal static class FolderChecks
         if (scan.LeftOut.Count > 0)
         {
             string more = scan.LeftOut.Count > MaxNamed ? $" and {scan.LeftOut.Count - MaxNamed} more" : "";
-            console.Error.WriteLine($"Left out: {string.Join(", ", scan.LeftOut.Order(StringComparer.Ordinal).Take(MaxNamed)).Visible()}{more}");
+            string named = string.Join(", ", scan.LeftOut.Order(StringComparer.Ordinal).Take(MaxNamed));
+            console.Error.WriteLine($"Left out: {named.Visible()}{more}");
         }
 
         if (scan.Files.Count == 0)

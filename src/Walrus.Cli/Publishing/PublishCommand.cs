@@ -17,7 +17,8 @@ internal sealed class PublishCommand(CommandConsole console)
 {
     private readonly Argument<string> _folder = new Argument<string>("DIR") { Description = "The folder to publish." }.AcceptFile();
     private readonly Lifetime _lifetime = new();
-    private readonly Option<string> _keep = KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for so long");
+    private readonly Option<string> _keep =
+        KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for so long");
     private readonly Option<string> _site = new Option<string>("--site")
     {
         Description = "Show the collection at this site of the account. A new name creates a site.",
@@ -48,7 +49,7 @@ internal sealed class PublishCommand(CommandConsole console)
         HelpName = "FILE",
     };
 
-    private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete the collection before it expires.");
+    private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete it before it expires.");
     private readonly Option<string> _followLinks = Flag.Create("--follow-links", "Also publish what links point to outside the folder.");
     private readonly Option<string> _allowSecrets =
         Flag.Create(SecretFiles.Override, "Publish files that hold secret keys, although anyone can read them.");
@@ -133,23 +134,26 @@ internal sealed class PublishCommand(CommandConsole console)
         if (siteName is not null)
             site = await SiteCommand.PointAsync(session.Walrus, site, siteName, published.Id, cancellationToken);
         Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
-        return new Report(Describe(published, url, site).WriteText, ToJson(published, url, site, session.Gateway.Http.BaseAddress!).WriteJson);
+        FieldReport json = ToJson(published, url, site, session.Gateway.Http.BaseAddress!);
+        return new Report(Describe(published, url, site).WriteText, json.WriteJson);
     }
 
     /// <summary>It lies outside the folder, which may be read-only, or be replaced by each build.</summary>
     private string? FindStateFile(FolderScan scan, NetworkDetails network, WalrusAccount? account)
     {
-        string data = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+        string data =
+            Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         string name = Chunk.HashOf(Encoding.UTF8.GetBytes($"{network.Info.NetworkId}/{account?.Address}/{scan.Root}")).ToString();
         try
         {
-            string folder = Directory.CreateDirectory(Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "walrus", "publish")).FullName;
+            string folder = Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "walrus", "publish");
+            Directory.CreateDirectory(folder);
             File.AppendAllText(Path.Combine(folder, name), "");
             return Path.Combine(folder, name);
         }
         catch (Exception unwritable) when (unwritable is IOException or UnauthorizedAccessException)
         {
-            console.Error.WriteLine($"Warning: a later run will send everything again, unless you pass {_state.Name}: {unwritable.Message.Visible()}");
+            console.Error.WriteLine($"Warning: without {_state.Name}, the next run sends everything again: {unwritable.Message.Visible()}");
             return null;
         }
     }

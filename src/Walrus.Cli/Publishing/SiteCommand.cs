@@ -39,12 +39,15 @@ internal static class SiteCommand
     /// <summary>Moves a site, or creates one with this name.</summary>
     public static Task<WalrusSite> PointAsync(
         WalrusClient walrus, WalrusSite? site, string name, BlobId collection, CancellationToken cancellationToken) =>
-        site is null ? walrus.Sites.CreateAsync(collection, name, cancellationToken) : walrus.Sites.MoveAsync(site.Id, collection, cancellationToken);
+        site is null
+            ? walrus.Sites.CreateAsync(collection, name, cancellationToken)
+            : walrus.Sites.MoveAsync(site.Id, collection, cancellationToken);
 
     private static CommandFailedException Unknown(WalrusClient walrus, string site) =>
-        new($"Account {walrus.Account.Address} has no site '{site}'.", "`walrus site list` shows its sites. Choose another account with --wallet.");
+        new($"Account {walrus.Account.Address} has no site '{site}'.", "`walrus site list` shows its sites. Check --wallet.");
 
-    private static Argument<string> Site() => new Argument<string>("SITE") { Description = "The site's name or id." }.Accept(IsNameOrId, NameOrId);
+    private static Argument<string> Site() =>
+        new Argument<string>("SITE") { Description = "The site's name or id." }.Accept(IsNameOrId, NameOrId);
 
     private static async Task<ObjectId> GetIdAsync(WalrusClient walrus, string nameOrId, CancellationToken cancellationToken) =>
         (await FindAsync(walrus, nameOrId, cancellationToken) ?? throw Unknown(walrus, nameOrId)).Id;
@@ -68,7 +71,8 @@ internal static class SiteCommand
         new Command("list", "Lists the account's sites."), console, static async (session, _, cancellationToken) =>
         {
             List<(WalrusSite Site, Uri Url)> sites = [];
-            await foreach (WalrusSite site in session.Walrus.Sites.ListAsync(cancellationToken).OrderBy(static site => site.Name, StringComparer.Ordinal))
+            List<WalrusSite> owned = await session.Walrus.Sites.ListAsync(cancellationToken).ToListAsync(cancellationToken);
+            foreach (WalrusSite site in owned.OrderBy(static site => site.Name, StringComparer.Ordinal))
                 sites.Add((site, await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken)));
             return CollectionCommand.Rows(
                 sites, ["NAME", "URL", "COLLECTION ID", "SITE ID"],
@@ -79,7 +83,7 @@ internal static class SiteCommand
     private static Command CreateMove(CommandConsole console)
     {
         Argument<string> site = Site();
-        Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The id of the collection to show." }.AcceptBlobId();
+        Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The collection's id." }.AcceptBlobId();
         Command command = new("move", "Shows a collection at a site. A new name creates a site.") { site, collection };
         return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
         {

@@ -56,8 +56,10 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
                 .Where(blob => 2 * blob.Sum(static chunk => (long)chunk.Length) >= _sizes[blob.Key]),
         ];
         bool hasNewChunks = worthKeeping.Sum(static blob => blob.Count()) < needed.Count;
-        IEnumerable<Chunk> kept = worthKeeping.Where(blob => !hasNewChunks || _sizes[blob.Key] >= SmallBlobBytes).SelectMany(static blob => blob);
-        IEnumerable<Chunk> pages = earlier.Pages.Select(static page => page.Place).OfType<Chunk>().Where(page => usable.Contains(page.Blob));
+        IEnumerable<Chunk> kept = worthKeeping
+            .Where(blob => !hasNewChunks || _sizes[blob.Key] >= SmallBlobBytes)
+            .SelectMany(static blob => blob);
+        IEnumerable<Chunk> pages = PageRef.PlacesOf(earlier.Pages).Where(page => usable.Contains(page.Blob));
         foreach (Chunk chunk in kept.Concat(pages))
             _places.TryAdd(chunk.Hash, chunk);
     }
@@ -84,7 +86,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
             _places.Remove(piece.Hash);
     }
 
-    /// <summary>Writes the pages, once every chunk has its place. Returns the packs of the new ones, unless they fit into the root.</summary>
+    /// <summary>Writes the pages, once every chunk has its place. Returns the packs of new pages, unless the root holds them.</summary>
     /// <exception cref="CollectionTooLargeException">A file has too many chunks for one page.</exception>
     public List<Pack> PackPages()
     {
@@ -104,14 +106,14 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         PageRef[] pages = [.. _pages.Select(page => _places.TryGetValue(page.Hash, out Chunk place)
             ? new PageRef(page.FirstPath, place, default)
             : new PageRef(page.FirstPath, null, page.Bytes))];
-        IEnumerable<Chunk> used = Pieces().Select(piece => _places[piece.Hash]).Concat(pages.Select(static page => page.Place).OfType<Chunk>());
+        IEnumerable<Chunk> used = Pieces().Select(piece => _places[piece.Hash]).Concat(PageRef.PlacesOf(pages));
         ListedBlob[] blobs = [.. used.Select(static chunk => chunk.Blob).Distinct().Order().Select(id => new ListedBlob(id, _sizes[id]))];
 
         ManifestRoot root = new(files.Count, files.Sum(static file => file.Size), blobs, pages);
         byte[] bytes = root.ToBytes();
         return bytes.Length <= Math.Min(ManifestRoot.MaxBytes, maxBlobSize)
             ? (root, bytes)
-            : throw new CollectionTooLargeException($"The folder needs {blobs.Length} blobs and {pages.Length} pages, which one root cannot list.");
+            : throw new CollectionTooLargeException($"The folder needs {blobs.Length} blobs and {pages.Length} pages, too many to list.");
     }
 
     private static Pack ToPack(List<Piece> pieces)

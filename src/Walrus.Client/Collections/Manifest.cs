@@ -24,7 +24,7 @@ internal sealed class PageCache(long bytes)
         _pages.GetOrAdd((collection, index), files, (long)Growth * length);
 }
 
-/// <summary>Finds and lists the files of a collection. It fetches only the pages that it needs, and verifies them against the root.</summary>
+/// <summary>Finds and lists the files of a collection. It fetches only the pages that it needs, and verifies them.</summary>
 internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, PageCache cache)
 {
     private const int BatchBytes = 8 << 20;
@@ -111,7 +111,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
             for (end = first; end < root.Pages.Length && bytes < BatchBytes; end++)
                 bytes += root.Pages[end].Length;
 
-            Chunk[] places = [.. root.Pages[first..end].Select(static page => page.Place).OfType<Chunk>()];
+            Chunk[] places = [.. PageRef.PlacesOf(root.Pages[first..end])];
             Queue<ReadOnlyMemory<byte>> fetched = new(await fetch(places, cancellationToken).ConfigureAwait(false));
             for (int index = first; index < end; index++)
                 yield return Parse(index, root.Pages[index].Place is null ? root.Pages[index].Inline : fetched.Dequeue());
@@ -123,7 +123,8 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         if (cache.Find(id, index) is { } known)
             return known;
         PageRef page = root.Pages[index];
-        ReadOnlyMemory<byte> bytes = page.Place is { } place ? (await fetch([place], cancellationToken).ConfigureAwait(false))[0] : page.Inline;
+        ReadOnlyMemory<byte> bytes =
+            page.Place is { } place ? (await fetch([place], cancellationToken).ConfigureAwait(false))[0] : page.Inline;
         return cache.Add(id, index, Parse(index, bytes), page.Length);
     }
 

@@ -40,7 +40,7 @@ internal static class ManifestPage
             reader.End();
 
             Require(BlobsOf(files).SequenceEqual(blobs.Select(static blob => blob.Id)), "a page's blobs are unused or out of order");
-            Require(Ascends(files, static (left, right) => CollectionPath.Compare(left.Path, right.Path)), "a page's files are out of order");
+            Require(Ascends(files, static (left, right) => CollectionPath.Compare(left.Path, right.Path)), "its files are out of order");
             Require(files[0].Path == root.Pages[index].FirstPath, "a page does not start with its first path");
             Require(root.FindPage(files[^1].Path) == index, "a page overlaps the next");
             return files;

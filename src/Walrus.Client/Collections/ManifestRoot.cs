@@ -32,10 +32,10 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
             reader.End();
 
             Require(size <= MaxTotal, "its size is too large");
-            Require(files >= (ulong)pages.Length && files <= (ulong)pages.Length * ManifestPage.MaxFiles, "its pages cannot hold its files");
+            Require(files >= (ulong)pages.Length && files <= (ulong)pages.Length * ManifestPage.MaxFiles, "its count of files is wrong");
             Require(Array.TrueForAll(blobs, static blob => blob.Size > 0), "it lists an empty blob");
             Require(Ascends(blobs, static (left, right) => left.Id.CompareTo(right.Id)), "its blobs are out of order");
-            Require(Ascends(pages, static (left, right) => CollectionPath.Compare(left.FirstPath, right.FirstPath)), "its pages are out of order");
+            Require(Ascends(pages, PageRef.Order.Compare), "its pages are out of order");
             return new ManifestRoot((long)files, (long)size, blobs, pages);
         }
         catch (BcsException malformed)
@@ -76,7 +76,8 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
             throw new InvalidManifestException(fault);
     }
 
-    internal static bool Ascends<T>(T[] items, Comparison<T> compare) => items.Zip(items.Skip(1)).All(pair => compare(pair.First, pair.Second) < 0);
+    internal static bool Ascends<T>(T[] items, Comparison<T> compare) =>
+        items.Zip(items.Skip(1)).All(pair => compare(pair.First, pair.Second) < 0);
 
     internal static string ReadPath(ref BcsReader reader)
     {
@@ -125,6 +126,8 @@ internal sealed record PageRef(string FirstPath, Chunk? Place, ReadOnlyMemory<by
         Comparer<PageRef>.Create(static (left, right) => CollectionPath.Compare(left.FirstPath, right.FirstPath));
 
     public int Length => Place?.Length ?? Inline.Length;
+
+    public static IEnumerable<Chunk> PlacesOf(IEnumerable<PageRef> pages) => pages.Select(static page => page.Place).OfType<Chunk>();
 }
 
 /// <summary>A range of a blob, with its SHA-256.</summary>

@@ -13,7 +13,7 @@ internal sealed record RedirectRule(Func<string, string?> FindTarget, int Status
 
 internal sealed record HeaderRule(PathPattern Pattern, string Name, string Value);
 
-/// <summary>Reads <c>_redirects</c> and <c>_headers</c>, in Netlify's format. A line that cannot be applied is skipped and reported.</summary>
+/// <summary>Reads <c>_redirects</c> and <c>_headers</c>, in Netlify's format. It skips and reports lines that cannot apply.</summary>
 internal static partial class SiteFiles
 {
     public const string Redirects = "_redirects", Headers = "_headers";
@@ -60,7 +60,7 @@ internal static partial class SiteFiles
                 pattern = line[0] == '/' ? new PathPattern(line) : null;
             else if (pattern is null)
                 Skip("it does not follow a path");
-            else if (header is not [{ Length: > 0 } name, { Length: > 0 } value] || name.AsSpan().ContainsAnyExcept(NameLetters) || !IsAscii(value))
+            else if (header is not [string name, string value] || !IsHeader(name, value))
                 Skip("expected 'Name: value' in ASCII");
             else if (Reserved.Contains(name))
                 Skip($"a site cannot set {name}");
@@ -74,7 +74,8 @@ internal static partial class SiteFiles
     }
 
     /// <summary>Escapes only what cannot stand in a <c>Location</c> header.</summary>
-    public static string EscapeTarget(string target) => NotVisibleAscii().Replace(target, static match => Uri.EscapeDataString(match.Value));
+    public static string EscapeTarget(string target) =>
+        NotVisibleAscii().Replace(target, static match => Uri.EscapeDataString(match.Value));
 
     private static string? FindFault(string[] words, int status) => words switch
     {
@@ -93,7 +94,8 @@ internal static partial class SiteFiles
     private static bool IsUrl(string text) =>
         text.StartsWith("https://", StringComparison.OrdinalIgnoreCase) || text.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsAscii(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+    private static bool IsHeader(string name, string value) => name.Length > 0 && !name.AsSpan().ContainsAnyExcept(NameLetters)
+        && value.Length > 0 && !value.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     /// <summary>Replaces each placeholder once, so a long target cannot multiply a long path.</summary>
     private static string Fill(string target, Dictionary<string, string> values) => Placeholder().Replace(

@@ -61,14 +61,16 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     }
 
     /// <summary>Some entries of a collection's folder, from a name on.</summary>
-    internal async Task<CollectionFolder> ListFolderAsync(BlobId id, string folder, string from, int count, CancellationToken cancellationToken)
+    internal async Task<CollectionFolder> ListFolderAsync(
+        BlobId id, string folder, string from, int count, CancellationToken cancellationToken)
     {
         try
         {
             VerifiedBlobMetadata metadata = await FindAsync(id, cancellationToken);
             byte[] root = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.MaxBytes + 1), cancellationToken);
             Manifest collection = new(id, ManifestRoot.Parse(root), FetchAsync, new PageCache(bytes: 0));
-            return new CollectionFolder(collection, await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken));
+            FolderEntry[] entries = await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken);
+            return new CollectionFolder(collection, entries);
         }
         catch (Exception refusal) when (IsRefusal(refusal) || refusal is InvalidManifestException)
         {

@@ -24,11 +24,14 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
     public static Lifespan Of(LedgerMachine machine, IEnumerable<BlobId> blobs)
     {
         var keeping = Keeping.Of(machine);
-        return blobs.Select(blob => Of(machine, keeping, machine.FindHolding(blob, owner: null))).Aggregate(static (all, one) => all.With(one));
+        return blobs.Select(blob => Of(machine, keeping, machine.FindHolding(blob, owner: null)))
+            .Aggregate(static (all, one) => all.With(one));
     }
 
     public Lifespan With(Lifespan other) => new(
-        Ends is { } own && other.Ends is { } theirs ? Math.Min(own, theirs) : null, Funds + other.Funds, IsRunningLow || other.IsRunningLow);
+        Ends is { } own && other.Ends is { } theirs ? Math.Min(own, theirs) : null,
+        Funds + other.Funds,
+        IsRunningLow || other.IsRunningLow);
 
     private static Lifespan Of(LedgerMachine machine, Keeping keeping, Holding holding)
     {
@@ -70,7 +73,8 @@ internal sealed record CollectionView(ObjectId Object, BlobId Collection, string
         ObjectId[] ids = [.. machine.Published.Sites.List(owner: null, after).Take(count + 1)];
         return ([.. ids.Take(count).Select(id => OfSite(id, machine.FindSite(id)!))], ids.Length > count ? ids[count - 1] : null);
 
-        CollectionView OfSite(ObjectId id, SitePointer site) => new(id, site.Collection, site.Name, Lifespan.Of(machine, [site.Collection]));
+        CollectionView OfSite(ObjectId id, SitePointer site) =>
+            new(id, site.Collection, site.Name, Lifespan.Of(machine, [site.Collection]));
     }
 
     private static string? NameOf(BlobObject root) => FileLabel.Of([root.Attributes]).Name?.Visible();

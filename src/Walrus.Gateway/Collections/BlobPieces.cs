@@ -66,8 +66,9 @@ internal sealed class BlobPieces(Aggregator aggregator)
     private async ValueTask<byte[]> GetAsync(VerifiedBlobMetadata metadata, long index, CancellationToken cancellationToken)
     {
         (BlobId, long) key = (metadata.BlobId, index);
-        return _pieces.Find(key)
-            ?? await _loads.RunAsync(key, async () => _pieces.Find(key) ?? await LoadAsync(metadata, index, cancellationToken), cancellationToken);
+        return _pieces.Find(key) ?? await _loads.RunAsync(key, LoadOnceAsync, cancellationToken);
+
+        async Task<byte[]> LoadOnceAsync() => _pieces.Find(key) ?? await LoadAsync(metadata, index, cancellationToken);
     }
 
     private async Task<byte[]> LoadAsync(VerifiedBlobMetadata metadata, long index, CancellationToken cancellationToken)

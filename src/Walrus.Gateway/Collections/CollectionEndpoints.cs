@@ -14,7 +14,7 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Serves the files of collections and sites: below the gateway's routes, and at origins of their own (collections 5, 6).</summary>
+/// <summary>Serves collections and sites: below the gateway's routes, and at origins of their own (collections 5, 6).</summary>
 internal sealed class CollectionEndpoints
 {
     private const string Immutable = "public, max-age=31536000, immutable", Revalidated = "public, max-age=0, must-revalidate";
@@ -118,7 +118,8 @@ internal sealed class CollectionEndpoints
             // Another gateway may have served the page of a version that this one does not know yet.
             Task caughtUp = _replica.RequireCaughtUpAsync(http.RequestAborted);
             await caughtUp.ConfigureAwait(resolved?.Answer.Status is null or StatusCodes.Status404NotFound ? Loudly : Quietly);
-            Visit current = find() ?? throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "there is no such site or collection");
+            Visit current = find()
+                ?? throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "there is no such site or collection");
             if (current.Collection != visit?.Collection)
                 resolved = await ResolveAsync(current);
         }
@@ -143,7 +144,8 @@ internal sealed class CollectionEndpoints
     private async ValueTask<Manifest?> OpenPreviousAsync(SitePointer site, CancellationToken cancellationToken)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds((long)_replica.Read(static machine => machine.Head.Header.TimestampMs));
-        return site.Previous is { } previous && now - site.Moved < Overlap ? await _collections.OpenAsync(previous, cancellationToken) : null;
+        bool isRecent = now - site.Moved < Overlap;
+        return isRecent && site.Previous is { } previous ? await _collections.OpenAsync(previous, cancellationToken) : null;
     }
 
     private async Task SendAsync(Resolved resolved, IDisposable pass)
@@ -163,12 +165,13 @@ internal sealed class CollectionEndpoints
         }
         else if (answer.File is { } found)
         {
-            (ManifestFile file, string? coding) = visit.IsOrigin ? await CompressedFiles.ChooseAsync(http.Request, found) : (found.File, null);
+            (ManifestFile file, string? coding) =
+                visit.IsOrigin ? await CompressedFiles.ChooseAsync(http.Request, found) : (found.File, null);
             await _files.SendAsync(http, file, answer.Status, () => Describe(visit, rules, file, coding), pass);
         }
         else
         {
-            throw new RefusalException(ErrorStatus.NotFound, "FILE_NOT_FOUND", $"the collection {collection.Id} has no file '{visit.Path}'");
+            throw new RefusalException(ErrorStatus.NotFound, "FILE_NOT_FOUND", $"collection {collection.Id} has no file '{visit.Path}'");
         }
     }
 

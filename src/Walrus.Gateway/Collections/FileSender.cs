@@ -78,7 +78,8 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
         return runs;
     }
 
-    private async Task CopyAsync(HttpContext http, List<(BlobId Blob, ByteRange Range)> runs, long length, Action announce, IDisposable pass)
+    private async Task CopyAsync(
+        HttpContext http, List<(BlobId Blob, ByteRange Range)> runs, long length, Action announce, IDisposable pass)
     {
         CancellationToken aborted = http.RequestAborted;
         using PaidRead paid = await payments.AdmitAsync(http.Request, length, aborted);

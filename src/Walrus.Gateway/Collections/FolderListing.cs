@@ -85,5 +85,8 @@ internal sealed class FolderListing(ReadPayments payments)
 
     private static string HtmlRow(FolderEntry entry) => string.Create(
         CultureInfo.InvariantCulture,
-        $"<tr><td><a href=\"{CollectionPath.Escape(entry.Name)}\">{WebUtility.HtmlEncode(entry.Name)}</a><td align=\"right\">{entry.File?.Size}\n");
+        $"""
+        <tr><td><a href="{CollectionPath.Escape(entry.Name)}">{WebUtility.HtmlEncode(entry.Name)}</a><td align="right">{entry.File?.Size}
+
+        """);
 }

@@ -13,7 +13,7 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>What publishers ask: which collections and sites exist, where they are served, and who holds their blobs (collections 5).</summary>
+/// <summary>Says which collections and sites exist, where they are served, and who holds their blobs (collections 5).</summary>
 internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, SiteHosts hosts)
 {
     private const uint DefaultLimit = 100;
@@ -42,7 +42,7 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         string[] ids = list?.Split(',') ?? [];
         return ids.Length is >= 1 and <= HoldingsBody.MaxBlobs && ids.All(static id => BlobId.TryParse(id, out _))
             ? Array.ConvertAll(ids, BlobId.Parse)
-            : throw RefusalException.Malformed($"query parameter 'blobs' must list 1 to {HoldingsBody.MaxBlobs} blob ids, with commas between");
+            : throw RefusalException.Malformed($"query parameter 'blobs' must list 1 to {HoldingsBody.MaxBlobs} blob ids");
     }
 
     /// <summary>A client deletes what it does not find in a list, so an outdated one is worse than none.</summary>

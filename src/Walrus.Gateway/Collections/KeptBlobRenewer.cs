@@ -56,7 +56,8 @@ internal sealed class KeptBlobRenewer(
         while (await timer.WaitForNextTickAsync(stoppingToken))
             await RenewDueAsync(stoppingToken);
 
-        static TimeSpan Shorter(TimeSpan period, ulong epochMs) => TimeSpan.FromMilliseconds(Math.Clamp(epochMs / 4.0, 100, period.TotalMilliseconds));
+        static TimeSpan Shorter(TimeSpan period, ulong epochMs) =>
+            TimeSpan.FromMilliseconds(Math.Clamp(epochMs / 4.0, 100, period.TotalMilliseconds));
     }
 
     /// <summary>The epochs by which a blob should be renewed now; 0 if it is not due, or its funds are spent.</summary>
@@ -116,7 +117,8 @@ internal sealed class KeptBlobRenewer(
     private async Task<AccountSubmitter> OpenRenewerAsync(CancellationToken cancellationToken)
     {
         if (replica.Read(machine => machine.FindAccount(Renewer.Address)?.Balance ?? 0) == 0)
-            await submitters.For(options.Account).SubmitAsync(new TransactionBuilder().Add(new TransferWal(Renewer.Address, 1)), cancellationToken);
+            await submitters.For(options.Account)
+                .SubmitAsync(new TransactionBuilder().Add(new TransferWal(Renewer.Address, 1)), cancellationToken);
         return submitters.For(Renewer);
     }
 

@@ -35,7 +35,9 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
             throw new RefusalException(ErrorStatus.NotFound, "COLLECTION_NOT_FOUND", $"the collection {id} is unknown, expired or deleted");
         }
 
-        return _roots.Find(id) ?? await _loads.RunAsync(id, async () => _roots.Find(id) ?? await LoadAsync(id, cancellationToken), cancellationToken);
+        return _roots.Find(id) ?? await _loads.RunAsync(id, LoadOnceAsync, cancellationToken);
+
+        async Task<Manifest> LoadOnceAsync() => _roots.Find(id) ?? await LoadAsync(id, cancellationToken);
     }
 
     /// <summary>How a collection behaves at an origin of its own (collections 6).</summary>
@@ -63,9 +65,10 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     private async Task<Manifest> LoadAsync(BlobId id, CancellationToken cancellationToken)
     {
         long length = (await aggregator.FindAsync(id, cancellationToken)).UnencodedLength;
+        ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));
         // The first bytes tell most other blobs apart, so those are not read whole.
         if (length is 0 or > ManifestRoot.MaxBytes
-            || !(await pieces.ReadAsync(id, new ByteRange(0, Math.Min(length, 4)), cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
+            || !(await pieces.ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
             throw new InvalidManifestException("the blob is not a collection");
 
         var root = ManifestRoot.Parse((await pieces.ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);

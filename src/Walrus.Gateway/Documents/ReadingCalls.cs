@@ -127,7 +127,7 @@ internal static class ReadingCalls
 
     private static Operation[] ReadFile(string path, string id, string summary, Parameter owner) => Read(
         path, id, summary,
-        [owner, Parameter.InPath("path", "The file's path, percent-encoded. A folder's is empty or ends in a slash.", "css/site.css"), Range],
+        [owner, Parameter.InPath("path", "The path, percent-encoded. A folder's ends in a slash.", "css/site.css"), Range],
         [
             new(200, "The file; or a folder's index.html or listing. The listing is JSON if Accept asks for that.", Content.Anything)
             {

@@ -96,10 +96,12 @@ internal sealed record SiteDomain(string Host, Uri? Url)
     {
         if (IsHostName(text))
             return new SiteDomain(text, null);
-        return Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", PathAndQuery: "/" } && IsHostName(url.Host)
+        bool isUrl = Uri.TryCreate(text, UriKind.Absolute, out Uri? url);
+        return isUrl && url is { Scheme: "http" or "https", PathAndQuery: "/" } && IsHostName(url.Host)
             ? new SiteDomain(url.Host, url)
             : null;
     }
 
-    public static bool IsHostName(string text) => Uri.CheckHostName(text) == UriHostNameType.Dns && text.All(char.IsAscii) && text[^1] != '.';
+    public static bool IsHostName(string text) =>
+        Uri.CheckHostName(text) == UriHostNameType.Dns && text.All(char.IsAscii) && text[^1] != '.';
 }

@@ -114,6 +114,7 @@ internal static class Redirects
         string query = request.QueryString.ToUriComponent();
         if (location.Contains('?', StringComparison.Ordinal) || !HeaderText.IsAsciiValue(query))
             return location;
-        return location.Insert(location.IndexOf('#', StringComparison.Ordinal) is >= 0 and int fragment ? fragment : location.Length, query);
+        int fragment = location.IndexOf('#', StringComparison.Ordinal);
+        return location.Insert(fragment < 0 ? location.Length : fragment, query);
     }
 }

@@ -71,12 +71,12 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     /// <summary>Builds the web application on another thread. That needs no ledger, so it can overlap with the silo's start.</summary>
     internal Task<WebApplication> PrepareAsync() => _prepared ??= Task.Run(() => Build(parts.Endpoint));
 
-    /// <summary>Browsers share cookies between the ports of a host, so a stored page could set those of a dashboard under its name.</summary>
+    /// <summary>Browsers share cookies between the ports of a host, so a site could set those of a dashboard under its name.</summary>
     private static bool IsOfSite(SiteHosts sites, string host) =>
         sites.IsOrigin(host, out _) || host.Contains($"{S3Settings.WebsiteLabel}.", StringComparison.OrdinalIgnoreCase);
 
     private static Task RefuseSiteHostAsync(HttpContext http) => Results
-        .Text("This host name belongs to a site. Open the dashboard under another one.", statusCode: StatusCodes.Status421MisdirectedRequest)
+        .Text("This host name belongs to a site. The dashboard needs another.", statusCode: StatusCodes.Status421MisdirectedRequest)
         .ExecuteAsync(http);
 
     private WebApplication Build(IPEndPoint endpoint)

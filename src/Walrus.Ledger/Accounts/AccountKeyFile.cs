@@ -26,10 +26,12 @@ internal static class AccountKeyFile
 
     private static bool TryReadBech32(string text, Span<byte> bytes)
     {
-        if (text.Length != SuiPrefix.Length + 1 + DataLetters + ChecksumLetters || !text.StartsWith($"{SuiPrefix}1", StringComparison.Ordinal))
+        const int TextLength = 1 + DataLetters + ChecksumLetters;
+        if (text.Length != SuiPrefix.Length + TextLength || !text.StartsWith($"{SuiPrefix}1", StringComparison.Ordinal))
             return false;
         int[] values = [.. text[(SuiPrefix.Length + 1)..].Select(static letter => Bech32Letters.IndexOf(letter, StringComparison.Ordinal))];
-        IEnumerable<int> covered = [.. SuiPrefix.Select(static letter => letter >> 5), 0, .. SuiPrefix.Select(static letter => letter & 31), .. values];
+        IEnumerable<int> covered =
+            [.. SuiPrefix.Select(static letter => letter >> 5), 0, .. SuiPrefix.Select(static letter => letter & 31), .. values];
         if (values.Contains(-1) || covered.Aggregate(1, AddToChecksum) != 1)
             return false;
 

@@ -25,7 +25,8 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     public static Keeping Of(LedgerMachine machine) => new(
         machine.Genesis.MaxEpochsAhead, machine.Prices.Storage, Tariff.Frost((UInt128)RenewalUnits * machine.Fees.FloorPrice));
 
-    public static bool IsKept(SharedBlob shared) => shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Find(Attribute) is not null;
+    public static bool IsKept(SharedBlob shared) =>
+        shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Find(Attribute) is not null;
 
     /// <summary>The funds that pay for more epochs of so many encoded bytes.</summary>
     public UInt128 FundsFor(ulong encodedSize, uint epochs) =>

@@ -14,4 +14,5 @@ internal sealed record WebsiteSettings
 }
 
 /// <summary>Redirects the keys with a prefix, or only those of them that would be answered with an error.</summary>
-internal sealed record RoutingRule(string? Prefix, int? Error, string? Protocol, string? Host, string? NewPrefix, string? NewKey, int? Status);
+internal sealed record RoutingRule(
+    string? Prefix, int? Error, string? Protocol, string? Host, string? NewPrefix, string? NewKey, int? Status);

@@ -8,7 +8,7 @@ namespace Walrus.Sdk;
 /// <summary>A blob with its unencoded size.</summary>
 internal readonly record struct SizedBlob(BlobId Id, long Size);
 
-/// <summary>Reads the parts of collections from blobs. It checks a root against its id; the callers check chunks against their hashes.</summary>
+/// <summary>Reads the parts of collections. It checks a root against its id; its callers check chunks against their hashes.</summary>
 internal sealed class ChunkSource(ClientParts parts)
 {
     private const int CachedPageBytes = 16 << 20;
@@ -23,7 +23,7 @@ internal sealed class ChunkSource(ClientParts parts)
     /// <exception cref="WalrusException">The blob is missing, is not what its id says, or is not a valid collection.</exception>
     public async Task<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken) =>
         (await TryOpenAsync(id, cancellationToken).ConfigureAwait(false)).Manifest
-        ?? throw new WalrusException(WalrusError.Refused, $"Blob {id} is not a collection.", new InvalidManifestException("it has no root"));
+        ?? throw new WalrusException(WalrusError.Refused, $"Blob {id} is not a collection.", new InvalidManifestException("no root"));
 
     /// <summary>The blobs of a collection with its root last, or else the one blob with this id.</summary>
     public async Task<SizedBlob[]> ListBlobsAsync(BlobId id, CancellationToken cancellationToken)

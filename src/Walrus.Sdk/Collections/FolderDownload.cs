@@ -60,7 +60,7 @@ internal sealed class FolderDownload(
 
     private static FolderException Taken(string path, string by) => new($"'{path}' {by}.", "Remove it, or choose an empty folder.");
 
-    /// <summary>Equal chunks are stored once, so a small collection can be very large on a disk. What is there may count towards it.</summary>
+    /// <summary>Equal chunks are stored once, so a small collection can fill a disk. Files of an earlier run count as room.</summary>
     private void RequireRoom()
     {
         long free = new DriveInfo(_root).AvailableFreeSpace;
@@ -181,7 +181,8 @@ internal sealed class FolderDownload(
         }
     }
 
-    private void Report(long bytes) => progress?.Report(new TransferProgress(IsUpload: false, Interlocked.Add(ref _done, bytes), manifest.Root.Size));
+    private void Report(long bytes) =>
+        progress?.Report(new TransferProgress(IsUpload: false, Interlocked.Add(ref _done, bytes), manifest.Root.Size));
 
     /// <summary>A file that is being written, from one of its chunks on.</summary>
     private sealed class PartFile : IDisposable
@@ -193,7 +194,8 @@ internal sealed class FolderDownload(
         public PartFile(string path, ManifestFile file, int firstChunk)
         {
             _file = file;
-            _content = new FileStream(path, firstChunk == 0 ? FileMode.Create : FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+            FileMode mode = firstChunk == 0 ? FileMode.Create : FileMode.Open;
+            _content = new FileStream(path, mode, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             if (file.Chunks.Length <= 1)
                 return;
 

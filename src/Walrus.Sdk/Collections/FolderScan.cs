@@ -43,7 +43,7 @@ internal sealed class FolderScan
     public static FolderScan Of(string folder, IEnumerable<string> ignored, bool followsLinks)
     {
         if (!Directory.Exists(folder))
-            throw new FolderException($"There is no folder '{folder}'.", File.Exists(folder) ? "Use `walrus store` for one file." : "Check the path.");
+            throw new FolderException($"There is no folder '{folder}'.", "Check the path. `walrus store` stores single files.");
 
         string root = Resolve(Path.GetFullPath(folder));
         string file = Path.Combine(root, IgnoreFile);
@@ -60,7 +60,12 @@ internal sealed class FolderScan
         string resolved = Path.GetPathRoot(path)!;
         foreach (string name in path[resolved.Length..].Split([Path.DirectorySeparatorChar, '/'], StringSplitOptions.RemoveEmptyEntries))
         {
-            string next = name switch { "." => resolved, ".." => Path.GetDirectoryName(resolved) ?? resolved, _ => Path.Join(resolved, name) };
+            string next = name switch
+            {
+                "." => resolved,
+                ".." => Path.GetDirectoryName(resolved) ?? resolved,
+                _ => Path.Join(resolved, name),
+            };
             if (new FileInfo(next).LinkTarget is not { } target)
                 resolved = next;
             else if (++links < MaxLinks)
@@ -118,8 +123,9 @@ internal sealed class FolderScan
         string target = Resolve(entry.FullName);
         if (!Path.Exists(target))
             throw new FolderException($"The link '{path}' points to nothing.", "Remove it, or leave it out.");
-        if (!_followsLinks && !$"{target}{Path.DirectorySeparatorChar}".StartsWith(_root + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-            throw new FolderException($"The link '{path}' points outside the folder.", "Leave it out, or publish its target with --follow-links.");
+        char slash = Path.DirectorySeparatorChar;
+        if (!_followsLinks && !$"{target}{slash}".StartsWith($"{_root}{slash}", StringComparison.Ordinal))
+            throw new FolderException($"The link '{path}' points outside the folder.", "Leave it out, or pass --follow-links.");
         return Directory.Exists(target) ? new DirectoryInfo(target) : new FileInfo(target);
     }
 }

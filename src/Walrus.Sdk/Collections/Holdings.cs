@@ -62,7 +62,8 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
 
     public ulong OfExtension(long size, uint epochs) => Pricing.Storage(Info.StoragePrice, EncodedSize(size), epochs);
 
-    public ulong OfStore(long size, uint epochs) => OfExtension(size, epochs) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size)) + StoreFee;
+    public ulong OfStore(long size, uint epochs) =>
+        OfExtension(size, epochs) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size)) + StoreFee;
 
     public Keeping KeepingWith(ulong renewalFee) => new(Info.MaxEpochsAhead, Info.StoragePrice, renewalFee);
 }
@@ -100,7 +101,7 @@ internal sealed class Holdings(ClientParts parts)
         HoldingBody[] holdings = (await GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false)).Blobs;
         if (Array.Find(holdings, blob => !need.IsUsable(blob)) is { } lost)
         {
-            string state = lost.EndEpoch is null ? "has expired or was deleted" : $"ends before epoch {need.End}, and the account has no copy";
+            string state = lost.EndEpoch is null ? "has expired or was deleted" : $"ends before epoch {need.End}, and is not yours";
             throw new WalrusException(WalrusError.Refused, $"Blob {lost.BlobId} of the collection {state}. Publish the collection again.");
         }
 
@@ -111,7 +112,8 @@ internal sealed class Holdings(ClientParts parts)
         Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
         IEnumerable<ExtendBlob> extensions =
             ending.Select(pair => new ExtendBlob(need.FindOwned(pair.Holding)!.ObjectId, need.MissingEpochs(pair.Holding)));
-        await parts.Account!.SubmitAllAsync(extensions, static (all, extension) => all.Add(extension), 1, cancellationToken).ConfigureAwait(false);
+        await parts.Account!.SubmitAllAsync(extensions, static (all, extension) => all.Add(extension), 1, cancellationToken)
+            .ConfigureAwait(false);
         return ending.Aggregate(0UL, (sum, pair) => sum + prices.OfExtension(pair.Blob.Size, need.MissingEpochs(pair.Holding)));
     }
 
@@ -120,7 +122,8 @@ internal sealed class Holdings(ClientParts parts)
         HoldingsBody answer = await GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
         HoldingBody[] holdings = answer.Blobs;
         Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
-        EpochCalendar calendar = parts.Verified is null ? prices.Calendar : await ProveAsync(holdings, cancellationToken).ConfigureAwait(false);
+        EpochCalendar calendar =
+            parts.Verified is null ? prices.Calendar : await ProveAsync(holdings, cancellationToken).ConfigureAwait(false);
 
         int missing = holdings.Count(static blob => blob.EndEpoch is null);
         Epoch end = new(holdings.Min(blob => blob.EndEpoch ?? calendar.Current.Value));
@@ -130,7 +133,8 @@ internal sealed class Holdings(ClientParts parts)
         {
             Epoch until = new(holdings.Min(static blob => blob.Kept!.FundedUntilEpoch));
             ulong funds = ulong.CreateSaturating(holdings.Aggregate(UInt128.Zero, static (sum, blob) => sum + blob.Kept!.Funds.Value));
-            kept = new KeptStatus(funds, until, calendar.StartOf(until), prices.KeepingWith(answer.RenewalFee).IsRunningLow(until, calendar.Current));
+            bool isRunningLow = prices.KeepingWith(answer.RenewalFee).IsRunningLow(until, calendar.Current);
+            kept = new KeptStatus(funds, until, calendar.StartOf(until), isRunningLow);
         }
 
         return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept);
@@ -147,7 +151,8 @@ internal sealed class Holdings(ClientParts parts)
             AvailabilityProof proof =
                 await parts.Gateway.RequestAsync(limit => network.ProveAsync(holdings[index].BlobId, limit), stop).ConfigureAwait(false);
             uint? end = proof.Statement.CertifiedUntil?.Value;
-            holdings[index] = holdings[index] with { EndEpoch = end, PermanentEndEpoch = end is null ? null : proof.Evidence.Value?.PermanentEnd?.Value };
+            uint? permanentEnd = end is null ? null : proof.Evidence.Value?.PermanentEnd?.Value;
+            holdings[index] = holdings[index] with { EndEpoch = end, PermanentEndEpoch = permanentEnd };
             calendar = EpochCalendar.Of(proof.Statement, network.Limits.EpochDuration);
         }).ConfigureAwait(false);
         return calendar!;

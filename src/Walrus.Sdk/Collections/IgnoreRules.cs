@@ -31,7 +31,8 @@ internal sealed class IgnoreRules(IEnumerable<string> lines)
         string[] names = pattern.Split('/', StringSplitOptions.RemoveEmptyEntries);
         // Only a slash before the end ties a pattern to the top.
         bool isAnchored = pattern.TrimEnd('/').Contains('/', StringComparison.Ordinal);
-        return names.Length == 0 ? null : new Rule(isAnchored ? names : [AnyFolders, .. names], isNegated, NeedsFolder: pattern.EndsWith('/'));
+        bool needsFolder = pattern.EndsWith('/');
+        return names.Length == 0 ? null : new Rule(isAnchored ? names : [AnyFolders, .. names], isNegated, needsFolder);
     }
 
     private static bool Matches(ReadOnlySpan<string> patterns, ReadOnlySpan<string> names) => patterns switch

@@ -31,7 +31,7 @@ internal sealed class KeepPlan
     /// <summary>What one blob needs.</summary>
     /// <param name="Blob">The blob.</param>
     /// <param name="Holding">Its copies.</param>
-    /// <param name="Owned">The account's permanent object that will be shared; null if the blob is kept already, or has to be stored.</param>
+    /// <param name="Owned">The account's permanent object to share; null if the blob is kept already, or has to be stored.</param>
     /// <param name="Epochs">By how much that object is extended first.</param>
     /// <param name="Funds">FROST to add.</param>
     private sealed record Step(SizedBlob Blob, HoldingBody? Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
@@ -56,13 +56,14 @@ internal sealed class KeepPlan
     public static async Task<KeepPlan> CreateAsync(ClientParts parts, SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)
     {
         _ = parts.Client.Account;
-        HoldingsBody holdings = await new Holdings(parts).GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
+        HoldingsBody holdings =
+            await new Holdings(parts).GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
         if (Array.Find(holdings.Blobs, static blob => blob.EndEpoch is null) is { } lost)
-            throw new WalrusException(WalrusError.NotFound, $"Blob {lost.BlobId} has expired or was deleted. Publish the collection again.");
+            throw new WalrusException(WalrusError.NotFound, $"Blob {lost.BlobId} has expired or was deleted. Publish it again.");
         return new KeepPlan(parts, blobs, until, await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false), holdings);
     }
 
-    /// <summary>What it will cost to keep a blob. The holding is null for one that is about to be stored until <paramref name="end"/>.</summary>
+    /// <summary>The price of keeping a blob. It has no holding if it is about to be stored until <paramref name="end"/>.</summary>
     public static UInt128 Estimate(long size, HoldingBody? holding, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
         SizedBlob blob = new(default, size);
@@ -84,7 +85,7 @@ internal sealed class KeepPlan
         }
 
         if (Array.Find(plan._steps, static step => step.NeedsCopy) is { } missing)
-            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {missing.Blob.Id}, but not for the account.");
+            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {missing.Blob.Id} for another owner.");
         await account.SubmitAllAsync(plan._steps, AddCommands, CommandsPerBlob, cancellationToken).ConfigureAwait(false);
         return await new Holdings(_parts).GetStatusAsync(_blobs, cancellationToken).ConfigureAwait(false);
     }
@@ -107,7 +108,8 @@ internal sealed class KeepPlan
     {
         Epoch limit = prices.Calendar.Current.Plus(prices.Info.MaxEpochsAhead);
         uint epochs = Math.Min(EpochsBetween(end, until), EpochsBetween(end, limit));
-        return new Step(blob, holding, owned, epochs, keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(end.Plus(epochs), until)));
+        UInt128 funds = keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(end.Plus(epochs), until));
+        return new Step(blob, holding, owned, epochs, funds);
     }
 
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;

@@ -40,7 +40,8 @@ internal sealed class Publication
         _layout = new CollectionLayout(files, prices.Encoding.MaxBlobSize);
         _keptUntil = options.KeepFor is { } duration ? prices.EpochAfter(duration) : null;
         bool isKept = _keptUntil is not null;
-        _need = new Need(prices.Calendar.Current.Plus(epochs), options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
+        Epoch end = prices.Calendar.Current.Plus(epochs);
+        _need = new Need(end, options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
     }
 
     public long FileCount { get; private set; }
@@ -59,7 +60,8 @@ internal sealed class Publication
     public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(_keptUntil ?? _need.End);
 
     public static async Task<Publication> PlanAsync(
-        ClientParts parts, IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing, CancellationToken cancellationToken)
+        ClientParts parts, IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing,
+        CancellationToken cancellationToken)
     {
         Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
         uint epochs = EpochsOf(options, prices);
@@ -83,8 +85,9 @@ internal sealed class Publication
         SizedBlob[] blobs = [.. root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)), new SizedBlob(id, bytes.Length)];
         _paid += await _holdings.ExtendAsync(blobs, _need, cancellationToken).ConfigureAwait(false);
         _state.Finish(id);
-        CollectionStatus status = await (_keptUntil is { } until ? KeepAsync(blobs, until, cancellationToken) : _holdings.GetStatusAsync(blobs, cancellationToken))
-            .ConfigureAwait(false);
+        CollectionStatus status = _keptUntil is { } until
+            ? await KeepAsync(blobs, until, cancellationToken).ConfigureAwait(false)
+            : await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
         Uri url = await _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken).ConfigureAwait(false);
         return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status);
     }
@@ -132,7 +135,8 @@ internal sealed class Publication
         {
             Manifest earlier = await new ChunkSource(_parts).OpenAsync(previous, cancellationToken).ConfigureAwait(false);
             List<Chunk> chunks =
-                await earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks).ToListAsync(cancellationToken).ConfigureAwait(false);
+                await earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks)
+                    .ToListAsync(cancellationToken).ConfigureAwait(false);
             await FindUsableAsync(earlier.Root.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
             _layout.Reuse(earlier.Root, chunks, _usable.Keys.ToHashSet());
         }
@@ -148,10 +152,12 @@ internal sealed class Publication
             _usable[blob.BlobId] = blob;
     }
 
-    private BlobId? FindStored(Pack pack) => _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
+    private BlobId? FindStored(Pack pack) =>
+        _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
 
     /// <summary>The account's list of collections, which protects shared blobs from deletion, has only roots that it owns.</summary>
-    private bool IsUsableRoot(HoldingBody root) => _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
+    private bool IsUsableRoot(HoldingBody root) =>
+        _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
 
     private void AddPrice(long size, HoldingBody? usable)
     {
@@ -182,7 +188,8 @@ internal sealed class Publication
             offset += piece.Length;
         }
 
-        BlobId blob = await StoreAsync(buffer.AsMemory(0, pack.Length), pack.Digest, isRoot: false, cancellationToken).ConfigureAwait(false);
+        BlobId blob =
+            await StoreAsync(buffer.AsMemory(0, pack.Length), pack.Digest, isRoot: false, cancellationToken).ConfigureAwait(false);
         // After a failure, a request may still be reading the buffer.
         ArrayPool<byte>.Shared.Return(buffer);
         _state.AddPack(pack.Digest, blob);
@@ -196,7 +203,7 @@ internal sealed class Publication
             return id;
         return await StoreAsync(root, Chunk.HashOf(root), isRoot: true, cancellationToken).ConfigureAwait(false) == id
             ? id
-            : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored another blob than the collection's root, {id}.");
+            : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored another blob than the root {id}.");
     }
 
     /// <summary>The key follows from the content, so a store that was interrupted is not paid for again.</summary>

@@ -21,7 +21,7 @@ internal sealed class PublishState
             string[] words = line.Split(' ');
             if (words is ["collection", string last] && BlobId.TryParse(last, out BlobId collection))
                 Collection = collection;
-            else if (words is ["pack", string key, string id] && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out BlobId blob))
+            else if (words is ["pack", var key, var id] && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out var blob))
                 _packs[digest] = blob;
         }
     }

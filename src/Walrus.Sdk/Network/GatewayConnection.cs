@@ -45,16 +45,19 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
 
     /// <summary>The address of a collection or a site.</summary>
     public async Task<Uri> GetOriginAsync(string id, CancellationToken cancellationToken) =>
-        Uri.TryCreate((await GetAsync<OriginBody>($"/v1/origins/{id}", cancellationToken).ConfigureAwait(false)).Url, UriKind.Absolute, out Uri? url)
+        (await GetAsync<OriginBody>($"/v1/origins/{id}", cancellationToken).ConfigureAwait(false)).Url is var text
+        && Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
             ? url
             : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports an invalid address for {id}.");
 
     /// <summary>An account's objects of a kind: <c>collections</c> or <c>sites</c>.</summary>
-    public async IAsyncEnumerable<LedgerBlob> ListOwnedAsync(string kind, Address owner, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<LedgerBlob> ListOwnedAsync(
+        string kind, Address owner, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (string? after = ""; after is not null;)
         {
-            ObjectPageBody page = await GetAsync<ObjectPageBody>($"/v1/{kind}?owner={owner}&limit=1000{after}", cancellationToken).ConfigureAwait(false);
+            string path = $"/v1/{kind}?owner={owner}&limit=1000{after}";
+            ObjectPageBody page = await GetAsync<ObjectPageBody>(path, cancellationToken).ConfigureAwait(false);
             foreach (BlobObjectBody item in page.Objects)
                 yield return item.ToBlob();
             after = page.After is { } last ? $"&after={last}" : null;
@@ -168,7 +171,8 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         StoreRefusedException refused => ErrorOf(refused.Code),
         LedgerApiException { Code: { } code } => ErrorOf(code),
         LedgerApiException { InnerException: ProtocolException } => WalrusError.VerificationFailed,
-        TransactionAbortedException or BlobRefusedException or VoucherRefusedException or CollectionTooLargeException => WalrusError.Refused,
+        TransactionAbortedException or BlobRefusedException or VoucherRefusedException => WalrusError.Refused,
+        CollectionTooLargeException => WalrusError.Refused,
         ReadTooDearException => WalrusError.PaymentRequired,
         Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
         StaleProofException => WalrusError.StaleState,

@@ -63,7 +63,8 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         JsonElement first = await PublishAsync("--epochs", "2");
         Assert.Equal(Number(first, "cost"), Number(await PublishAsync("--epochs", "2", "--dry-run", "--state", _folder.Of("new")), "cost"));
         JsonElement same = await PublishAsync("--epochs", "2");
-        Assert.Equal((Text(first, "collectionId"), 0, 0), (Text(same, "collectionId"), Number(same, "cost"), Number(same, "uploadedBytes")));
+        Assert.Equal(Text(first, "collectionId"), Text(same, "collectionId"));
+        Assert.Equal((0, 0), (Number(same, "cost"), Number(same, "uploadedBytes")));
 
         // Blobs under 1 MiB are sent again, and here all are. The ledger still charges for them once.
         Write("z.txt", [2]);
@@ -73,7 +74,8 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         (await RunAsync("collection", "delete", Text(first, "collectionId"), "--yes")).AssertDone();
         (await live.RunAsync("collection", "status", Text(first, "collectionId"))).AssertFails(1, "unknown, expired");
         (await live.RunAsync("download", Text(second, "collectionId"), Copy)).AssertDone();
-        Assert.Equal(Number(second, "endEpoch") + 3, Number((await RunAsync("collection", "extend", Text(second, "collectionId"), "--epochs", "12", "--json")).Json(), "endEpoch"));
+        JsonElement extended = (await RunAsync("collection", "extend", Text(second, "collectionId"), "--epochs", "12", "--json")).Json();
+        Assert.Equal(Number(second, "endEpoch") + 3, Number(extended, "endEpoch"));
         Assert.Equal("site", Text((await RunAsync("collection", "list", "--json")).Json().EnumerateArray().Single(), "name"));
     }
 
@@ -103,7 +105,8 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         WalrusClient walrus = (await live.GetAsync()).Walrus;
         IOException changed = await Assert.ThrowsAnyAsync<IOException>(() => walrus.Collections.PublishAsync([restless]));
         Assert.Equal("'log.txt' changed while it was being published.", changed.Message);
-        await Assert.ThrowsAsync<ArgumentException>(() => walrus.Collections.PublishAsync([restless, restless with { Path = "log.txt/b" }]));
+        CollectionFile below = restless with { Path = "log.txt/b" };
+        await Assert.ThrowsAsync<ArgumentException>(() => walrus.Collections.PublishAsync([restless, below]));
     }
 
     [Fact, Trait("Needs", "Unix")]
@@ -114,7 +117,8 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal(2, Number(await PublishAsync(), "files"));
 
         string outside = _folder.Write("outside", [2]);
-        (string Target, string Error)[] refused = [("../outside", "outside the folder"), ("missing", "points to nothing"), (".", "above it"), ("link", "circle")];
+        (string Target, string Error)[] refused =
+            [("../outside", "outside the folder"), ("missing", "points to nothing"), (".", "above it"), ("link", "circle")];
         foreach ((string target, string error) in refused)
         {
             FileSystemInfo link = File.CreateSymbolicLink(Path.Join(Site, "link"), target);
@@ -137,9 +141,11 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         (await RunPublishAsync()).AssertFails(1, "secret keys in 'notes.txt'", "--allow-secrets");
         Assert.Equal(1, Number(await PublishAsync("--allow-secrets"), "files"));
 
-        using WalrusAccount read = WalrusAccount.FromFile(Path.Join(Site, "notes.txt")), expected = WalrusAccount.FromSeed([.. Enumerable.Repeat<byte>(7, 32)]);
+        using WalrusAccount read = WalrusAccount.FromFile(Path.Join(Site, "notes.txt"));
+        using WalrusAccount expected = WalrusAccount.FromSeed([.. Enumerable.Repeat<byte>(7, 32)]);
         Assert.Equal(expected.Address, read.Address);
-        Assert.Throws<InvalidDataException>(() => WalrusAccount.FromFile(_folder.Write("typo", Encoding.ASCII.GetBytes(key.Replace('q', 'p').Replace('A', 'B')))));
+        string typo = _folder.Write("typo", Encoding.ASCII.GetBytes(key.Replace('q', 'p').Replace('A', 'B')));
+        Assert.Throws<InvalidDataException>(() => WalrusAccount.FromFile(typo));
     }
 
     [Fact]
@@ -164,11 +170,13 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
     {
         Write("kept", Bytes(10));
         string id = Text(await PublishAsync(), "collectionId");
-        (await live.RunAsync(answer: "n", ["keep", id, "--for", "5y", "--wallet", _wallet!])).AssertFails(1, "costs", "cannot be taken back", "Cancelled");
+        (await live.RunAsync(answer: "n", ["keep", id, "--for", "5y", "--wallet", _wallet!]))
+        .AssertFails(1, "costs", "cannot be taken back", "Cancelled");
         (await RunAsync("keep", id, "--for", "5 years")).AssertFails(2, "Invalid value '5 years' for --for");
 
         Assert.Equal(0, (await RunAsync("keep", id, "--for", "1d")).ExitCode);
-        Assert.StartsWith("Warning: the funds run out on ", (await live.RunAsync("collection", "status", id)).Error, StringComparison.Ordinal);
+        CliRun status = await live.RunAsync("collection", "status", id);
+        Assert.StartsWith("Warning: the funds run out on ", status.Error, StringComparison.Ordinal);
         long price = Number((await RunAsync("keep", id, "--for", "1w", "--dry-run", "--json")).Json(), "cost");
         long before = Number((await RunAsync("balance", "--json")).Json(), "balance");
         await RunAsync("keep", id, "--for", "1w");
@@ -182,8 +190,9 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         // Long names push the pages out of the root, so there are three kinds of blobs.
         WalrusClient honest = (await live.GetAsync()).Walrus;
         byte[] content = Bytes(100);
+        string folder = string.Join('/', Enumerable.Repeat(new string('n', 200), 4));
         BlobId id = (await honest.Collections.PublishAsync(
-            Enumerable.Range(0, 400).Select(i => CollectionFile.FromBytes($"{string.Join('/', Enumerable.Repeat(new string('n', 200), 4))}/{i}", content)))).Id;
+            Enumerable.Range(0, 400).Select(i => CollectionFile.FromBytes($"{folder}/{i}", content)))).Id;
         BlobId[] blobs = [.. (await honest.Collections.OpenAsync(id)).Blobs];
         Assert.Equal(3, blobs.Length);
 
@@ -236,7 +245,8 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         await AssertRefusedAsync(file with { Path = "link/escaped" }, file.Size, "is a link");
         await AssertRefusedAsync(file, size: 1, "exceed the totals");
         await AssertRefusedAsync(file, size: 1L << 52, "are free");
-        await AssertRefusedAsync(file with { Size = 2 * file.Size, Chunks = [chunk, chunk] }, 2 * file.Size, "does not have its listed SHA-256");
+        ManifestFile twice = file with { Size = 2 * file.Size, Chunks = [chunk, chunk] };
+        await AssertRefusedAsync(twice, twice.Size, "does not have its listed SHA-256");
         Assert.Equal([Copy], Directory.GetFileSystemEntries(_folder.Path));
         Assert.Equal([Path.Join(Copy, "link")], Directory.GetFileSystemEntries(Copy));
 
@@ -252,13 +262,15 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
     private static long Number(JsonElement json, string name) => long.Parse($"{json.GetProperty(name)}", provider: null);
 
     private static string[] FilesIn(string folder) =>
-        [.. Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path).Replace('\\', '/')).Order()];
+        [.. Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(folder, path).Replace('\\', '/')).Order()];
 
     /// <summary>Bytes that no other test stores.</summary>
     private static byte[] Bytes(int length)
     {
         byte[] bytes = new byte[length];
-        new Random(BitConverter.ToInt32(Chunk.HashOf(Encoding.UTF8.GetBytes(TestContext.Current.Test!.TestDisplayName)).ToArray())).NextBytes(bytes);
+        Bytes32 seed = Chunk.HashOf(Encoding.UTF8.GetBytes(TestContext.Current.Test!.TestDisplayName));
+        new Random(BitConverter.ToInt32(seed.ToArray())).NextBytes(bytes);
         return bytes;
     }
 

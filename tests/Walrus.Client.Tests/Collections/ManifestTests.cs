@@ -27,7 +27,8 @@ public sealed class ManifestTests
         {
             byte[] root = Convert.FromHexString(vector.Root);
             ManifestFile[] files = await ReadAsync(root, vector.StoredPages);
-            Assert.Equal(vector.Files, files.Select(static file => new VectorEntry(file.Path, file.ContentType, file.Size, $"{file.Hash}")));
+            Assert.Equal(
+                vector.Files, files.Select(static file => new VectorEntry(file.Path, file.ContentType, file.Size, $"{file.Hash}")));
             Assert.Equal(root, ManifestRoot.Parse(root).ToBytes());
         }
     }
@@ -79,7 +80,8 @@ public sealed class ManifestTests
 
         foreach (string folder in (string[])["", "a/", "a.b/", "a/é/", "a/a/a/", "none/"])
         {
-            IEnumerable<string> expected = paths.Where(path => path.StartsWith(folder, StringComparison.Ordinal)).Order(CollectionPath.Order)
+            IEnumerable<string> expected = paths.Where(path => path.StartsWith(folder, StringComparison.Ordinal))
+                .Order(CollectionPath.Order)
                 .Select(path => path[folder.Length..].Split('/', 2) is [var name, _] ? $"{name}/" : path[folder.Length..]).Distinct();
             Assert.Equal(expected, await manifest.ListAsync(folder, default).Select(static entry => entry.Name).ToArrayAsync());
         }
@@ -184,7 +186,7 @@ public sealed class ManifestTests
     private static HashedFile Hashed(string path, int length = 10)
     {
         Bytes32 hash = Chunk.HashOf(Encoding.UTF8.GetBytes($"{path}/{length}"));
-        return new HashedFile(path, "image/png", length, hash, [new Piece(hash, length, static _ => throw new InvalidOperationException())]);
+        return new HashedFile(path, "image/png", length, hash, [new Piece(hash, length, static _ => throw new IOException())]);
     }
 
     /// <summary>Keeps the pages of what is published, and counts bytes.</summary>
@@ -200,7 +202,7 @@ public sealed class ManifestTests
         {
             CollectionLayout layout = new([.. files.OrderBy(static file => file.Path, CollectionPath.Order)], maxBlobSize: 1 << 30);
             if (earlier is not null)
-                layout.Reuse(earlier.Root, earlier.ReadAllAsync(default).ToBlockingEnumerable().SelectMany(static file => file.Chunks), earlier.Blobs.ToHashSet());
+                layout.Reuse(earlier.Root, ChunksOf(earlier), earlier.Blobs.ToHashSet());
             layout.PackFiles().ForEach(Store);
             List<Pack> pages = layout.PackPages();
             pages.ForEach(Store);
@@ -215,6 +217,9 @@ public sealed class ManifestTests
                 Stored += pack.Length;
             }
         }
+
+        private static IEnumerable<Chunk> ChunksOf(Manifest manifest) =>
+            manifest.ReadAllAsync(default).ToBlockingEnumerable().SelectMany(static file => file.Chunks);
 
         private Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
         {

@@ -53,6 +53,7 @@ public sealed class SiteFilesTests
         Assert.Equal("Cache-Control: immutable", Matching("assets/deep/a.js")[1]);
         Assert.Equal(["1", "4", "5", "7", "9"], warnings.Select(static warning => warning.Split(' ')[2]));
 
-        string[] Matching(string path) => [.. rules.Where(rule => rule.Pattern.Match(path) is not null).Select(static rule => $"{rule.Name}: {rule.Value}")];
+        string[] Matching(string path) =>
+            [.. rules.Where(rule => rule.Pattern.Match(path) is not null).Select(static rule => $"{rule.Name}: {rule.Value}")];
     }
 }

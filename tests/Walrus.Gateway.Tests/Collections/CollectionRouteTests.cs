@@ -39,9 +39,11 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
             Assert.Equal(name, (await GetAsync($"/v1/collections/{id}/d/{Uri.EscapeDataString(name)}")).Text);
         Assert.Equal("a+b", (await GetAsync($"/v1/collections/{id}/d/a+b")).Text);
         Assert.Equal("only-e\u0301", (await GetAsync($"/v1/collections/{id}/d/only-%C3%A9")).Text);
-        Assert.Contains("<a href=\"%3Cb%3E%22\">&lt;b&gt;&quot;</a>", (await GetAsync($"/v1/collections/{id}/d/")).Text, StringComparison.Ordinal);
+        string page = (await GetAsync($"/v1/collections/{id}/d/")).Text;
+        Assert.Contains("<a href=\"%3Cb%3E%22\">&lt;b&gt;&quot;</a>", page, StringComparison.Ordinal);
         JsonElement listing = JsonElement.Parse((await GetAsync($"/v1/collections/{id}/d/", "Accept: application/json")).Text);
-        Assert.Equal(names.Order(StringComparer.Ordinal), listing.GetProperty("entries").EnumerateArray().Select(static entry => $"{entry.GetProperty("name")}"));
+        IEnumerable<string> listed = listing.GetProperty("entries").EnumerateArray().Select(static entry => $"{entry.GetProperty("name")}");
+        Assert.Equal(names.Order(StringComparer.Ordinal), listed);
         Assert.Equal("./d/?x=1", (await GetAsync($"/v1/collections/{id}/d?x=1"))["Location"]);
         Assert.Equal($"./{id}/", (await GetAsync($"/v1/collections/{id}"))["Location"]);
     }
@@ -50,14 +52,16 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
     public async Task An_origin_follows_its_rules_in_order()
     {
         BlobId id = await PublishAsync(
-            ("index.html", "app"), ("about.html", "about"), ("docs/index.html", "docs"), ("kept", "file"), ("forced", "file"), ("gone.html", "gone"),
+            ("index.html", "app"), ("about.html", "about"), ("docs/index.html", "docs"),
+            ("kept", "file"), ("forced", "file"), ("gone.html", "gone"),
             ("_redirects", "/kept /x\n/forced /y 307!\n/old/* /docs/:splat\n/beta/* /about.html 200\n/bye /gone.html 410"),
             ("_headers", "/*\n Cross-Origin-Opener-Policy: same-origin\n/docs/*\n Cache-Control: no-store"));
         string host = $"Host: {SiteHosts.LabelOf(id.Bytes)}.localhost";
         (string Path, string Outcome)[] expected =
         [
             ("/", "200 app"), ("/about", "200 about"), ("/docs", "302 ./docs/"), ("/docs/", "200 docs"), ("/kept", "200 file"),
-            ("/forced?a=1", "307 /y?a=1"), ("/old/a", "301 /docs/a"), ("/beta/1.js", "200 about"), ("/bye", "410 gone"), ("/users/7", "200 app"),
+            ("/forced?a=1", "307 /y?a=1"), ("/old/a", "301 /docs/a"), ("/beta/1.js", "200 about"),
+            ("/bye", "410 gone"), ("/users/7", "200 app"),
         ];
         foreach ((string path, string outcome) in expected)
             Assert.Equal(outcome, (await GetAsync(path, host)).Outcome);
@@ -84,11 +88,13 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
     [Fact]
     public async Task Compressed_builds_are_sent_for_the_browser_to_decode_and_archives_as_they_are()
     {
-        BlobId id = await PublishAsync(("a.js", "plain"), ("a.js.br", "brotli"), ("a.js.gz", "gzip"), ("game.wasm.br", "wasm"), ("rows.csv.gz", "rows"));
+        BlobId id = await PublishAsync(
+            ("a.js", "plain"), ("a.js.br", "brotli"), ("a.js.gz", "gzip"), ("game.wasm.br", "wasm"), ("rows.csv.gz", "rows"));
         string host = $"Host: {SiteHosts.LabelOf(id.Bytes)}.localhost";
 
         Assert.Equal(("brotli", "br", "text/javascript; charset=utf-8"), await DescribeAsync("/a.js", host, "Accept-Encoding: gzip, br"));
-        Assert.Equal(("gzip", "gzip", "text/javascript; charset=utf-8"), await DescribeAsync("/a.js", host, "Accept-Encoding: gzip, br;q=0"));
+        Assert.Equal(
+            ("gzip", "gzip", "text/javascript; charset=utf-8"), await DescribeAsync("/a.js", host, "Accept-Encoding: gzip, br;q=0"));
         Assert.Equal(("plain", null, "text/javascript; charset=utf-8"), await DescribeAsync("/a.js", host));
         Assert.Equal(("wasm", "br", "application/wasm"), await DescribeAsync("/game.wasm.br", host));
         Assert.Equal(("rows", null, "application/gzip"), await DescribeAsync("/rows.csv.gz", host, "Accept-Encoding: gzip"));
@@ -106,13 +112,16 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         await using SocketGateway gateway = await SocketGateway.StartAsync(
             fixture.Network, options => options with { Sites = new SiteHosts(SiteDomain.TryParse("https://sites.example"), names) });
 
-        Uri url = new(JsonElement.Parse((await SendAsync(gateway.Http, HttpMethod.Get, $"/v1/origins/{id}")).Text).GetProperty("url").GetString()!);
+        Answer origin = await SendAsync(gateway.Http, HttpMethod.Get, $"/v1/origins/{id}");
+        Uri url = new(JsonElement.Parse(origin.Text).GetProperty("url").GetString()!);
         Assert.Matches("^https://[0-9a-z]{50}\\.sites\\.example/$", url.AbsoluteUri);
-        foreach (string host in (string[])[url.Host, url.Host.ToUpperInvariant(), "docs.sites.example", "docs.localhost:1", "www.example.org."])
+        string[] hosts = [url.Host, url.Host.ToUpperInvariant(), "docs.sites.example", "docs.localhost:1", "www.example.org."];
+        foreach (string host in hosts)
             Assert.Equal("200 named", (await SendAsync(gateway.Http, HttpMethod.Get, "/", $"Host: {host}")).Outcome);
         foreach (string host in (string[])["other.sites.example", "a.docs.sites.example", $"{new string('z', 50)}.sites.example"])
             Assert.Equal(404, (await SendAsync(gateway.Http, HttpMethod.Get, "/v1/ledger/info", $"Host: {host}")).Status);
-        Assert.Contains($"http://far.example/v1/collections/{id}/", (await GetAsync($"/v1/origins/{id}", "Host: far.example")).Text, StringComparison.Ordinal);
+        Answer remote = await GetAsync($"/v1/origins/{id}", "Host: far.example");
+        Assert.Contains($"http://far.example/v1/collections/{id}/", remote.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -145,7 +154,8 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         Assert.Equal(("200 1.js", 404), ((await VisitAsync("/")).Outcome, (await VisitAsync("/2.js")).Status));
         Assert.Equal(404, (await SendAsync(gateway.Http, HttpMethod.Get, $"/v1/collections/{second}/2.js")).Status);
 
-        async Task<BlobId> PublishVersionAsync(string script) => (await walrus.Collections.PublishAsync([Text("index.html", script), Text(script, "code")])).Id;
+        async Task<BlobId> PublishVersionAsync(string script) =>
+            (await walrus.Collections.PublishAsync([Text("index.html", script), Text(script, "code")])).Id;
 
         Task<Answer> VisitAsync(string path) => SendAsync(gateway.Http, HttpMethod.Get, path, host);
     }
@@ -159,7 +169,8 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         foreach (string[] header in headers.Select(static header => header.Split(": ", 2)))
             request.Headers.Add(header[0], header[1]);
         using HttpResponseMessage answer = await http.SendAsync(request);
-        var all = answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated).ToDictionary(static h => h.Key, static h => $"{h.Value}");
+        Dictionary<string, string> all = answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated)
+            .ToDictionary(static header => header.Key, static header => $"{header.Value}");
         return new Answer((int)answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(), all);
     }
 

@@ -9,14 +9,16 @@ namespace Walrus.Gateway.Tests.Collections;
 
 public sealed class KeepingTests
 {
-    private static readonly CollectionFile[] Files = [CollectionFile.FromBytes("index.html", [1]), CollectionFile.FromBytes("b", new byte[700_000])];
+    private static readonly CollectionFile[] Files =
+        [CollectionFile.FromBytes("index.html", [1]), CollectionFile.FromBytes("b", new byte[700_000])];
 
     [Fact]
     public async Task A_kept_collection_lasts_exactly_as_long_as_promised_and_says_so_before_it_ends()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount publisher = await network.CreateAccountAsync(), owner = await network.CreateAccountAsync();
-        using WalrusClient walrus = network.CreateClient(new() { Account = publisher }), sites = network.CreateClient(new() { Account = owner });
+        using WalrusClient walrus = network.CreateClient(new() { Account = publisher });
+        using WalrusClient sites = network.CreateClient(new() { Account = owner });
         ulong before = await walrus.Account.GetBalanceAsync();
         PublishedCollection published = await walrus.Collections.PublishAsync(Files, new() { KeepFor = TimeSpan.FromHours(205) });
         KeptStatus promise = published.Status.Kept!;
@@ -36,9 +38,11 @@ public sealed class KeepingTests
         Assert.Equal(published.Id, (await sites.Sites.MoveAsync(site.Id, next)).PreviousCollectionId);
 
         await network.Clock.AdvanceEpochsAsync(4);
-        Assert.Equal(new byte[700_000], await network.Gateway.GetByteArrayAsync(new Uri($"/v1/collections/{published.Id}/b", UriKind.Relative)));
+        Uri file = new($"/v1/collections/{published.Id}/b", UriKind.Relative);
+        Assert.Equal(new byte[700_000], await network.Gateway.GetByteArrayAsync(file));
         await network.Clock.AdvanceEpochsAsync(1);
-        Assert.Equal(WalrusError.NotFound, (await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.OpenAsync(published.Id))).Error);
+        WalrusException gone = await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.OpenAsync(published.Id));
+        Assert.Equal(WalrusError.NotFound, gone.Error);
         await network.AssertConservedAsync();
     }
 
@@ -47,7 +51,8 @@ public sealed class KeepingTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount stranger = await network.CreateAccountAsync(), poor = await network.CreateAccountAsync(balance: 10);
-        using WalrusClient walrus = network.CreateClient(new() { Account = stranger }), broke = network.CreateClient(new() { Account = poor });
+        using WalrusClient walrus = network.CreateClient(new() { Account = stranger });
+        using WalrusClient broke = network.CreateClient(new() { Account = poor });
         BlobId id = (await network.Walrus.Collections.PublishAsync(Files)).Id;
 
         WalrusException refused = await Assert.ThrowsAsync<WalrusException>(() => broke.Collections.KeepAsync(id, TimeSpan.FromHours(100)));
@@ -64,7 +69,8 @@ public sealed class KeepingTests
     [Fact, Suite(Suite.Publishing)]
     public async Task With_fees_the_other_gateways_renew_once_and_for_free_after_the_first_is_gone()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Operators = 4, OpenNetwork = true });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Operators = 4, OpenNetwork = true });
         using WalrusAccount account = await network.CreateAccountAsync();
         using HttpClient first = network.Operators[3].CreateHttpClient();
         using WalrusClient walrus = new(first, new() { Account = account });
@@ -95,6 +101,7 @@ public sealed class KeepingTests
         var answer = JsonElement.Parse(await stored.Content.ReadAsStringAsync());
         var shared = ObjectId.Parse(answer.GetProperty("newlyCreated").GetProperty("sharedBlobObject").GetString()!);
         await network.Nodes[0].SubmitAsync(new FundSharedBlob(shared, 1_000_000));
-        Assert.Equal((blob, 1_000_000ul), network.Ledger.Read(machine => machine.FindObject(shared) is SharedBlob it ? (it.Blob.BlobId, it.Funds) : default));
+        var funded = (SharedBlob)network.Ledger.Read(machine => machine.FindObject(shared))!;
+        Assert.Equal((blob, 1_000_000ul), (funded.Blob.BlobId, funded.Funds));
     }
 }

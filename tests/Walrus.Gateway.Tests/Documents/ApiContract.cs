@@ -205,7 +205,8 @@ internal sealed class ApiContract(JsonNode document)
 
         public JsonObject Answers => Description["responses"]!.AsObject();
 
-        public bool Fits(string[] path) => (path.Length == Path.Length || (path.Length > Path.Length && Path[^1] is "{identifier}" or "{path}"))
+        public bool Fits(string[] path) =>
+            (path.Length == Path.Length || (path.Length > Path.Length && Path[^1] is "{identifier}" or "{path}"))
             && path.Zip(Path).All(static pair => IsVariable(pair.Second) || pair.First == pair.Second);
     }
 }

@@ -33,7 +33,8 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await using GatewayHost gateway =
             new(fixture.Network.Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(Test);
-        using HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
+        using SocketsHttpHandler sockets = new() { AllowAutoRedirect = false };
+        using HttpClient http = new(sockets) { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
         ApiContract contract = new(JsonNode.Parse(await http.GetStringAsync(new Uri("/openapi/v1.json", UriKind.Relative), Test))!);
         _client = new ContractClient(http, contract);
         await using SocketGateway small = await SocketGateway.StartAsync(
@@ -111,7 +112,8 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
     {
         using WalrusAccount account = await fixture.Network.CreateAccountAsync();
         using WalrusClient walrus = fixture.Network.CreateClient(new() { Account = account });
-        BlobId id = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("d/a.txt", [1, 2, 3])], new() { KeepFor = TimeSpan.FromDays(9) })).Id;
+        CollectionFile file = CollectionFile.FromBytes("d/a.txt", [1, 2, 3]);
+        BlobId id = (await walrus.Collections.PublishAsync([file], new() { KeepFor = TimeSpan.FromDays(9) })).Id;
         string[] folders = [$"/v1/collections/{id}/d", $"/v1/sites/{(await walrus.Sites.CreateAsync(id)).Id}/d"];
         foreach (string folder in folders)
         {

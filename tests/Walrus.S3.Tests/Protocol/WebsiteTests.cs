@@ -19,13 +19,16 @@ public sealed class WebsiteTests(Networks networks)
             {Index}<ErrorDocument><Key>error.html</Key></ErrorDocument><RoutingRules>
             <RoutingRule><Condition><KeyPrefixEquals>old/</KeyPrefixEquals></Condition>
             <Redirect><ReplaceKeyPrefixWith>#!/new/</ReplaceKeyPrefixWith></Redirect></RoutingRule>
-            <RoutingRule><Condition><KeyPrefixEquals>api/</KeyPrefixEquals><HttpErrorCodeReturnedEquals>404</HttpErrorCodeReturnedEquals></Condition>
-            <Redirect><HostName>api.example</HostName><Protocol>https</Protocol><HttpRedirectCode>307</HttpRedirectCode></Redirect></RoutingRule>
+            <RoutingRule><Condition><KeyPrefixEquals>api/</KeyPrefixEquals>
+                <HttpErrorCodeReturnedEquals>404</HttpErrorCodeReturnedEquals></Condition>
+            <Redirect><HostName>api.example</HostName><Protocol>https</Protocol>
+                <HttpRedirectCode>307</HttpRedirectCode></Redirect></RoutingRule>
             </RoutingRules>
             """);
         (string Path, string Outcome)[] expected =
         [
-            ("/?acl&a=1&a=2", "200 home.html"), ("/a%20b/", "200 a b/home.html"), ("/a%20b", "302 ./a%20b/"), ("/missing", "404 error.html"),
+            ("/?acl&a=1&a=2", "200 home.html"), ("/a%20b/", "200 a b/home.html"), ("/a%20b", "302 ./a%20b/"),
+            ("/missing", "404 error.html"),
             ("/private", "404 error.html"), ("/old/file", $"301 http://{bucket.Name}.s3-website.localhost/#!/new/file"),
             ("/api/there", "200 api/there"), ("/api/a%20b?q", "307 https://api.example/api/a%20b?q"),
         ];
@@ -50,11 +53,14 @@ public sealed class WebsiteTests(Networks networks)
     [InlineData($"{Index}<RedirectAllRequestsTo><HostName>a</HostName></RedirectAllRequestsTo>", "400 InvalidArgument")]
     [InlineData("<RedirectAllRequestsTo><HostName>a&#10;b</HostName></RedirectAllRequestsTo>", "400 InvalidRequest")]
     [InlineData($"{Index}<RoutingRules/>", "400 MalformedXML")]
-    [InlineData($"{Index}<RoutingRules><RoutingRule><Redirect><Protocol>ftp</Protocol></Redirect></RoutingRule></RoutingRules>", "400 InvalidRequest")]
+    [InlineData(
+        $"{Index}<RoutingRules><RoutingRule><Redirect><Protocol>ftp</Protocol></Redirect></RoutingRule></RoutingRules>",
+        "400 InvalidRequest")]
     public async Task An_invalid_configuration_is_refused(string content, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
-        (await bucket.SendAsync("PUT ?website", Encoding.UTF8.GetBytes($"<WebsiteConfiguration>{content}</WebsiteConfiguration>"))).Is(outcome);
+        byte[] document = Encoding.UTF8.GetBytes($"<WebsiteConfiguration>{content}</WebsiteConfiguration>");
+        (await bucket.SendAsync("PUT ?website", document)).Is(outcome);
     }
 
     private static Task<Reply> VisitAsync(TestBucket bucket, string path, HttpMethod? method = null) =>

@@ -31,12 +31,14 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
 
         using (Process killed = Start(publish))
         {
-            await Until("20 packs are stored", () => File.Exists(State) && File.ReadLines(State).Count() > 20, limit: TimeSpan.FromMinutes(5));
+            await Until(
+                "20 packs are stored", () => File.Exists(State) && File.ReadLines(State).Count() > 20, limit: TimeSpan.FromMinutes(5));
             killed.Kill();
         }
 
         JsonElement first = await RunAsync(publish);
-        long price = (await RunAsync(["publish", Source, "--dry-run", "--state", $"{State}.none", "--url", url])).GetProperty("cost").GetInt64();
+        JsonElement estimate = await RunAsync(["publish", Source, "--dry-run", "--state", $"{State}.none", "--url", url]);
+        long price = estimate.GetProperty("cost").GetInt64();
         using WalrusAccount account = WalrusAccount.FromFile(wallet);
         LedgerClient ledger = new(server.Gateway);
         Assert.Equal(first.GetProperty("blobs").GetInt32(), await new OwnedObjects(ledger, account.Address).GetBlobsAsync().CountAsync());
@@ -48,7 +50,8 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
         output.WriteLine($"Timing: the first version costs {price} FROST, and the second {second.GetProperty("cost")}");
 
         for (int node = 0; node < 3; node++)
-            (await server.Gateway.PostAsync(new Uri($"/dev/v1/nodes/{node}/stop", UriKind.Relative), null)).EnsureSuccessStatusCode().Dispose();
+            (await server.Gateway.PostAsync(new Uri($"/dev/v1/nodes/{node}/stop", UriKind.Relative), null))
+            .EnsureSuccessStatusCode().Dispose();
         await RunAsync(["download", second.GetProperty("collectionId").GetString()!, copy, "--url", url]);
         Assert.Equal(HashesOf(Source), HashesOf(copy));
     }
@@ -87,7 +90,8 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
 
         Assert.True(command.ExitCode == 0, await errors);
         output.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"Timing: {arguments[0]}: {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s, {peak / 1_000_000} MB"));
+            CultureInfo.InvariantCulture,
+            $"Timing: {arguments[0]}: {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s, {peak / 1_000_000} MB"));
         Assert.InRange(peak, 1, 500_000_000);
         return JsonElement.Parse(await printed);
 

@@ -11,7 +11,8 @@ internal static class WebsiteDocument
 
     public static WebsiteSettings Read(byte[] document)
     {
-        XElement root = Parse(document, "WebsiteConfiguration").RequireOnly("IndexDocument", "ErrorDocument", "RedirectAllRequestsTo", "RoutingRules")!;
+        XElement root = Parse(document, "WebsiteConfiguration")
+            .RequireOnly("IndexDocument", "ErrorDocument", "RedirectAllRequestsTo", "RoutingRules")!;
         if (root.Child("RedirectAllRequestsTo").RequireOnly("HostName", "Protocol") is { } all)
         {
             return root.Elements().Count() == 1 && ReadRedirect(all, condition: null) is { Host: not null } redirect
@@ -32,7 +33,9 @@ internal static class WebsiteDocument
 
     public static XElement Describe(WebsiteSettings website) => Element(
         "WebsiteConfiguration",
-        website.RedirectAll is { } all ? Element("RedirectAllRequestsTo", Field("HostName", all.Host), Field("Protocol", all.Protocol)) : null,
+        website.RedirectAll is { } all
+            ? Element("RedirectAllRequestsTo", Field("HostName", all.Host), Field("Protocol", all.Protocol))
+            : null,
         website.Index is null ? null : Element("IndexDocument", Field("Suffix", website.Index)),
         website.ErrorKey is null ? null : Element("ErrorDocument", Field("Key", website.ErrorKey)),
         website.Rules is null ? null : Element("RoutingRules", website.Rules.Select(Describe)));
@@ -48,8 +51,10 @@ internal static class WebsiteDocument
 
     private static RoutingRule ReadRule(XElement xml)
     {
-        XElement? condition = xml.RequireOnly("Condition", "Redirect").Child("Condition").RequireOnly("KeyPrefixEquals", "HttpErrorCodeReturnedEquals");
-        XElement? redirect = xml.Child("Redirect").RequireOnly("HostName", "Protocol", "HttpRedirectCode", "ReplaceKeyPrefixWith", "ReplaceKeyWith");
+        XElement? condition = xml.RequireOnly("Condition", "Redirect").Child("Condition")
+            .RequireOnly("KeyPrefixEquals", "HttpErrorCodeReturnedEquals");
+        XElement? redirect = xml.Child("Redirect")
+            .RequireOnly("HostName", "Protocol", "HttpRedirectCode", "ReplaceKeyPrefixWith", "ReplaceKeyWith");
         return redirect is { HasElements: true } && condition is null or { HasElements: true }
             ? ReadRedirect(redirect, condition)
             : throw S3Exception.InvalidRequest("A RoutingRule needs a Redirect, and neither that nor its Condition may be empty.");
@@ -58,14 +63,16 @@ internal static class WebsiteDocument
     private static RoutingRule ReadRedirect(XElement redirect, XElement? condition)
     {
         RoutingRule rule = new(
-            condition.Text("KeyPrefixEquals"), condition.Number("HttpErrorCodeReturnedEquals"), redirect.Text("Protocol"), redirect.Text("HostName"),
+            condition.Text("KeyPrefixEquals"), condition.Number("HttpErrorCodeReturnedEquals"),
+            redirect.Text("Protocol"), redirect.Text("HostName"),
             redirect.Text("ReplaceKeyPrefixWith"), redirect.Text("ReplaceKeyWith"), redirect.Number("HttpRedirectCode"));
         string? fault = rule switch
         {
             { NewPrefix: not null, NewKey: not null } => "Set only one of ReplaceKeyPrefixWith and ReplaceKeyWith.",
             { Protocol: not (null or "http" or "https") } => $"Invalid Protocol '{rule.Protocol}': expected http or https.",
             { Host: { } host } when host.Length == 0 || host.AsSpan().ContainsAnyExceptInRange('!', '~') => $"Invalid HostName '{host}'.",
-            { Status: not (null or 301 or 302 or 303 or 307 or 308) } => $"Invalid HttpRedirectCode {rule.Status}: expected 301, 302, 303, 307 or 308.",
+            { Status: not (null or 301 or 302 or 303 or 307 or 308) } =>
+                $"Invalid HttpRedirectCode {rule.Status}: expected 301, 302, 303, 307 or 308.",
             { Error: < 400 or > 599 } => $"Invalid HttpErrorCodeReturnedEquals {rule.Error}: expected 400 to 599.",
             _ => null,
         };

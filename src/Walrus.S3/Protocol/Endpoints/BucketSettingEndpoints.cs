@@ -47,7 +47,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         ["requestPayment"] = new(S3Action.GetBucketRequestPayment, static request => request.AnswerAsync(
             "RequestPaymentConfiguration", Field("Payer", "BucketOwner"))),
         ["website"] = new(S3Action.GetBucketWebsite, Answer(
-            "website", "NoSuchWebsiteConfiguration", static bucket => bucket.Settings.Website is { } set ? WebsiteDocument.Describe(set) : null))
+            "website", "NoSuchWebsiteConfiguration",
+            static bucket => bucket.Settings.Website is { } website ? WebsiteDocument.Describe(website) : null))
         {
             Put = S3Action.PutBucketWebsite,
             Read = Replace(WebsiteDocument.Read, static (settings, website) => settings with { Website = website }),

@@ -24,10 +24,10 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
         string path = request.Key;
         request.Found = await catalog.QueryAsync(db => db.LookUpAsync("", request.BucketName, path, withExtent: true));
         WebsiteSettings settings = request.Bucket.Settings.Website
-            ?? throw S3Exception.OfBucket(404, "NoSuchWebsiteConfiguration", request.BucketName, "The bucket has no website configuration.");
+            ?? throw S3Exception.OfBucket(404, "NoSuchWebsiteConfiguration", request.BucketName, "The bucket has no website.");
 
-        WebsiteAnswer<Readable> answer =
-            await new Website<Readable>(RulesOf(settings, request), new Objects(request, catalog, access)).ResolveAsync(path, acceptsHtml: false);
+        Website<Readable> website = new(RulesOf(settings, request), new Objects(request, catalog, access));
+        WebsiteAnswer<Readable> answer = await website.ResolveAsync(path, acceptsHtml: false);
         request.Response.StatusCode = answer.Status;
         if (answer.Location is { } location)
         {
@@ -53,7 +53,8 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
             Redirects =
             [
                 .. rules.Where(static rule => rule.Error is null or 403 or 404)
-                    .Select(rule => new RedirectRule(key => FindTarget(rule, key, request), rule.Status ?? 301, IsForced: rule.Error is null)),
+                    .Select(rule => new RedirectRule(
+                        key => FindTarget(rule, key, request), rule.Status ?? 301, IsForced: rule.Error is null)),
             ],
         };
     }
