@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
@@ -21,14 +22,18 @@ public sealed partial class LedgerMachine
         BlobObjectInfo[] copies = [.. info.Objects.Values.Where(static copy => copy.CertifiedEpoch is not null)];
         BlobObject[] owned = owner is null
             ? []
-            : [.. copies.Select(copy => FindObject(copy.Id)).OfType<BlobObject>().Where(copy => copy.Owner == owner)];
+            : [.. copies.Select(copy => FindObject(copy.Id)).OfType<BlobObject>().Where(copy => copy.Owner == owner && Fits(copy))];
         SharedBlob? kept = copies
             .Select(copy => _indexes.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
             .OfType<SharedBlob>()
-            .Where(Keeping.IsKept)
+            .Where(shared => Keeping.IsKept(shared) && Fits(shared.Blob))
             .MaxBy(Keeping.Of(this).FundedUntil);
         Epoch? end = copies.Length > 0 ? copies.Max(static copy => copy.End) : FindEnd(blob);
         return new Holding(blob, end, info.PermanentCertified?.End, owned, kept);
+
+        // A stranger could wrap a blob in a huge reservation, which would eat whatever is paid for it.
+        bool Fits(BlobObject copy) =>
+            Pricing.Units(copy.Storage.Size) == Pricing.Units((ulong)_state.Rules.Encoding.EncodedLength((long)copy.Size));
     }
 }
 

@@ -104,7 +104,7 @@ public sealed partial class WalrusClient
     internal async Task ReadRangeAsync(BlobId blob, long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         long end = offset + destination.Length;
-        using Stream content = await OpenOrBuyAsync(blob, DownloadAsync, offset, cancellationToken).ConfigureAwait(false);
+        using Stream content = await BlobStream.OpenAsync(_gateway, DownloadAsync, offset, cancellationToken).ConfigureAwait(false);
         if (content.Length < end)
             throw new WalrusException(WalrusError.VerificationFailed, $"Blob {blob} is shorter than its collection says.");
         await content.ReadExactlyAsync(destination, cancellationToken).ConfigureAwait(false);
@@ -123,28 +123,19 @@ public sealed partial class WalrusClient
     private async Task<Stream> OpenStoredAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
     {
         using Activity? activity = Activities.StartActivity("walrus open")?.SetTag("walrus.blob", blob.ToString());
-        return await OpenOrBuyAsync(file is null ? blob : null, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);
+        bool canBuy = _verified is null && _account is not null && file is null;
+        try
+        {
+            return await BlobStream.OpenAsync(_gateway, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && canBuy)
+        {
+            return await Account.BuyAsync(blob, cancellationToken).ConfigureAwait(false);
+        }
 
         Task<Download> DownloadAsync(long offset, CancellationToken limit) =>
             _verified?.DownloadAsync(blob, file, offset, end: null, limit)
-                ?? Download.RequestAsync(_gateway, path, offset, end: null, limit);
-    }
-
-    /// <summary>Where reads cost, the account buys the blob, if one is named.</summary>
-    private async Task<Stream> OpenOrBuyAsync(
-        BlobId? blob, Func<long, CancellationToken, Task<Download>> download, long position, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await BlobStream.OpenAsync(_gateway, download, position, cancellationToken).ConfigureAwait(false);
-        }
-        catch (WalrusException refused)
-            when (refused.Error == WalrusError.PaymentRequired && _verified is null && _account is not null && blob is not null)
-        {
-            Stream bought = await _account.BuyAsync(blob.Value, cancellationToken).ConfigureAwait(false);
-            bought.Position = position;
-            return bought;
-        }
+            ?? Download.RequestAsync(_gateway, path, offset, end: null, limit);
     }
 
     private async Task<AvailabilityStatement> GetStateAsync(BlobId blob, CancellationToken cancellationToken)

@@ -48,8 +48,14 @@ public sealed class WalrusCollection
 
     /// <summary>Reads a whole file into memory.</summary>
     /// <inheritdoc cref="OpenReadAsync"/>
-    public Task<byte[]> ReadAllBytesAsync(string path, CancellationToken cancellationToken = default) =>
-        WalrusClient.ToArrayAsync(OpenReadAsync(path, cancellationToken), cancellationToken);
+    public async Task<byte[]> ReadAllBytesAsync(string path, CancellationToken cancellationToken = default)
+    {
+        byte[] bytes = await WalrusClient.ToArrayAsync(OpenReadAsync(path, cancellationToken), cancellationToken).ConfigureAwait(false);
+        ManifestFile file = (await FindFileAsync(path, cancellationToken).ConfigureAwait(false))!;
+        return file.Chunks.Length <= 1 || Chunk.HashOf(bytes) == file.Hash
+            ? bytes
+            : throw GatewayConnection.Translate(new InvalidManifestException($"'{path}' does not have its listed SHA-256"))!;
+    }
 
     /// <summary>
     /// Saves every file in a folder, and nothing outside it. It skips the files that are already there, so a second call continues.

@@ -23,13 +23,15 @@ public sealed class WalrusCollectionClient
 
     /// <summary>Publishes a folder. It leaves out <c>.git</c>, <c>.env</c> and what its <c>.walrusignore</c> names.</summary>
     /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
-    /// <exception cref="IOException">A file cannot be read, has changed meanwhile, or is a link that leaves the folder.</exception>
+    /// <exception cref="IOException">A file cannot be read, has changed, holds a key, or is a link out of the folder.</exception>
     public Task<PublishedCollection> PublishAsync(
         string folder, PublishOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
         var scan = FolderScan.Of(folder, ignored: [], followsLinks: false);
         options ??= new();
+        if (!options.AllowSecrets && scan.Files.Find(SecretContent.IsSecret) is { } secret)
+            throw new FolderException($"'{secret.Path}' holds a secret key. Leave it out, or set AllowSecrets.", "Nothing was stored.");
         return PublishAsync(scan.Files, options with { Name = options.Name ?? scan.Name }, cancellationToken);
     }
 
@@ -106,14 +108,17 @@ public sealed class WalrusCollectionClient
     public async Task<int> DeleteAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         WalrusAccountClient account = _parts.Client.Account;
-        await foreach (WalrusSite site in _parts.Client.Sites.ListAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (site.CollectionId == id)
-                throw Refused($"The site {site.Name ?? site.Id.ToString()} shows collection {id}. Move or delete the site first.");
-        }
+        List<WalrusSite> sites =
+            await _parts.Client.Sites.ListAsync(cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+        if (sites.Find(site => site.CollectionId == id) is { } showing)
+            throw Refused($"The site {showing.Name ?? showing.Id.ToString()} shows collection {id}. Move or delete the site first.");
 
         Manifest manifest = await new ChunkSource(_parts).OpenAsync(id, cancellationToken).ConfigureAwait(false);
-        HashSet<BlobId> spared = await ListOthersBlobsAsync(id, cancellationToken).ConfigureAwait(false);
+        List<WalrusBlob> roots = await ListAsync(cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+        HashSet<BlobId> spared = [];
+        IEnumerable<BlobId> all = roots.Select(static root => root.BlobId).Union(sites.Select(static site => site.CollectionId));
+        foreach (BlobId other in all.Except([id]))
+            spared.UnionWith(await ListBlobsOfOtherAsync(other, cancellationToken).ConfigureAwait(false));
         HoldingBody[] holdings = (await _holdings.GetAsync(manifest.Blobs, cancellationToken).ConfigureAwait(false)).Blobs;
         if (!Deletable(holdings[^1]).Any())
             throw Refused($"Account {account.Address} has no deletable copy of collection {id}.");
@@ -157,23 +162,22 @@ public sealed class WalrusCollectionClient
 
     private static WalrusException Refused(string message) => new(WalrusError.Refused, message);
 
-    private async Task<HashSet<BlobId>> ListOthersBlobsAsync(BlobId id, CancellationToken cancellationToken)
+    private async Task<IEnumerable<BlobId>> ListBlobsOfOtherAsync(BlobId other, CancellationToken cancellationToken)
     {
-        HashSet<BlobId> listed = [];
-        await foreach (WalrusBlob other in ListAsync(cancellationToken).ConfigureAwait(false))
+        try
         {
-            try
-            {
-                if (other.BlobId != id)
-                    listed.UnionWith((await OpenAsync(other.BlobId, cancellationToken).ConfigureAwait(false)).Blobs);
-            }
-            catch (WalrusException invalid) when (invalid.InnerException is InvalidManifestException)
-            {
-                // Anyone can give the account an object that only claims to be a collection. It lists nothing.
-            }
+            return (await OpenAsync(other, cancellationToken).ConfigureAwait(false)).Blobs;
         }
-
-        return listed;
+        catch (WalrusException none)
+            when (none is { Error: WalrusError.NotFound } or { InnerException: InvalidManifestException { IsOfLaterVersion: false } })
+        {
+            // It has expired, or somebody gave the account an object that only claims to be a collection.
+            return [];
+        }
+        catch (WalrusException unknown)
+        {
+            throw new WalrusException(unknown.Error, $"Nothing was deleted: collection {other} may share blobs with it. {unknown.Message}");
+        }
     }
 }
 
@@ -205,7 +209,10 @@ public sealed record PublishOptions
     /// <summary>Also keeps the collection for so long, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>An earlier version. What it already has is not sent again.</summary>
+    /// <summary>Publishes a folder even if it holds secret keys, which anyone can then read.</summary>
+    public bool AllowSecrets { get; init; }
+
+    /// <summary>An earlier version. What it already has is downloaded to check it, but not stored again.</summary>
     public BlobId? Previous { get; init; }
 
     /// <summary>

@@ -33,6 +33,12 @@ public sealed class WalrusSiteClient
         if (name is not null && !SitePointer.IsName(name))
             throw new ArgumentException($"Invalid name '{name}': expected {SitePointer.NameForm}.", nameof(name));
         await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
+        return await RegisterAsync(collection, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates a site for a collection that is known to be whole.</summary>
+    internal async Task<WalrusSite> RegisterAsync(BlobId collection, string? name, CancellationToken cancellationToken)
+    {
         Prices prices = await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false);
 
         // A random root gives each site a blob id of its own. Nothing is ever stored under it.
@@ -70,6 +76,12 @@ public sealed class WalrusSiteClient
     public async Task<WalrusSite> MoveAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken = default)
     {
         await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
+        return await RepointAsync(site, collection, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves a site to a collection that is known to be whole.</summary>
+    internal async Task<WalrusSite> RepointAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken)
+    {
         WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
         if (current.CollectionId == collection)
             return current;

@@ -41,6 +41,8 @@ public sealed class SignInTests(Browser browser) : IDisposable
         await page.GotoAsync(link.Replace("#", "?to=//elsewhere.invalid#", StringComparison.Ordinal));
         await page.WaitForSelectorAsync(Window.Live);
         Assert.Equal($"{dashboard}", page.Url);
+        IEnumerable<string> cookies = (await page.Context.CookiesAsync()).Select(static cookie => cookie.Name);
+        Assert.Contains(cookies, static name => name.StartsWith("__Host-walrus-session", StringComparison.Ordinal));
         await UseBucketsAsync(window);
         Assert.Empty(window.Complaints);
 

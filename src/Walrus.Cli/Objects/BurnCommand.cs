@@ -4,7 +4,9 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Publishing;
 using Walrus.Ledger.Transactions;
 using Command = System.CommandLine.Command;
 
@@ -22,7 +24,7 @@ internal static class BurnCommand
             AllowMultipleArgumentsPerToken = true,
             Arity = ArgumentArity.OneOrMore,
         }.AcceptObjectIds();
-        Option<string> all = Flag.Create("--all", "Destroy all blob objects of the account.");
+        Option<string> all = Flag.Create("--all", "Destroy all blob objects of the account, except its sites.");
         Option<string> expired = Flag.Create("--all-expired", "Destroy all expired blob objects.");
         Option<string> yes = SharedOptions.Yes();
         Command command = new("burn-blobs", "Destroys blob objects and their attributes. The network keeps the blobs until they expire.")
@@ -38,11 +40,14 @@ internal static class BurnCommand
         {
             NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             List<LedgerBlob> blobs = parsed.GetValue(objects) is { Length: > 0 } ids ? await FindAsync(session, ids, cancellationToken)
-                : await ListAsync(session, blob => parsed.Has(all) || blob.IsOver(network), cancellationToken);
+                : await ListAsync(session, blob => !IsSite(blob) && (parsed.Has(all) || blob.IsOver(network)), cancellationToken);
             bool agreed = blobs.Count == 0 || parsed.Has(yes) || console.ConfirmLoss("Destroy", blobs, network);
             return ToReport(agreed ? await BurnAsync(session, blobs, cancellationToken) : []);
         });
     }
+
+    // A site's object expires like any other, but the site lasts until its object is destroyed.
+    private static bool IsSite(LedgerBlob blob) => SitePointer.Of(BlobAttributes.From(blob.Attributes)) is not null;
 
     private static async Task<List<LedgerBlob>> FindAsync(AccountSession session, string[] ids, CancellationToken cancellationToken)
     {

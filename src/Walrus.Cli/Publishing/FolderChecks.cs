@@ -1,8 +1,8 @@
+using System.Text;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
 using Walrus.Client.Collections;
 using Walrus.Client.Text;
-using Walrus.Core.Encoding;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
@@ -25,7 +25,7 @@ internal static class FolderChecks
         if (scan.Files.Count == 0)
             throw new CommandFailedException($"There are no files to publish in '{scan.Root}'.", "Check the folder, and its ignore rules.");
         if (!allowsSecrets)
-            SecretFiles.RequireNone([.. scan.Files.Where(IsSecret).Select(static file => file.Path)]);
+            SecretFiles.RequireNone([.. scan.Files.Where(SecretContent.IsSecret).Select(static file => file.Path)]);
 
         LimitedWarnings warnings = new(console);
         PortablePaths portable = new();
@@ -37,17 +37,11 @@ internal static class FolderChecks
             SiteFiles.ReadHeaders(headers, warnings.Add);
     }
 
-    private static bool IsSecret(CollectionFile file)
-    {
-        using Stream content = file.Open();
-        return content is FileStream opened && SecretFiles.IsSecret(new FileBlobSource(opened.SafeFileHandle));
-    }
-
     private static string? ReadRules(FolderScan scan, string path, LimitedWarnings warnings)
     {
         if (scan.Files.Find(file => file.Path == path) is not { } rules)
             return null;
-        using StreamReader text = new(rules.Open(), System.Text.Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+        using StreamReader text = new(rules.Open(), Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
         if (text.BaseStream.Length <= SiteFiles.MaxBytes)
             return text.ReadToEnd();
         warnings.Add($"{path} is skipped: it is larger than {HumanText.Size(SiteFiles.MaxBytes)}.");

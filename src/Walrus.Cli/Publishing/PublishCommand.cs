@@ -120,6 +120,8 @@ internal sealed class PublishCommand(CommandConsole console)
         Publication plan;
         using (var hashing = ProgressLine.Start(console, "Reading", scan.Size))
             plan = await session.Walrus.Collections.PlanAsync(scan.Files, options, hashing, cancellationToken);
+        if (plan.ReuseFailure is { } failure)
+            console.Error.WriteLine($"Note: the previous version is not used. {failure.Visible()}");
         if (parsed.Has(_dryRun))
             return ReportPlan(plan);
 
@@ -131,8 +133,10 @@ internal sealed class PublishCommand(CommandConsole console)
             await session.Walrus.Account.RequireBalanceAsync(1, cancellationToken);
         PublishedCollection published = await plan.RunAsync(cancellationToken);
 
-        if (siteName is not null)
-            site = await SiteCommand.PointAsync(session.Walrus, site, siteName, published.Id, cancellationToken);
+        if (site is not null)
+            site = await session.Walrus.Sites.RepointAsync(site.Id, published.Id, cancellationToken);
+        else if (siteName is not null)
+            site = await session.Walrus.Sites.RegisterAsync(published.Id, siteName, cancellationToken);
         Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
         FieldReport json = ToJson(published, url, site, session.Gateway.Http.BaseAddress!);
         return new Report(Describe(published, url, site).WriteText, json.WriteJson);

@@ -36,13 +36,6 @@ internal static class SiteCommand
         };
     }
 
-    /// <summary>Moves a site, or creates one with this name.</summary>
-    public static Task<WalrusSite> PointAsync(
-        WalrusClient walrus, WalrusSite? site, string name, BlobId collection, CancellationToken cancellationToken) =>
-        site is null
-            ? walrus.Sites.CreateAsync(collection, name, cancellationToken)
-            : walrus.Sites.MoveAsync(site.Id, collection, cancellationToken);
-
     private static CommandFailedException Unknown(WalrusClient walrus, string site) =>
         new($"Account {walrus.Account.Address} has no site '{site}'.", "`walrus site list` shows its sites. Check --wallet.");
 
@@ -89,7 +82,10 @@ internal static class SiteCommand
         {
             string name = parsed.GetValue(site)!;
             WalrusSite? found = await FindAsync(session.Walrus, name, cancellationToken);
-            WalrusSite moved = await PointAsync(session.Walrus, found, name, BlobId.Parse(parsed.GetValue(collection)!), cancellationToken);
+            var shown = BlobId.Parse(parsed.GetValue(collection)!);
+            WalrusSite moved = found is null
+                ? await session.Walrus.Sites.CreateAsync(shown, name, cancellationToken)
+                : await session.Walrus.Sites.MoveAsync(found.Id, shown, cancellationToken);
             return await ReportAsync(session.Walrus, moved, cancellationToken);
         });
     }

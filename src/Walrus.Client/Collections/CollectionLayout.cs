@@ -41,26 +41,33 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         return onlyChunk.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
     }
 
-    /// <summary>Keeps the places that an earlier version has in usable blobs, unless these are mostly waste or too small.</summary>
-    public void Reuse(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
+    /// <summary>The chunks and pages of an earlier version in usable blobs, unless these are mostly waste or too small.</summary>
+    public Chunk[] FindReusable(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
     {
         Dictionary<Bytes32, int> needed = Pieces().ToDictionary(static piece => piece.Hash, static piece => piece.Length);
-        foreach (ListedBlob blob in earlier.Blobs)
-            _sizes[blob.Id] = blob.Size;
-
         IGrouping<BlobId, Chunk>[] worthKeeping =
         [
             .. chunks.Where(chunk => usable.Contains(chunk.Blob) && needed.GetValueOrDefault(chunk.Hash) == chunk.Length)
                 .DistinctBy(static chunk => chunk.Hash)
                 .GroupBy(static chunk => chunk.Blob)
-                .Where(blob => 2 * blob.Sum(static chunk => (long)chunk.Length) >= _sizes[blob.Key]),
+                .Where(blob => 2 * blob.Sum(static chunk => (long)chunk.Length) >= SizeOf(blob.Key)),
         ];
         bool hasNewChunks = worthKeeping.Sum(static blob => blob.Count()) < needed.Count;
-        IEnumerable<Chunk> kept = worthKeeping
-            .Where(blob => !hasNewChunks || _sizes[blob.Key] >= SmallBlobBytes)
-            .SelectMany(static blob => blob);
-        IEnumerable<Chunk> pages = PageRef.PlacesOf(earlier.Pages).Where(page => usable.Contains(page.Blob));
-        foreach (Chunk chunk in kept.Concat(pages))
+        return
+        [
+            .. worthKeeping.Where(blob => !hasNewChunks || SizeOf(blob.Key) >= SmallBlobBytes).SelectMany(static blob => blob),
+            .. PageRef.PlacesOf(earlier.Pages).Where(page => usable.Contains(page.Blob)),
+        ];
+
+        uint SizeOf(BlobId blob) => earlier.Blobs[earlier.IndexOf(blob)].Size;
+    }
+
+    /// <summary>Lets chunks and pages keep the places that they have in an earlier version.</summary>
+    public void Reuse(ManifestRoot earlier, IEnumerable<Chunk> chunks)
+    {
+        foreach (ListedBlob blob in earlier.Blobs)
+            _sizes[blob.Id] = blob.Size;
+        foreach (Chunk chunk in chunks)
             _places.TryAdd(chunk.Hash, chunk);
     }
 

@@ -24,7 +24,8 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
         try
         {
             BcsReader reader = new(bytes[Magic.Length..]);
-            Require(reader.U8() == Version, "it has a later version, which needs a newer release");
+            if (reader.U8() != Version)
+                throw new InvalidManifestException("it has a later version, which needs a newer release") { IsOfLaterVersion = true };
             ulong files = reader.U64();
             ulong size = reader.U64();
             ListedBlob[] blobs = reader.Vector(static (ref BcsReader r) => new ListedBlob(BlobId.Read(ref r), r.U32()), minimumSize: 36);
@@ -172,4 +173,8 @@ internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Byte
 }
 
 /// <summary>A manifest breaks a rule, or content does not match it.</summary>
-internal sealed class InvalidManifestException(string fault) : ProtocolException($"Invalid collection: {fault.TrimEnd('.')}.");
+internal sealed class InvalidManifestException(string fault) : ProtocolException($"Invalid collection: {fault.TrimEnd('.')}.")
+{
+    /// <summary>Whether a newer release may be able to read it.</summary>
+    public bool IsOfLaterVersion { get; init; }
+}

@@ -25,6 +25,9 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     /// <summary>Bytes of the largest quilt that is looked into.</summary>
     public const int LargestQuilt = 16 << 20;
 
+    // Each viewer reads and keeps the root. This one lists about five million files, or 900 GB.
+    private const int LargestRoot = 2 << 20;
+
     /// <summary>The content of a blob, as far as a page can show it.</summary>
     public async Task<BlobInsight> LookAsync(BlobId blob, CancellationToken cancellation)
     {
@@ -67,7 +70,11 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         try
         {
             VerifiedBlobMetadata metadata = await FindAsync(id, cancellationToken);
-            byte[] root = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.MaxBytes + 1), cancellationToken);
+            byte[] start = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.Magic.Length), cancellationToken);
+            ManifestRoot.Require(start.AsSpan().SequenceEqual(ManifestRoot.Magic), "the blob is not a collection");
+            if (metadata.UnencodedLength > LargestRoot)
+                throw new UnreadableException("The collection is too large to browse here. Use the walrus command.");
+            byte[] root = await ReadAsync(metadata, metadata.UnencodedLength, cancellationToken);
             Manifest collection = new(id, ManifestRoot.Parse(root), FetchAsync, new PageCache(bytes: 0));
             FolderEntry[] entries = await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken);
             return new CollectionFolder(collection, entries);

@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.SignIn;
 /// <summary>Under TLS, gives cookies the prefix with which browsers let no other host set them, not even one of the same domain.</summary>
 internal sealed class HostCookies(bool alwaysUsesTls) : ICookieManager
 {
-    private const string Prefix = "__Host-";
+    public const string Prefix = "__Host-";
 
     private readonly ChunkingCookieManager _cookies = new();
 

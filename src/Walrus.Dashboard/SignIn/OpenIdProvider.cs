@@ -73,8 +73,13 @@ internal sealed partial class OpenIdProvider(
 
         // The default, a cross-site POST, needs cookies that browsers send only over HTTPS.
         (handler.ResponseType, handler.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
-        SignInGate.Restrict(handler.CorrelationCookie, options);
-        SignInGate.Restrict(handler.NonceCookie, options);
+        foreach (CookieBuilder cookie in (CookieBuilder[])[handler.CorrelationCookie, handler.NonceCookie])
+        {
+            SignInGate.Restrict(cookie, options);
+            if (cookie.SecurePolicy == CookieSecurePolicy.Always)
+                (cookie.Name, cookie.Path) = (HostCookies.Prefix + cookie.Name, "/");
+        }
+
         // Sessions are not tied to the provider's, so a link to these paths must not end one.
         handler.RemoteSignOutPath = handler.SignedOutCallbackPath = PathString.Empty;
 

@@ -49,7 +49,12 @@ internal sealed class CollectionEndpoints
         public string Caching => Site is null ? Immutable : Revalidated;
     }
 
-    private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<FoundFile> Answer);
+    private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<FoundFile> Answer)
+    {
+        /// <summary>Whether a site lacks the file, or answers with a page where a script or an image may be wanted.</summary>
+        public bool MayBeOutdated => Visit.Site is not null && Answer.File?.File.Path != Visit.Path
+            && (Answer.Status == StatusCodes.Status404NotFound || Visit.Path.Contains('.', StringComparison.Ordinal));
+    }
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -108,23 +113,35 @@ internal sealed class CollectionEndpoints
         : isOrigin && machine.FindBlob(new BlobId(id)) is not null ? new Visit(http, new BlobId(id), null, path, isOrigin)
         : null);
 
+    /// <summary>Another gateway may have served a page of a site, or of a version, that this one does not know yet.</summary>
     private async Task ServeAsync(HttpContext http, Func<Visit?> find, IDisposable pass)
     {
         await _replica.RequireRecentAsync(http.RequestAborted);
-        Visit? visit = find();
-        Resolved? resolved = visit is null ? null : await ResolveAsync(visit);
-        if (resolved is null || (visit!.Site is not null && resolved.Answer.File?.File.Path != visit.Path && visit.Path.Contains('.')))
+        Resolved? resolved = find() is { } visit ? await TryResolveAsync(visit) : null;
+        if (resolved is null || resolved.MayBeOutdated)
         {
-            // Another gateway may have served the page of a version that this one does not know yet.
-            Task caughtUp = _replica.RequireCaughtUpAsync(http.RequestAborted);
-            await caughtUp.ConfigureAwait(resolved?.Answer.Status is null or StatusCodes.Status404NotFound ? Loudly : Quietly);
+            bool isMissing = resolved?.Answer.Status is null or StatusCodes.Status404NotFound;
+            await _replica.RequireCaughtUpAsync(http.RequestAborted).ConfigureAwait(isMissing ? Loudly : Quietly);
             Visit current = find()
-                ?? throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "there is no such site or collection");
-            if (current.Collection != visit?.Collection)
+                ?? throw new RefusalException(ErrorStatus.NotFound, "SITE_NOT_FOUND", "no site or collection has this id");
+            if (current.Collection != resolved?.Visit.Collection)
                 resolved = await ResolveAsync(current);
         }
 
         await SendAsync(resolved!, pass);
+    }
+
+    /// <summary>Null if a site's collection is gone: the site may have moved on.</summary>
+    private async ValueTask<Resolved?> TryResolveAsync(Visit visit)
+    {
+        try
+        {
+            return await ResolveAsync(visit);
+        }
+        catch (RefusalException gone) when (gone.StatusCode == StatusCodes.Status404NotFound && visit.Site is not null)
+        {
+            return null;
+        }
     }
 
     private async ValueTask<Resolved> ResolveAsync(Visit visit)

@@ -15,6 +15,9 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
     // Longer reads would only push the small files out of the cache.
     private const int MaxCachedBytes = 1 << 20;
 
+    // Each run costs at least a sliver, so a file of scattered bytes would multiply the work of one request.
+    private const int FreeRuns = 16, MinBytesPerRun = 256 << 10;
+
     /// <summary>Sends a file. Ranges and conditions apply only to an answer of 200.</summary>
     /// <param name="http">The request.</param>
     /// <param name="file">The file.</param>
@@ -33,7 +36,8 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
 
         long length = part?.Length ?? file.Size;
         List<(BlobId Blob, ByteRange Range)> runs = RunsOf(file, part ?? new ByteRange(0, length));
-        foreach ((BlobId blob, _) in runs)
+        ManifestRoot.Require(runs.Count <= FreeRuns + length / MinBytesPerRun, $"'{file.Path}' is scattered in too many parts");
+        foreach (BlobId blob in runs.Select(static run => run.Blob).Distinct())
             await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
 
         int? ended = status == StatusCodes.Status200OK ? Preconditions.Evaluate(http.Request, tag) : null;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Walrus.Client.Collections;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -17,7 +18,10 @@ internal sealed class ChunkSource(ClientParts parts)
     // Skipping a short gap costs more than reading it. The limit on all gaps keeps a hostile layout from multiplying a download.
     private const int MaxGap = 256 << 10, MaxGaps = 16 << 20;
 
-    public static BlobId IdOf(byte[] bytes, RedStuffParameters encoding) =>
+    // Reads that cost are sold by the blob. The temporary files go when the collection is no longer used.
+    private readonly ConcurrentDictionary<BlobId, Lazy<Task<Stream>>> _bought = [];
+
+    public static BlobId IdOf(ReadOnlyMemory<byte> bytes, RedStuffParameters encoding) =>
         new BlobEncoder(encoding).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
 
     /// <exception cref="WalrusException">The blob is missing, is not what its id says, or is not a valid collection.</exception>
@@ -40,7 +44,7 @@ internal sealed class ChunkSource(ClientParts parts)
         await Parallel.ForEachAsync(Join(chunks), turns, async (range, stop) =>
         {
             byte[] bytes = GC.AllocateUninitializedArray<byte>((int)(range.End - range.Start));
-            await parts.Client.ReadRangeAsync(range.Blob, range.Start, bytes, stop).ConfigureAwait(false);
+            await ReadAsync(range.Blob, range.Start, bytes, stop).ConfigureAwait(false);
             foreach (int index in range.Chunks)
                 fetched[index] = bytes.AsMemory((int)(chunks[index].Offset - range.Start), chunks[index].Length);
         }).ConfigureAwait(false);
@@ -62,6 +66,39 @@ internal sealed class ChunkSource(ClientParts parts)
         }
 
         return ranges;
+    }
+
+    private async Task ReadAsync(BlobId blob, long offset, byte[] destination, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await parts.Client.ReadRangeAsync(blob, offset, destination, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && parts.Account is not null)
+        {
+            Stream content = await BuyOnceAsync(parts.Account, blob, cancellationToken).ConfigureAwait(false);
+            lock (_bought)
+            {
+                content.Position = offset;
+                if (content.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) < destination.Length)
+                    throw new WalrusException(WalrusError.VerificationFailed, $"Blob {blob} is shorter than its collection says.");
+            }
+        }
+    }
+
+    /// <summary>A purchase that has failed is forgotten, so that a later read tries again.</summary>
+    private async Task<Stream> BuyOnceAsync(WalrusAccountClient account, BlobId blob, CancellationToken cancellationToken)
+    {
+        Lazy<Task<Stream>> purchase = _bought.GetOrAdd(blob, _ => new(() => account.BuyAsync(blob, cancellationToken)));
+        try
+        {
+            return await purchase.Value.ConfigureAwait(false);
+        }
+        catch
+        {
+            _bought.TryRemove(KeyValuePair.Create(blob, purchase));
+            throw;
+        }
     }
 
     /// <summary>The manifest is null for a blob that does not start like a root.</summary>

@@ -87,7 +87,10 @@ internal sealed class KeepPlan
         if (Array.Find(plan._steps, static step => step.NeedsCopy) is { } missing)
             throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {missing.Blob.Id} for another owner.");
         await account.SubmitAllAsync(plan._steps, AddCommands, CommandsPerBlob, cancellationToken).ConfigureAwait(false);
-        return await new Holdings(_parts).GetStatusAsync(_blobs, cancellationToken).ConfigureAwait(false);
+        CollectionStatus status = await new Holdings(_parts).GetStatusAsync(_blobs, cancellationToken).ConfigureAwait(false);
+        return status.Kept?.EndEpoch >= Until
+            ? status
+            : throw new WalrusException(WalrusError.Refused, $"At the new price, the funds do not reach epoch {Until}. Keep it again.");
     }
 
     private static Step? Plan(SizedBlob blob, HoldingBody holding, Epoch until, Prices prices, Keeping keeping)

@@ -13,7 +13,10 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class Publication
 {
-    private const int PacksAtOnce = 3;
+    private const int PacksAtOnce = 3, VerifiedAtOnce = 16 << 20;
+
+    // Computing an id takes all processors and much memory.
+    private static readonly SemaphoreSlim Encoder = new(1, 1);
 
     private readonly ClientParts _parts;
     private readonly PublishOptions _options;
@@ -34,13 +37,16 @@ internal sealed class Publication
 
     private Publication(ClientParts parts, PublishOptions options, Prices prices, uint epochs, HashedFile[] files)
     {
-        (_parts, _options, _prices, _epochs) = (parts, options, prices, epochs);
+        (_parts, _options, _prices) = (parts, options, prices);
         _holdings = new Holdings(parts);
-        _state = new PublishState(options.StateFile);
+        _state = new PublishState(options.StateFile, epochs);
         _layout = new CollectionLayout(files, prices.Encoding.MaxBlobSize);
         _keptUntil = options.KeepFor is { } duration ? prices.EpochAfter(duration) : null;
         bool isKept = _keptUntil is not null;
-        Epoch end = prices.Calendar.Current.Plus(epochs);
+        // Without an account, nothing that an interrupted run has stored can be extended. So its end stays the goal.
+        Epoch now = prices.Calendar.Current;
+        Epoch end = parts.Account is null && _state.End > now ? _state.End.Value : now.Plus(epochs);
+        _epochs = end.Value - now.Value;
         _need = new Need(end, options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
     }
 
@@ -56,6 +62,9 @@ internal sealed class Publication
 
     /// <summary>About what the account pays for extending reused blobs, and for keeping.</summary>
     public ulong AccountCost { get; private set; }
+
+    /// <summary>Why nothing of the previous version is reused; null if there is none, or it could be read.</summary>
+    public string? ReuseFailure { get; private set; }
 
     public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(_keptUntil ?? _need.End);
 
@@ -77,10 +86,11 @@ internal sealed class Publication
     {
         if (AccountCost > 0)
             await _parts.Client.Account.RequireBalanceAsync(AccountCost, cancellationToken).ConfigureAwait(false);
+        _state.Begin(_need.End);
         await StoreAllAsync(_filePacks, cancellationToken).ConfigureAwait(false);
         await StoreAllAsync(_layout.PackPages(), cancellationToken).ConfigureAwait(false);
         (ManifestRoot root, byte[] bytes) = _layout.WriteRoot();
-        BlobId id = await StoreRootAsync(bytes, cancellationToken).ConfigureAwait(false);
+        BlobId id = await StoreAsync(bytes, Chunk.HashOf(bytes), isRoot: true, cancellationToken).ConfigureAwait(false);
 
         SizedBlob[] blobs = [.. root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)), new SizedBlob(id, bytes.Length)];
         _paid += await _holdings.ExtendAsync(blobs, _need, cancellationToken).ConfigureAwait(false);
@@ -133,16 +143,32 @@ internal sealed class Publication
     {
         try
         {
-            Manifest earlier = await new ChunkSource(_parts).OpenAsync(previous, cancellationToken).ConfigureAwait(false);
-            List<Chunk> chunks =
-                await earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks)
-                    .ToListAsync(cancellationToken).ConfigureAwait(false);
+            ChunkSource source = new(_parts);
+            Manifest earlier = await source.OpenAsync(previous, cancellationToken).ConfigureAwait(false);
+            IAsyncEnumerable<Chunk> listed = earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks);
+            List<Chunk> chunks = await listed.ToListAsync(cancellationToken).ConfigureAwait(false);
             await FindUsableAsync(earlier.Root.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
-            _layout.Reuse(earlier.Root, chunks, _usable.Keys.ToHashSet());
+            Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, _usable.Keys.ToHashSet());
+
+            // A stranger's manifest may claim a known hash for other bytes, and anyone can give the account a collection or a site.
+            if (previous != _state.Collection)
+                await VerifyAsync(source, reusable, cancellationToken).ConfigureAwait(false);
+            _layout.Reuse(earlier.Root, reusable);
         }
-        catch (WalrusException gone) when (gone.Error is WalrusError.NotFound or WalrusError.PaymentRequired)
+        catch (Exception unreadable) when (unreadable is WalrusException or InvalidManifestException)
         {
-            // An earlier version that has expired, or cannot be read for free, has nothing to offer. The price shows that.
+            ReuseFailure = unreadable.Message;
+        }
+    }
+
+    private static async Task VerifyAsync(ChunkSource source, Chunk[] chunks, CancellationToken cancellationToken)
+    {
+        long total = 0;
+        foreach (Chunk[] batch in chunks.GroupBy(chunk => (total += chunk.Length) / VerifiedAtOnce, static (_, some) => some.ToArray()))
+        {
+            ReadOnlyMemory<byte>[] fetched = await source.FetchAsync(batch, cancellationToken).ConfigureAwait(false);
+            foreach ((Chunk chunk, ReadOnlyMemory<byte> bytes) in batch.Zip(fetched))
+                chunk.Verify(bytes.Span);
         }
     }
 
@@ -196,39 +222,56 @@ internal sealed class Publication
         return blob;
     }
 
-    private async Task<BlobId> StoreRootAsync(byte[] root, CancellationToken cancellationToken)
-    {
-        BlobId id = ChunkSource.IdOf(root, _prices.Encoding);
-        if (IsUsableRoot(await _holdings.GetAsync(id, cancellationToken).ConfigureAwait(false)))
-            return id;
-        return await StoreAsync(root, Chunk.HashOf(root), isRoot: true, cancellationToken).ConfigureAwait(false) == id
-            ? id
-            : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored another blob than the root {id}.");
-    }
-
-    /// <summary>The key follows from the content, so a store that was interrupted is not paid for again.</summary>
+    /// <summary>The client computes the id itself: otherwise a gateway could choose what the manifest points to.</summary>
     private async Task<BlobId> StoreAsync(ReadOnlyMemory<byte> bytes, Bytes32 digest, bool isRoot, CancellationToken cancellationToken)
     {
-        string owner = _parts.Account?.Address.ToString() ?? "gateway";
+        BlobId id = await ComputeIdAsync(bytes, cancellationToken).ConfigureAwait(false);
+        HoldingBody holding = await _holdings.GetAsync(id, cancellationToken).ConfigureAwait(false);
+        if (IsUsable())
+            return id;
+
+        // The key follows from the content, so an interrupted store is not paid for again. It must not find a copy that is of no use.
+        string owner = _parts.Account?.Address.ToString() ?? "gateway", kind = _need.IsPermanent ? "permanent" : "deletable";
         StoreOptions options = new()
         {
             Name = _options.Name,
             ContentType = isRoot ? PublishedObjects.RootType : PublishedObjects.PartType,
             Epochs = _epochs,
             Permanent = _need.IsPermanent,
-            IdempotencyKey = $"collection/{owner}/{(_need.IsPermanent ? "permanent" : "deletable")}/{digest}",
+            IdempotencyKey = $"collection/{owner}/{kind}/{digest}{(holding.EndEpoch is null ? "" : $"/{_need.End}")}",
             IsVerbatim = true,
         };
-        WalrusBlob blob = await _parts.Client.StoreAsync(bytes, options, cancellationToken).ConfigureAwait(false);
-        HoldingBody holding = await _holdings.GetAsync(blob.BlobId, cancellationToken).ConfigureAwait(false);
-        // The key may have found a copy that was given away since, or that ends too early.
-        if (!(isRoot ? IsUsableRoot(holding) : _need.IsUsable(holding)))
-            blob = await _parts.Client.StoreAsync(bytes, options with { IdempotencyKey = null }, cancellationToken).ConfigureAwait(false);
+        await SendAsync(options).ConfigureAwait(false);
+        if (!IsUsable())
+            await SendAsync(options with { IdempotencyKey = null }).ConfigureAwait(false);
 
-        Interlocked.Add(ref _paid, blob.Cost ?? _prices.OfStore(bytes.Length, _epochs));
         long uploaded = Interlocked.Add(ref _uploaded, bytes.Length);
         _options.Progress?.Report(new TransferProgress(IsUpload: true, uploaded, Math.Max(uploaded, NewBytes)));
-        return blob.BlobId;
+        return id;
+
+        bool IsUsable() => isRoot ? IsUsableRoot(holding) : _need.IsUsable(holding);
+
+        async Task SendAsync(StoreOptions how)
+        {
+            WalrusBlob blob = await _parts.Client.StoreAsync(bytes, how, cancellationToken).ConfigureAwait(false);
+            if (blob.BlobId != id)
+                throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {blob.BlobId} instead of {id}.");
+            Interlocked.Add(ref _paid, blob.Cost ?? _prices.OfStore(bytes.Length, _epochs));
+            holding = await _holdings.GetAsync(id, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<BlobId> ComputeIdAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        await Encoder.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return ChunkSource.IdOf(bytes, _prices.Encoding);
+        }
+        finally
+        {
+            Encoder.Release();
+        }
     }
 
     private async Task<CollectionStatus> KeepAsync(SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)

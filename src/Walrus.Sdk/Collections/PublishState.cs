@@ -9,18 +9,21 @@ namespace Walrus.Sdk;
 internal sealed class PublishState
 {
     private readonly string? _path;
+    private readonly string _epochs;
     private readonly Dictionary<Bytes32, BlobId> _packs = [];
     private readonly Lock _writing = new();
 
-    /// <summary>With a null path, it remembers nothing.</summary>
-    public PublishState(string? path)
+    /// <summary>The state for a run that stores for so many epochs. With a null path, it remembers nothing.</summary>
+    public PublishState(string? path, uint epochs)
     {
-        _path = path;
+        (_path, _epochs) = (path, $"{epochs}");
         foreach (string line in File.Exists(path) ? File.ReadLines(path) : [])
         {
             string[] words = line.Split(' ');
             if (words is ["collection", string last] && BlobId.TryParse(last, out BlobId collection))
                 Collection = collection;
+            else if (words is ["end", var end, "after", var count] && count == _epochs && Epoch.TryParse(end, out Epoch epoch))
+                End = epoch;
             else if (words is ["pack", var key, var id] && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out var blob))
                 _packs[digest] = blob;
         }
@@ -30,13 +33,12 @@ internal sealed class PublishState
 
     public IReadOnlyDictionary<Bytes32, BlobId> Packs => _packs;
 
-    public void AddPack(Bytes32 digest, BlobId blob)
-    {
-        if (_path is null)
-            return;
-        lock (_writing)
-            File.AppendAllText(_path, $"\npack {digest} {blob}");
-    }
+    /// <summary>The epoch until which an interrupted run with the same lifetime has stored its packs.</summary>
+    public Epoch? End { get; }
+
+    public void Begin(Epoch end) => Append($"end {end} after {_epochs}");
+
+    public void AddPack(Bytes32 digest, BlobId blob) => Append($"pack {digest} {blob}");
 
     public void Finish(BlobId collection)
     {
@@ -44,5 +46,13 @@ internal sealed class PublishState
             return;
         File.WriteAllText($"{_path}.new", $"collection {collection}");
         File.Move($"{_path}.new", _path, overwrite: true);
+    }
+
+    private void Append(string line)
+    {
+        if (_path is null)
+            return;
+        lock (_writing)
+            File.AppendAllText(_path, $"\n{line}");
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
@@ -9,7 +10,7 @@ using Walrus.Testing;
 namespace Walrus.Cli.Tests.Publishing;
 
 /// <summary>The network's blobs hold about 1 MB, so a few megabytes make several packs.</summary>
-public sealed class PublishTests(LiveNetwork live) : IDisposable
+public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private string? _wallet;
@@ -98,6 +99,53 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
+    public async Task Without_an_account_a_run_continues_in_a_later_epoch()
+    {
+        Write("large.bin", Bytes(4_500_000));
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
+        PublishOptions options = new() { Epochs = 5, StateFile = _folder.Of("state") };
+        int stores = 0;
+        using Meddler lossy = new(network.CreateGatewayHandler(), (request, body) =>
+            request.Method == HttpMethod.Put && Interlocked.Increment(ref stores) > 4 ? throw new OperationCanceledException() : body);
+        using HttpClient http = new(lossy) { BaseAddress = new Uri("http://localhost") };
+        using WalrusClient interrupted = new(http, new() { MaxAttempts = 1 });
+        await Assert.ThrowsAsync<WalrusException>(() => interrupted.Collections.PublishAsync(Site, options));
+
+        await network.Clock.AdvanceEpochsAsync(1);
+        PublishedCollection published = await network.Walrus.Collections.PublishAsync(Site, options);
+        Assert.Equal((0, 6u), (published.UploadedBytes, published.Status.EndEpoch.Value));
+    }
+
+    [Fact]
+    public async Task A_gateway_cannot_choose_the_blobs_of_a_collection()
+    {
+        Write("a", Bytes(10));
+        BlobId other = (await (await live.GetAsync()).Walrus.StoreAsync(Bytes(11))).BlobId;
+        using Meddler liar = new(await live.CreateHandlerAsync(), (request, body) => request.Method == HttpMethod.Put
+            ? Encoding.UTF8.GetBytes(BlobIdField().Replace(Encoding.UTF8.GetString(body), $"{other}"))
+            : body);
+        CliRun run = await Task.Run(() => CliRun.Of(liar, "publish", Site, "--state", _folder.Of("state")));
+        run.AssertFails(1, $"stored blob {other} instead of");
+    }
+
+    [Fact]
+    public async Task A_previous_version_that_lies_about_its_chunks_is_not_reused()
+    {
+        byte[] wanted = Bytes(600_000), planted = [.. wanted.Reverse()];
+        Write("app.js", wanted);
+        WalrusClient stranger = (await live.GetAsync()).Walrus;
+        BlobId blob = (await stranger.StoreAsync(planted, new() { Epochs = 20, Permanent = true })).BlobId;
+        Chunk lie = new(blob, 0, wanted.Length, Chunk.HashOf(wanted));
+        byte[] page = ManifestPage.ToBytes([new ManifestFile("app.js", "text/javascript", lie.Length, lie.Hash, [lie])]);
+        ManifestRoot root = new(1, lie.Length, [new(blob, (uint)lie.Length)], [new("app.js", null, page)]);
+
+        CliRun run = await RunPublishAsync("--epochs", "2", "--previous", $"{(await stranger.StoreAsync(root.ToBytes())).BlobId}");
+        Assert.Contains("the previous version is not used", run.Error, StringComparison.Ordinal);
+        (await live.RunAsync("download", Text(JsonElement.Parse(run.Out), "collectionId"), Copy)).AssertDone();
+        Assert.Equal(wanted, File.ReadAllBytes(Path.Join(Copy, "app.js")));
+    }
+
+    [Fact]
     public async Task A_file_that_changes_meanwhile_is_named()
     {
         int opened = 0;
@@ -140,6 +188,9 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         Write("notes.txt", Encoding.ASCII.GetBytes($"{key}\n"));
         (await RunPublishAsync()).AssertFails(1, "secret keys in 'notes.txt'", "--allow-secrets");
         Assert.Equal(1, Number(await PublishAsync("--allow-secrets"), "files"));
+        WalrusCollectionClient collections = (await live.GetAsync()).Walrus.Collections;
+        IOException refused = await Assert.ThrowsAnyAsync<IOException>(() => collections.PublishAsync(Site));
+        Assert.Contains("'notes.txt' holds a secret key", refused.Message, StringComparison.Ordinal);
 
         using WalrusAccount read = WalrusAccount.FromFile(Path.Join(Site, "notes.txt"));
         using WalrusAccount expected = WalrusAccount.FromSeed([.. Enumerable.Repeat<byte>(7, 32)]);
@@ -161,6 +212,7 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal(Text(first, "collectionId"), Text((await RunAsync("site", "rollback", "blog", "--json")).Json(), "collectionId"));
         (await RunAsync("site", "rollback", "other")).AssertFails(1, "has no site 'other'");
         (await RunAsync("site", "move", "blog", new string('A', 43))).AssertFails(1, "unknown");
+        (await RunAsync("burn-blobs", "--all", "--yes")).AssertDone();
         (await RunAsync("site", "delete", "blog", "--yes")).AssertDone();
         Assert.Empty((await RunAsync("site", "list", "--json")).Json().EnumerateArray());
     }
@@ -256,6 +308,9 @@ public sealed class PublishTests(LiveNetwork live) : IDisposable
             (await live.RunAsync("download", $"{(await network.Walrus.StoreAsync(root.ToBytes())).BlobId}", Copy)).AssertFails(1, error);
         }
     }
+
+    [GeneratedRegex("(?<=\"blobId\":\")[^\"]+")]
+    private static partial Regex BlobIdField();
 
     private static string Text(JsonElement json, string name) => json.GetProperty(name).GetString()!;
 

@@ -202,7 +202,7 @@ public sealed class ManifestTests
         {
             CollectionLayout layout = new([.. files.OrderBy(static file => file.Path, CollectionPath.Order)], maxBlobSize: 1 << 30);
             if (earlier is not null)
-                layout.Reuse(earlier.Root, ChunksOf(earlier), earlier.Blobs.ToHashSet());
+                layout.Reuse(earlier.Root, layout.FindReusable(earlier.Root, ChunksOf(earlier), earlier.Blobs.ToHashSet()));
             layout.PackFiles().ForEach(Store);
             List<Pack> pages = layout.PackPages();
             pages.ForEach(Store);

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Websites;
 using Walrus.Testing;
@@ -27,6 +28,20 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
             Assert.Equal(large[first..(last + 1)], (await GetAsync($"/v1/collections/{id}/v.mp4", $"Range: bytes={first}-{last}")).Body);
         Assert.Equal(304, (await GetAsync($"/v1/collections/{id}/v.mp4", $"If-None-Match: {whole["ETag"]}")).Status);
         Assert.Equal("application/json", (await GetAsync($"/v1/collections/{id}/7"))["Content-Type"]);
+    }
+
+    [Fact]
+    public async Task A_file_of_scattered_bytes_is_refused_before_it_is_read()
+    {
+        WalrusClient walrus = fixture.Network.Walrus;
+        BlobId blob = (await walrus.StoreAsync(new byte[1000])).BlobId;
+        Chunk[] chunks = [.. Enumerable.Range(0, 100).Select(i => new Chunk(blob, 10 * i, 1, Chunk.HashOf([0])))];
+        byte[] page = ManifestPage.ToBytes([new ManifestFile("a", "text/plain", chunks.Length, Chunk.HashOf(new byte[100]), chunks)]);
+        BlobId id = (await walrus.StoreAsync(new ManifestRoot(1, 100, [new(blob, 1000)], [new("a", null, page)]).ToBytes())).BlobId;
+
+        Answer refused = await GetAsync($"/v1/collections/{id}/a");
+        Assert.Equal((400, true), (refused.Status, refused.Text.Contains("scattered", StringComparison.Ordinal)));
+        Assert.Equal(new byte[10], (await GetAsync($"/v1/collections/{id}/a", "Range: bytes=0-9")).Body);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
+using Walrus.Core.Identifiers;
 using Walrus.Gateway.Tests.Publishing;
 
 namespace Walrus.Gateway.Tests.Payments;
@@ -36,6 +37,24 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
         using HttpResponseMessage paid = await Http.SendAsync(request, TestContext.Current.CancellationToken);
         Assert.Equal(bytes, (await paid.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken)).Length);
         Assert.Equal((ulong)bytes, (await reader.TermsAsync()).DeliveredBytes);
+    }
+
+    [Fact]
+    public async Task A_collection_is_paid_for_and_each_of_its_blobs_once()
+    {
+        CollectionFile[] files =
+            [.. Enumerable.Range(0, 3).Select(static i => CollectionFile.FromBytes($"{i}", GatewayFixture.Bytes(i, 9000)))];
+        BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync(files)).Id;
+        using HttpResponseMessage unpaid = await Http.GetAsync(new Uri($"/v1/collections/{id}/0", UriKind.Relative));
+        Assert.Equal(HttpStatusCode.PaymentRequired, unpaid.StatusCode);
+
+        using WalrusAccount account = await fixture.Network.CreateAccountAsync();
+        using WalrusClient walrus = fixture.Network.CreateClient(new() { Account = account, MaxReadCost = 1_000_000 });
+        WalrusCollection collection = await walrus.Collections.OpenAsync(id);
+        Assert.Equal(GatewayFixture.Bytes(0, 9000), await collection.ReadAllBytesAsync("0"));
+        ulong balance = await walrus.Account.GetBalanceAsync();
+        Assert.Equal(GatewayFixture.Bytes(2, 9000), await collection.ReadAllBytesAsync("2"));
+        Assert.Equal(balance, await walrus.Account.GetBalanceAsync());
     }
 
     private async Task<string> PathAsync(string route)

@@ -5,6 +5,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
 
@@ -187,6 +188,26 @@ public sealed class BlobRulesTests
         Assert.Equal(sorted[..2], Machine.CertifiedBlobs(after: null, limit: 2));
         Assert.Equal(sorted[2..], Machine.CertifiedBlobs(after: sorted[1], limit: 10));
         Assert.Empty(Machine.CertifiedBlobs(after: sorted[^1], limit: 10));
+    }
+
+    [Fact]
+    public void A_kept_copy_in_an_oversized_reservation_is_not_offered_for_funding()
+    {
+        TransactionEffects registered = _ledger.Ok(
+            _ledger.Developer,
+            new ReserveSpace(50 << 20, 3),
+            new RegisterBlob(ObjectArgument.Created(0), Make.Blob(1, 1000), Make.Bytes(1), 1000, 1, Deletable: false));
+        Keep(registered.Created.Select(Machine.FindBlobObject).OfType<BlobObject>().Single());
+        Assert.Null(Machine.FindHolding(Make.Blob(1, 1000), owner: null).Kept);
+
+        SharedBlob fitting = Keep(_ledger.Register(_ledger.Developer, root: 1));
+        Assert.Equal(fitting, Machine.FindHolding(Make.Blob(1, 1000), owner: null).Kept);
+
+        SharedBlob Keep(BlobObject blob)
+        {
+            _ledger.Ok(_ledger.Developer, _ledger.Certification(blob), new SetAttribute(blob.Id, Keeping.Attribute, "true"));
+            return Share(blob);
+        }
     }
 
     private string? Certify(BlobObject blob, Certificate certificate) =>

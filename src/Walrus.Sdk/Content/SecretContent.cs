@@ -1,0 +1,61 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Walrus.Client.Text;
+using Walrus.Core.Encoding;
+using Walrus.Ledger.Accounts;
+
+namespace Walrus.Sdk;
+
+/// <summary>Recognizes key files and backups by their content, so that a copy under another name counts.</summary>
+internal static partial class SecretContent
+{
+    private const int SampleBytes = 16 << 10;
+
+    // A key file is the base64 form of a flag and 32 bytes.
+    private const int KeyLength = 33;
+    private const byte AccountFlag = 0, ProtocolFlag = 4;
+
+    public static bool IsSecret(CollectionFile file)
+    {
+        using Stream content = file.Open();
+        return content is FileStream opened && IsSecret(new FileBlobSource(opened.SafeFileHandle));
+    }
+
+    public static bool IsSecret(IBlobSource content)
+    {
+        byte[] start = ReadSample(content, 0);
+        if (start.AsSpan().StartsWith("PK"u8))
+            return IsBackup(content);
+        string text = TextFile.Decode(start).Trim();
+        return IsKey(text) || AccountKeyFile.Parse(text) is not null || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
+    }
+
+    private static bool IsKey(string text)
+    {
+        Span<byte> key = stackalloc byte[KeyLength];
+        return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
+    }
+
+    /// <summary>A document or a program that only mentions a key has no such lines.</summary>
+    [GeneratedRegex(@"^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n([A-Za-z0-9+/]{40}|Proc-Type:)", RegexOptions.Multiline)]
+    private static partial Regex PrivatePem();
+
+    [GeneratedRegex("""^(export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$<'"]{8}""", RegexOptions.Multiline)]
+    private static partial Regex S3Secret();
+
+    /// <summary>A ZIP archive ends with the names of its entries, and these two are the last of a backup.</summary>
+    private static bool IsBackup(IBlobSource archive)
+    {
+        string end = Encoding.Latin1.GetString(ReadSample(archive, Math.Max(0, archive.Length - SampleBytes)));
+        return Has(end, "backup.json") && Has(end, "SHA256SUMS");
+    }
+
+    private static byte[] ReadSample(IBlobSource content, long offset)
+    {
+        byte[] sample = new byte[Math.Min(SampleBytes, content.Length - offset)];
+        content.Read(offset, sample);
+        return sample;
+    }
+
+    private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+}
