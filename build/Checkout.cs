@@ -21,6 +21,8 @@ internal sealed class Checkout(string root)
     public void Dotnet(string verb, string project, params string[] options) =>
         Run(new("dotnet", [verb, project, "--configuration", "Release", "--verbosity", "quiet", .. options]));
 
+    public void Node(params string[] arguments) => Run(new("node", arguments));
+
     public string Git(params string[] arguments) => Run(new("git", arguments) { RedirectStandardOutput = true });
 
     /// <summary>Returns the program's output if that is redirected.</summary>

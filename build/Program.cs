@@ -14,7 +14,7 @@ Option<DirectoryInfo> output = new("--output")
 Option<string[]> platform = new("--platform") { Description = "Packs the walrus command only for this platform. Can be repeated." };
 platform.AcceptOnlyFromAmong(Packages.Platforms);
 
-Command command = new("pack", "Builds the NuGet packages into a folder that works as a feed, and prints their version last.")
+Command command = new("pack", "Builds the NuGet and npm packages into a folder that works as a feed, and prints their version last.")
 {
     release, noBuild, output, platform, new System.CommandLine.Help.HelpOption(),
 };
@@ -40,6 +40,7 @@ int Run(ParseResult options)
         if (!options.GetValue(noBuild))
             packages.Build();
         packages.Pack(folder, version, platforms, baseline: isRelease ? Packages.PackBaseline(checkout) : null);
+        NpmPackage.Pack(checkout, folder, version, isRequired: isRelease);
         if (isRelease)
             new Release(checkout, folder, version).Write(platforms);
 

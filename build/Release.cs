@@ -89,7 +89,7 @@ internal sealed class Release(Checkout checkout, string folder, string version)
     /// <summary>Lists the files of this version, in the format of <c>sha256sum</c>.</summary>
     private void WriteChecksums()
     {
-        string[] patterns = [$"*.{version}.nupkg", $"walrus-{version}-*", $"walrus-{version}.tgz"];
+        string[] patterns = [$"*.{version}.nupkg", $"walrus-{version}-*", $"walrus-{version}.tgz", NpmPackage.FileName(version)];
         using StreamWriter sums = new(Path.Combine(folder, "SHA256SUMS")) { NewLine = "\n" };
         foreach (string path in patterns.SelectMany(pattern => Directory.GetFiles(folder, pattern)).Order(StringComparer.Ordinal))
         {

@@ -64,6 +64,17 @@ install_for_gate() {
   command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm
 }
 
+# The client needs Node 20.19, and Debian 12 has 18.
+install_for_typescript() {
+  local client=clients/typescript
+  if ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
+    from_conda_forge node node 'nodejs>=22'
+    PATH=$PWD/artifacts/node/bin:$PATH
+  fi
+  [ $client/node_modules/.package-lock.json -nt $client/package-lock.json ] ||
+    npm ci --prefix $client --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null
+}
+
 # The quick projects need only the SDK.
 install_for_project() {
   grep -qF "/$1.csproj" tests/Quick.slnf || install_for_gate
@@ -83,7 +94,11 @@ install_for_suite() {
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
+    packages)
+      install_for_typescript
+      ;;
     release)
+      install_for_typescript
       from_debian /usr/lib/wine/wine64 wine64 /usr/bin/wine wine /usr/bin/qemu-aarch64 qemu-user
       [ -d artifacts/arm64 ] || fetch_arm64_libraries
       ;;

@@ -61,15 +61,21 @@ rebuild() {
 
 # run REPORT PROJECT OPTION...: one test program. Its log is printed if it fails.
 run() {
-  local report=$1 project=$2 program=("tests/$2/bin/Release/net10.0/$2") status=0
+  local report=$1 project=$2 program=("tests/$2/bin/Release/net10.0/$2")
   shift 2
   # Its hosts are network namespaces.
   [ "$project" != Walrus.Cluster.Tests ] || program=(as_root "${program[@]}")
+  run_reporting "$report" 2 "${program[@]}" --results-directory "$results" --report-trx --report-trx-filename "$report.trx" \
+    --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini "$@"
+}
+
+# run_reporting REPORT CODE COMMAND...: a command that writes REPORT.trx, and exits with CODE if a test fails.
+run_reporting() {
+  local report=$1 failed=$2 status=0
   # This stays, and counts as a failure, unless the program ends with a report that explains its exit code.
   echo "FAILED $report did not end" >"$results/$report.failure"
-  timed "$report" "${program[@]}" --results-directory "$results" --report-trx --report-trx-filename "$report.trx" \
-    --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini "$@" >"$results/$report.log" 2>&1 || status=$?
-  if [ $status = 0 ] || { [ $status = 2 ] && grep -q '<Counters .* failed="[1-9]' "$results/$report.trx"; }; then
+  timed "$report" "${@:3}" >"$results/$report.log" 2>&1 || status=$?
+  if [ $status = 0 ] || { [ $status = "$failed" ] && grep -q '<Counters .* failed="[1-9]' "$results/$report.trx"; }; then
     rm "$results/$report.failure"
   elif [ $status = 8 ]; then
     echo "FAILED $report selected no test" >"$results/$report.failure"
@@ -93,7 +99,7 @@ run_side_by_side() (
   done
   for project in "${projects[@]}"; do
     while [ "$(jobs -rp | wc -l)" -ge "$processors" ]; do wait -n || true; done
-    run "$project" "$project" "${@:2}" &
+    if [ "$project" = TypeScript ]; then run_typescript; else run "$project" "$project" "${@:2}"; fi &
   done
   wait
 )

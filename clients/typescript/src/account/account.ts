@@ -1,0 +1,51 @@
+import { ed25519 } from '@noble/curves/ed25519.js';
+import { concat, randomBytes, toBase64 } from '../encoding/bytes.js';
+import { addressOf, ED25519 } from '../ledger/ids.js';
+import type { Signer } from '../options.js';
+import { parseSeed } from './key-file.js';
+
+const SEED_LENGTH = 32;
+
+/** The Ed25519 key of an account. */
+export class WalrusAccount implements Signer {
+  readonly address: string;
+  readonly #seed: Uint8Array;
+  readonly #publicKey: Uint8Array;
+
+  private constructor(seed: Uint8Array) {
+    this.#seed = Uint8Array.from(seed);
+    this.#publicKey = ed25519.getPublicKey(this.#seed);
+    this.address = addressOf(this);
+  }
+
+  static generate(): WalrusAccount {
+    return new WalrusAccount(randomBytes(SEED_LENGTH));
+  }
+
+  static fromSeed(seed: Uint8Array): WalrusAccount {
+    if (seed.length !== SEED_LENGTH) throw new RangeError(`A seed has ${SEED_LENGTH} bytes, not ${seed.length}.`);
+    return new WalrusAccount(seed);
+  }
+
+  /** Reads the text of a key file, as `walrus generate-wallet` writes it, or a `suiprivkey1…` string. */
+  static parse(keyFile: string): WalrusAccount {
+    return new WalrusAccount(parseSeed(keyFile));
+  }
+
+  /** The text of its key file. Whoever has it controls the account. */
+  export(): string {
+    return toBase64(concat([Uint8Array.of(ED25519), this.#seed]));
+  }
+
+  getKeyScheme(): string {
+    return 'ED25519';
+  }
+
+  getPublicKey(): { toRawBytes(): Uint8Array } {
+    return { toRawBytes: () => this.#publicKey.slice() };
+  }
+
+  sign(bytes: Uint8Array): Promise<Uint8Array> {
+    return Promise.resolve(ed25519.sign(bytes, this.#seed));
+  }
+}

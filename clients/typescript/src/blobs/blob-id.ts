@@ -1,0 +1,33 @@
+import { toBlobId } from '../encoding/ids.js';
+
+type Wasm = typeof import('@mysten/walrus-wasm');
+
+let loading: Promise<Wasm> | undefined;
+
+/** Computes the id that a network with this many shards gives to the bytes. The first call loads the official encoder. */
+export async function computeBlobId(bytes: Uint8Array, shards: number, wasmUrl?: string | URL): Promise<string> {
+  loading ??= load(wasmUrl);
+  const encoder = new (await loading).BlobEncoder(shards);
+  let id: number[];
+  try {
+    [id] = encoder.compute_metadata(bytes) as [number[]];
+  } catch (cause) {
+    const advice = 'Publish large files as a collection, or set trustGateway.';
+    throw new RangeError(`Cannot compute the blob id of ${bytes.length} bytes (${String(cause)}). ${advice}`, { cause });
+  }
+  encoder.free();
+  return toBlobId(Uint8Array.from(id));
+}
+
+async function load(wasmUrl: string | URL | undefined): Promise<Wasm> {
+  try {
+    const wasm = await import('@mysten/walrus-wasm');
+    // In browsers it returns a promise, although its types for Node do not say so.
+    await Promise.resolve(wasm.default(wasmUrl === undefined ? undefined : { module_or_path: wasmUrl }));
+    return wasm;
+  } catch (cause) {
+    loading = undefined;
+    const advice = 'Serve @mysten/walrus-wasm/web/walrus_wasm_bg.wasm, and pass its address as wasmUrl.';
+    throw new Error(`Cannot load the WebAssembly that checks blob ids (${String(cause)}). ${advice}`, { cause });
+  }
+}

@@ -1,0 +1,28 @@
+// Sizes that follow from a network's number of shards (data plane 1, 2 and 9).
+
+export const MIN_SHARDS = 4;
+export const MAX_SHARDS = 1000;
+
+const MAX_SYMBOL_SIZE = 65_534;
+
+function sourceSymbols(shards: number): [primary: number, secondary: number] {
+  const faulty = Math.floor((shards - 1) / 3);
+  return [shards - 2 * faulty, shards - faulty];
+}
+
+export function maxBlobSize(shards: number): number {
+  const [primary, secondary] = sourceSymbols(shards);
+  return primary * secondary * MAX_SYMBOL_SIZE;
+}
+
+/** The space that a blob takes on all nodes together. */
+export function encodedLength(size: number, shards: number): number {
+  const [primary, secondary] = sourceSymbols(shards);
+  const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * primary * secondary));
+  return shards * ((primary + secondary) * symbolSize + 64 * shards + 32);
+}
+
+/** Storage is priced by started mebibytes. */
+export function storageUnits(length: bigint): bigint {
+  return (length + (1n << 20n) - 1n) >> 20n;
+}

@@ -1,0 +1,134 @@
+import { randomBytes, toHex, utf8 } from '../encoding/bytes.js';
+import { sha256Of } from '../encoding/hashes.js';
+import { afterPayment, WalrusError } from '../errors.js';
+import type { Network } from '../network.js';
+import type { CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
+import { type Content, inMemory, type Source, sourceOf } from './content.js';
+import { fileHeaders } from './file-headers.js';
+import { findType } from './file-types.js';
+import { maxBlobSize } from './geometry.js';
+import { PART_SIZE, type Receipt, Upload, type UploadOrder } from './upload.js';
+
+export interface StoreOptions extends CallOptions, LifetimeOptions, TrustOptions {
+  /** A public file name of up to 255 characters. For a file, the default is its own name; an empty string stores none. */
+  readonly name?: string | undefined;
+  /** A public media type. The default is that of the `Blob`, or of the name's extension; an empty string stores none. */
+  readonly contentType?: string | undefined;
+  /** If true, not even its owner can delete the blob before it expires. */
+  readonly permanent?: boolean | undefined;
+  /** 1 to 255 visible ASCII characters. Calls with the same key and content are paid for once. Retries within a call need no key. */
+  readonly idempotencyKey?: string | undefined;
+  /** Lets a later call with the same content and options resume an upload of more than 4 MiB. */
+  readonly journal?: Journal | undefined;
+  readonly onProgress?: ((progress: TransferProgress) => void) | undefined;
+}
+
+/** A stored copy of a blob. */
+export interface WalrusBlob {
+  /** The id to read it by. Equal content has the same id. */
+  readonly blobId: string;
+  /** This copy's record on the ledger. Undefined if a permanent copy already lasts as long, so that nothing had to be stored. */
+  readonly objectId: string | undefined;
+  readonly size: number;
+  /** It expires when this epoch begins. */
+  readonly endEpoch: number;
+  /** The network keeps it at least until this time. */
+  readonly expiresOn: Date;
+}
+
+export function randomKey(): string {
+  return toHex(randomBytes(16));
+}
+
+export async function storeBlob(network: Network, content: Content, options: StoreOptions): Promise<WalrusBlob> {
+  const { signal, permanent = false } = options;
+  if (options.idempotencyKey !== undefined && !/^[!-~]{1,255}$/.test(options.idempotencyKey)) {
+    throw new TypeError('An idempotencyKey has 1 to 255 visible ASCII characters.');
+  }
+  const source = sourceOf(content, 'The content');
+  const headers = headersOf(content, options);
+  const { calendar, shards } = await network.getState(signal);
+  const epochs = calendar.epochsOf(options);
+  requireFit(source.size, shards);
+
+  const note = await openNote(source, [network.address, headers, permanent, options.epochs, options.expiresOn], options);
+  const idempotencyKey = options.idempotencyKey ?? note?.idempotencyKey ?? randomKey();
+  // An owner and a name need an object of their own, even where a permanent copy exists.
+  const force = network.address !== undefined || Object.keys(headers).length > 0;
+  try {
+    const receipt = await uploadChecked(network, source, network.trusts(options), {
+      query: { epochs, permanent, force, send_object_to: network.address },
+      headers,
+      idempotencyKey,
+      signal,
+      uploadId: note?.uploadId,
+      onStart: (uploadId) => note?.save(idempotencyKey, uploadId),
+      onProgress: (bytes) => options.onProgress?.({ bytes, totalBytes: source.size }),
+    });
+    // A repeated store keeps the end that its first call paid for, perhaps in an earlier epoch.
+    const isRepeat = options.idempotencyKey !== undefined || note?.uploadId !== undefined;
+    await afterPayment(() => confirm(network, receipt, permanent, calendar.epoch + (isRepeat ? 1 : epochs), signal));
+    await note?.forget();
+    const { blobId, objectId, endEpoch } = receipt;
+    return { blobId, objectId, size: source.size, endEpoch, expiresOn: calendar.startOf(endEpoch) };
+  } catch (error) {
+    if (error instanceof WalrusError) error.idempotencyKey = idempotencyKey;
+    throw error;
+  }
+}
+
+/** Uploads, and requires that the gateway reports the content's own id. That is computed first, so that a failure costs nothing. */
+export async function uploadChecked(
+  network: Network,
+  source: Source,
+  isTrusted: boolean,
+  order: Omit<UploadOrder, 'tokens'>,
+): Promise<Receipt> {
+  const upload = (content: Source) => new Upload(network.gateway, content, { ...order, tokens: network.options.uploadTokens }).run();
+  if (isTrusted) return upload(source);
+  const bytes = await source.read(0, source.size);
+  const blobId = await network.computeBlobId(bytes, order.signal);
+  const receipt = await upload(inMemory(bytes));
+  if (receipt.blobId === blobId) return receipt;
+  const error = new WalrusError('VerificationFailed', `The gateway reports blob ${receipt.blobId}, but the content is blob ${blobId}.`);
+  error.mayHavePaid = true;
+  throw error;
+}
+
+function requireFit(size: number, shards: number): void {
+  if (size <= maxBlobSize(shards)) return;
+  const limit = `A blob of this network has at most ${maxBlobSize(shards)} bytes, not ${size}.`;
+  throw new WalrusError('Refused', `${limit} Publish larger files as a collection.`);
+}
+
+function headersOf(content: Content, options: StoreOptions): Record<string, string> {
+  const name = options.name ?? (typeof content === 'object' && 'name' in content ? content.name : undefined);
+  const ownType = content instanceof Blob ? content.type : '';
+  return fileHeaders(name, options.contentType ?? (ownType || findType(name ?? '')));
+}
+
+function confirm(network: Network, receipt: Receipt, permanent: boolean, minEnd: number, signal: AbortSignal | undefined): Promise<void> {
+  const { blobId, objectId, endEpoch } = receipt;
+  return network.confirm(blobId, 'stored as requested', signal, (proven) => {
+    const provenEnd = permanent || objectId === undefined ? proven.permanentEndEpoch : proven.deletable.get(objectId);
+    return endEpoch >= minEnd && (provenEnd ?? 0) >= endEpoch;
+  });
+}
+
+/** The journal's note of a resumable upload. Its key covers content and options, so that only the same store resumes it. */
+async function openNote(source: Source, settings: unknown[], { journal, idempotencyKey, signal }: StoreOptions) {
+  if (journal === undefined || source.size <= PART_SIZE) return undefined;
+  const parts = [JSON.stringify([settings, idempotencyKey])];
+  for (let offset = 0; offset < source.size; offset += PART_SIZE) {
+    signal?.throwIfAborted();
+    parts.push(await sha256Of(await source.read(offset, Math.min(PART_SIZE, source.size - offset))));
+  }
+  const key = `upload/${await sha256Of(utf8(parts.join('')))}`;
+  const [notedKey, uploadId] = (await journal.get(key))?.split(' ') ?? [];
+  return {
+    idempotencyKey: notedKey,
+    uploadId,
+    save: (usedKey: string, startedId: string) => journal.set(key, `${usedKey} ${startedId}`),
+    forget: () => journal.delete(key),
+  };
+}

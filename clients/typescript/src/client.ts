@@ -1,0 +1,60 @@
+import { WalrusAccountClient } from './account/account-client.js';
+import type { Content } from './blobs/content.js';
+import { readBlob } from './blobs/read.js';
+import { type StoreOptions, storeBlob, type WalrusBlob } from './blobs/store.js';
+import { WalrusCollectionClient } from './collections/collection-client.js';
+import type { Bytes } from './encoding/bytes.js';
+import { requireBlobId } from './encoding/ids.js';
+import { findLifetime, type Lifetime } from './lifetime.js';
+import { Network } from './network.js';
+import type { CallOptions, ReadOptions, TrustOptions, WalrusClientOptions } from './options.js';
+import { WalrusSiteClient } from './sites/site-client.js';
+import { collect, openStream, rangeOf } from './streams.js';
+
+/** Stores and reads through a gateway, and checks what it sends. One client serves a whole program. */
+export class WalrusClient {
+  readonly collections: WalrusCollectionClient;
+  readonly sites: WalrusSiteClient;
+  readonly #network: Network;
+
+  constructor(gateway: string | URL, options: WalrusClientOptions = {}) {
+    this.#network = new Network(gateway, options);
+    this.collections = new WalrusCollectionClient(this.#network);
+    this.sites = new WalrusSiteClient(this.#network);
+  }
+
+  /** Extends, deletes and keeps the account's blobs. Throws if the options have no account. */
+  get account(): WalrusAccountClient {
+    return new WalrusAccountClient(this.#network);
+  }
+
+  /** The latest verified block of the ledger. Older proofs are refused. Zero without a trusted genesis. */
+  get verifiedHeight(): number {
+    return this.#network.verifiedHeight;
+  }
+
+  /** Stores a blob. Transient failures are retried under one idempotency key. */
+  store(content: Content, options: StoreOptions = {}): Promise<WalrusBlob> {
+    return storeBlob(this.#network, content, options);
+  }
+
+  /** Reads a blob, or a range of it, into memory. Unless the gateway is trusted, the whole blob is fetched to check its id. */
+  async read(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<Bytes> {
+    return collect(this.#reader(blobId, options)(options.signal));
+  }
+
+  /** Streams a blob, or a range of it. Unless the gateway is trusted, the whole blob is fetched first, to check its id. */
+  async openRead(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<ReadableStream<Bytes>> {
+    return openStream(this.#reader(blobId, options), options.signal);
+  }
+
+  /** How long a blob lasts. Undefined if it does not exist. */
+  async find(blobId: string, { signal }: CallOptions = {}): Promise<Lifetime | undefined> {
+    return findLifetime(this.#network, [requireBlobId(blobId)], signal);
+  }
+
+  #reader(blobId: string, options: ReadOptions & TrustOptions) {
+    const [id, range, isTrusted] = [requireBlobId(blobId), rangeOf(options), this.#network.trusts(options)];
+    return (signal: AbortSignal | undefined) => readBlob(this.#network, id, range, isTrusted, signal);
+  }
+}

@@ -1,0 +1,60 @@
+import { deleteCollection } from '../account/delete.js';
+import { type Expiry, type ExtendOptions, extendCollection } from '../account/extend.js';
+import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/keep.js';
+import { findLifetime, type Lifetime } from '../lifetime.js';
+import type { Network } from '../network.js';
+import type { BlobRef, CallOptions, TrustOptions } from '../options.js';
+import { WalrusCollection } from './collection.js';
+import type { CollectionFiles } from './files.js';
+import { type PublishedCollection, type PublishOptions, publish } from './publish.js';
+import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.js';
+
+/** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */
+export class WalrusCollectionClient {
+  readonly #network: Network;
+
+  /** @internal */
+  constructor(network: Network) {
+    this.#network = network;
+  }
+
+  /** Stores files of any number and size. Repeating an interrupted call pays for nothing twice. */
+  publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
+    return publish(this.#network, files, options);
+  }
+
+  /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. */
+  async open(collectionId: string, options: CallOptions & TrustOptions = {}): Promise<WalrusCollection> {
+    return new WalrusCollection(await ManifestReader.open(this.#network, collectionId, this.#network.trusts(options), options.signal));
+  }
+
+  /** How long its shortest blob lasts. Undefined if the collection does not exist, or a part of it has expired. */
+  async find(collectionId: string, { signal }: CallOptions = {}): Promise<Lifetime | undefined> {
+    const blobIds = await findBlobsOf(this.#network, collectionId, signal);
+    return blobIds && findLifetime(this.#network, blobIds, signal);
+  }
+
+  /** Pays for more epochs after the end of its shortest blob, or for those that it lacks to last until a time. */
+  extend(collectionId: string, options: ExtendOptions): Promise<Expiry> {
+    return extendCollection(this.#network, collectionId, options);
+  }
+
+  /** Shares and funds a permanent collection, so that every gateway renews it. Neither its blobs nor the funds can be taken back. */
+  async keep(collectionId: string, options: KeepOptions): Promise<Keeping> {
+    return keep(this.#network, await this.#getRefs(collectionId, options), options);
+  }
+
+  /** What {@link keep} would cost now, in FROST. */
+  async getKeepCost(collectionId: string, options: Omit<KeepOptions, 'maxCost'>): Promise<bigint> {
+    return (await planKeeping(this.#network, await this.#getRefs(collectionId, options), options)).cost;
+  }
+
+  /** Deletes the account's copies of its blobs, except those that the account's other collections list. */
+  delete(collectionId: string, { signal }: CallOptions = {}): Promise<void> {
+    return deleteCollection(this.#network, collectionId, signal);
+  }
+
+  async #getRefs(collectionId: string, { signal }: CallOptions): Promise<BlobRef[]> {
+    return (await getBlobsOf(this.#network, collectionId, signal)).map((blobId) => ({ blobId }));
+  }
+}

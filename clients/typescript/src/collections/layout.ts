@@ -1,0 +1,129 @@
+import { sha256 } from '@noble/hashes/sha2.js';
+import { itemAt, sum } from '../arrays.js';
+import { type Bytes, utf8 } from '../encoding/bytes.js';
+import { compareBlobIds } from '../encoding/ids.js';
+import { WalrusError } from '../errors.js';
+import type { HashedFile, Piece } from './files.js';
+import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE } from './manifest.js';
+import { type Pack, packOf, pieceInMemory, splitIntoPacks } from './packs.js';
+import { type ManifestFile, writePage } from './page.js';
+import { type EarlierVersion, findReusable } from './reuse.js';
+import { MAX_ROOT_SIZE, type Root, writeRoot } from './root.js';
+
+const MAX_PACK_SIZE = 16 << 20;
+const MAX_INLINE_SIZE = 256 << 10;
+const PAGE_WEIGHT = 128 << 10;
+const CHUNKS_FOR_NEW_PAGE = 1024;
+
+/** Stores packs, and returns their blob ids in the same order. */
+export type StorePacks = (packs: readonly Pack[]) => Promise<string[]>;
+
+export function chunkSizeOf(maxBlobSize: number): number {
+  return Math.min(MAX_CHUNK_SIZE, maxBlobSize);
+}
+
+/** Lays out sorted files as collections 2 says, has the packs stored, and returns the root. */
+export async function layOut(
+  files: readonly HashedFile[],
+  maxBlobSize: number,
+  earlier: EarlierVersion | undefined,
+  store: StorePacks,
+): Promise<{ root: Root; bytes: Bytes }> {
+  const needed = new Map<string, Piece>();
+  for (const piece of files.flatMap((file) => file.pieces)) if (!needed.has(piece.sha256)) needed.set(piece.sha256, piece);
+  const places = new Places(Math.min(MAX_PACK_SIZE, maxBlobSize), store);
+  if (earlier) places.reuse(findReusable(needed, earlier), earlier.root.blobs);
+  await places.pack([...needed.values()]);
+
+  const placed = files.map(({ pieces, ...file }) => ({ ...file, chunks: pieces.map((piece) => places.get(piece)) }));
+  const pages = await Promise.all(splitIntoPages(placed).map((page) => toPage(page, chunkSizeOf(maxBlobSize))));
+  const newPages = pages.map((page) => page.piece).filter((piece) => !places.has(piece));
+  if (sum(newPages, (piece) => piece.length) > MAX_INLINE_SIZE) await places.pack(newPages);
+
+  const root: Root = {
+    fileCount: files.length,
+    size: sum(files, (file) => file.size),
+    blobs: places.blobsOf([...needed.values(), ...pages.map((page) => page.piece)]),
+    pages: pages.map(({ firstPath, piece, bytes }) => ({ firstPath, content: places.has(piece) ? places.get(piece) : bytes })),
+  };
+  const bytes = writeRoot(root);
+  if (bytes.length <= Math.min(MAX_ROOT_SIZE, maxBlobSize)) return { root, bytes };
+  throw new WalrusError('Refused', `One root cannot list ${root.blobs.size} blobs and ${pages.length} pages. Split the folder.`);
+}
+
+/** Step 4. Because the paths decide where pages end, a changed file changes one page. */
+export function splitIntoPages(files: readonly ManifestFile[]): ManifestFile[][] {
+  const pages: ManifestFile[][] = [];
+  let open: ManifestFile[] | undefined;
+  let weight = 0;
+  for (const file of files) {
+    if (!open || file.chunks.length > CHUNKS_FOR_NEW_PAGE) {
+      open = [];
+      weight = 0;
+      pages.push(open);
+    }
+    open.push(file);
+    const path = utf8(file.path);
+    weight += 128 + path.length + file.contentType.length + 80 * file.chunks.length;
+    if (sha256(path)[0] === 0 || weight >= PAGE_WEIGHT) open = undefined;
+  }
+  return pages;
+}
+
+async function toPage(files: readonly ManifestFile[], limit: number) {
+  const bytes = writePage(files);
+  // A file of so many chunks is the first of its page.
+  const firstPath = itemAt(files, 0).path;
+  if (bytes.length > limit) throw new WalrusError('Refused', `File ${JSON.stringify(firstPath)} is too large for a collection. Split it.`);
+  return { firstPath, bytes, piece: await pieceInMemory(bytes) };
+}
+
+/** Where chunks and pages are stored, by their hashes. */
+class Places {
+  readonly #chunks = new Map<string, Chunk>();
+  readonly #blobs = new Map<string, ListedBlob>();
+  readonly #packSize: number;
+  readonly #store: StorePacks;
+
+  constructor(packSize: number, store: StorePacks) {
+    this.#packSize = packSize;
+    this.#store = store;
+  }
+
+  has(piece: Piece): boolean {
+    return this.#chunks.has(piece.sha256);
+  }
+
+  get(piece: Piece): Chunk {
+    const chunk = this.#chunks.get(piece.sha256);
+    if (!chunk) throw new RangeError(`Chunk ${piece.sha256} has no place.`);
+    return chunk;
+  }
+
+  reuse(chunks: readonly Chunk[], blobs: ReadonlyMap<string, ListedBlob>): void {
+    for (const chunk of chunks) if (!this.#chunks.has(chunk.sha256)) this.#chunks.set(chunk.sha256, chunk);
+    for (const [blobId, blob] of blobs) this.#blobs.set(blobId, blob);
+  }
+
+  /** Stores the pieces that have no place yet. */
+  async pack(pieces: readonly Piece[]): Promise<void> {
+    const unplaced = pieces.filter((piece) => !this.has(piece));
+    const packs = splitIntoPacks(unplaced, this.#packSize);
+    const blobIds = await this.#store(await Promise.all(packs.map(packOf)));
+    for (const [index, pack] of packs.entries()) {
+      const blobId = itemAt(blobIds, index);
+      let offset = 0;
+      for (const { length, sha256: hash } of pack) {
+        this.#chunks.set(hash, { blobId, offset, length, sha256: hash });
+        offset += length;
+      }
+      this.#blobs.set(blobId, { blobId, size: offset });
+    }
+  }
+
+  /** The blobs that hold any of these pieces, by ascending id. */
+  blobsOf(pieces: readonly Piece[]): Map<string, ListedBlob> {
+    const used = new Set(pieces.map((piece) => this.#chunks.get(piece.sha256)?.blobId));
+    return new Map([...this.#blobs].filter(([blobId]) => used.has(blobId)).sort(([a], [b]) => compareBlobIds(a, b)));
+  }
+}

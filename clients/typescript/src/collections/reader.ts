@@ -1,0 +1,108 @@
+import { itemAt, sum } from '../arrays.js';
+import { download } from '../blobs/download.js';
+import { requireBlob } from '../blobs/read.js';
+import { type Bytes, concat } from '../encoding/bytes.js';
+import { sha256Of } from '../encoding/hashes.js';
+import { requireBlobId } from '../encoding/ids.js';
+import { demand, hasCode, parsing, WalrusError } from '../errors.js';
+import type { Gateway } from '../gateway/gateway.js';
+import type { Network } from '../network.js';
+import { collect } from '../streams.js';
+import type { Chunk } from './manifest.js';
+import { type ManifestFile, parsePage } from './page.js';
+import { comparePaths } from './paths.js';
+import { findPage, MAX_ROOT_SIZE, parseRoot, type Root } from './root.js';
+
+const CACHED_PAGES = 16;
+
+/** Reads a collection's manifest and chunks through the routes for blobs, and checks each against the level above. */
+export class ManifestReader {
+  readonly collectionId: string;
+  readonly root: Root;
+  readonly #gateway: Gateway;
+  readonly #pages = new Map<number, ManifestFile[]>();
+
+  private constructor(gateway: Gateway, collectionId: string, root: Root) {
+    this.#gateway = gateway;
+    this.collectionId = collectionId;
+    this.root = root;
+  }
+
+  static async open(network: Network, collectionId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<ManifestReader> {
+    const parts: Bytes[] = [];
+    for await (const part of download(network.gateway, requireBlobId(collectionId), { start: 0, end: MAX_ROOT_SIZE + 1 }, signal)) {
+      parts.push(part);
+    }
+    const bytes = concat(parts);
+    // A longer blob has been cut, and is no root whatever its id.
+    if (!isTrusted && bytes.length <= MAX_ROOT_SIZE) await requireBlob(network, collectionId, bytes, signal);
+    const root = parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
+    return new ManifestReader(network.gateway, collectionId, root);
+  }
+
+  async findFile(path: string, signal: AbortSignal | undefined): Promise<ManifestFile | undefined> {
+    const index = findPage(this.root, path);
+    return index < 0 ? undefined : (await this.#getPage(index, signal)).find((file) => file.path === path);
+  }
+
+  /** The files whose paths start with the prefix. Without a prefix, they must add up to the root's totals. */
+  async *listFiles(prefix: string, signal: AbortSignal | undefined): AsyncGenerator<ManifestFile, void> {
+    const { pages, fileCount, size } = this.root;
+    const left = { files: fileCount, bytes: size };
+    for (let index = Math.max(findPage(this.root, prefix), 0); index < pages.length; index++) {
+      const { firstPath } = itemAt(pages, index);
+      if (comparePaths(firstPath, prefix) > 0 && !firstPath.startsWith(prefix)) return;
+      const files = await this.#getPage(index, signal);
+      left.files -= files.length;
+      left.bytes -= sum(files, (file) => file.size);
+      this.check(() => demand(left.files >= 0 && left.bytes >= 0, 'its pages have more files or bytes than its root says'));
+      yield* files.filter((file) => file.path.startsWith(prefix));
+    }
+    this.check(() => demand(prefix !== '' || left.files + left.bytes === 0, 'its pages have fewer files or bytes than its root says'));
+  }
+
+  async readChunk({ blobId, offset, length, sha256 }: Chunk, signal: AbortSignal | undefined): Promise<Bytes> {
+    const bytes = await collect(download(this.#gateway, blobId, { start: offset, end: offset + length }, signal));
+    if (bytes.length === length && (await sha256Of(bytes)) === sha256) return bytes;
+    const place = `Bytes ${offset} to ${offset + length} of blob ${blobId}`;
+    throw new WalrusError('VerificationFailed', `${place} do not have the SHA-256 that collection ${this.collectionId} lists.`);
+  }
+
+  /** Names this collection in the error for a broken rule. */
+  check<T>(parse: () => T): T {
+    return parsing('InvalidCollection', `Collection ${this.collectionId}`, parse);
+  }
+
+  async #getPage(index: number, signal: AbortSignal | undefined): Promise<ManifestFile[]> {
+    signal?.throwIfAborted();
+    const files = this.#pages.get(index) ?? (await this.#readPage(index, signal));
+    // A map keeps the order of insertion, so its first key was used least recently.
+    this.#pages.delete(index);
+    this.#pages.set(index, files);
+    if (this.#pages.size > CACHED_PAGES) this.#pages.delete(itemAt([...this.#pages.keys()], 0));
+    return files;
+  }
+
+  async #readPage(index: number, signal: AbortSignal | undefined): Promise<ManifestFile[]> {
+    const { content } = itemAt(this.root.pages, index);
+    const bytes = content instanceof Uint8Array ? content : await this.readChunk(content, signal);
+    return this.check(() => parsePage(bytes, this.root, index));
+  }
+}
+
+/** Every blob that a collection needs, with the root last. */
+export async function getBlobsOf(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<string[]> {
+  const { root } = await ManifestReader.open(network, collectionId, network.trusts({}), signal);
+  return [...root.blobs.keys(), collectionId];
+}
+
+/** The same, or undefined if the root does not exist. */
+export async function findBlobsOf(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<string[] | undefined> {
+  try {
+    return await getBlobsOf(network, collectionId, signal);
+  } catch (error) {
+    if (!hasCode(error, 'NotFound')) throw error;
+    await network.confirm(collectionId, 'missing', signal, (proven) => proven.status !== 'certified');
+    return undefined;
+  }
+}

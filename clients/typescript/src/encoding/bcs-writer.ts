@@ -1,0 +1,81 @@
+import { type Bytes, fromHex, utf8 } from './bytes.js';
+import { fromBlobId, fromObjectId } from './ids.js';
+
+/** Writes BCS. A number that does not fit its type is refused, not cut. */
+export class BcsWriter {
+  #buffer = new Uint8Array(256);
+  #length = 0;
+
+  fixed(bytes: ArrayLike<number>): this {
+    if (this.#length + bytes.length > this.#buffer.length) {
+      const larger = new Uint8Array(2 * (this.#length + bytes.length));
+      larger.set(this.#buffer);
+      this.#buffer = larger;
+    }
+    this.#buffer.set(bytes, this.#length);
+    this.#length += bytes.length;
+    return this;
+  }
+
+  u8(value: number): this {
+    return this.#integer(value, 1);
+  }
+
+  u16(value: number): this {
+    return this.#integer(value, 2);
+  }
+
+  u32(value: number): this {
+    return this.#integer(value, 4);
+  }
+
+  u64(value: number | bigint): this {
+    return this.#integer(value, 8);
+  }
+
+  uleb(value: number): this {
+    return value < 128 ? this.u8(value) : this.u8((value & 127) | 128).uleb(value >>> 7);
+  }
+
+  bool(value: boolean): this {
+    return this.u8(value ? 1 : 0);
+  }
+
+  bytes(bytes: Uint8Array): this {
+    return this.uleb(bytes.length).fixed(bytes);
+  }
+
+  string(text: string): this {
+    return this.bytes(utf8(text));
+  }
+
+  hash(hex: string): this {
+    return this.fixed(fromHex(hex));
+  }
+
+  blobId(id: string): this {
+    return this.fixed(fromBlobId(id));
+  }
+
+  objectId(id: string): this {
+    return this.fixed(fromObjectId(id));
+  }
+
+  vector<T>(items: readonly T[], write: (item: T) => unknown): this {
+    this.uleb(items.length);
+    for (const item of items) write(item);
+    return this;
+  }
+
+  toBytes(): Bytes {
+    return this.#buffer.slice(0, this.#length);
+  }
+
+  #integer(value: number | bigint, width: number): this {
+    let rest = BigInt(value);
+    const bytes: number[] = [];
+    for (; bytes.length < width; rest >>= 8n) bytes.push(Number(rest & 255n));
+    if (rest !== 0n) throw new RangeError(`${value} does not fit an unsigned integer of ${8 * width} bits.`);
+    return this.fixed(bytes);
+  }
+}

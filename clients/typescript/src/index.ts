@@ -1,0 +1,17 @@
+export { WalrusAccount } from './account/account.js';
+export type { WalrusAccountClient } from './account/account-client.js';
+export type { Expiry, ExtendOptions } from './account/extend.js';
+export type { Keeping, KeepOptions } from './account/keep.js';
+export type { Content, ContentSource } from './blobs/content.js';
+export type { StoreOptions, WalrusBlob } from './blobs/store.js';
+export { WalrusClient } from './client.js';
+export type { ListOptions, WalrusCollection } from './collections/collection.js';
+export type { WalrusCollectionClient } from './collections/collection-client.js';
+export type { CollectionFile, CollectionFiles } from './collections/files.js';
+export type { CollectionEntry } from './collections/page.js';
+export type { PublishedCollection, PublishOptions, PublishProgress } from './collections/publish.js';
+export { WalrusError, type WalrusErrorCode } from './errors.js';
+export type { Lifetime } from './lifetime.js';
+export type * from './options.js';
+export type { WalrusSite } from './sites/site.js';
+export type { CreateSiteOptions, WalrusSiteClient } from './sites/site-client.js';

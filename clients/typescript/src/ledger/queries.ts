@@ -1,0 +1,132 @@
+// What a gateway says of the ledger. No proof covers any of it.
+
+import { batches } from '../arrays.js';
+import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.js';
+import * as json from '../encoding/json.js';
+import { demand, WalrusError } from '../errors.js';
+import type { Gateway } from '../gateway/gateway.js';
+
+const HOLDINGS_PER_REQUEST = 100;
+
+const infoFields = json.record({
+  networkId: json.objectId,
+  epoch: json.count,
+  epochStart: json.optional(json.time),
+  epochDurationMs: json.count,
+  maxEpochsAhead: json.count,
+  nShards: json.count,
+  prices: json.record({ storagePricePerUnit: json.amount }),
+  head: json.record({ time: json.time }),
+});
+
+export function getInfo(gateway: Gateway, signal: AbortSignal | undefined): Promise<ReturnType<typeof infoFields>> {
+  const shape: typeof infoFields = (value, name) => {
+    const info = infoFields(value, name);
+    demand(info.nShards >= MIN_SHARDS && info.nShards <= MAX_SHARDS, `no network has ${info.nShards} shards`);
+    demand(info.epochDurationMs > 0 && info.maxEpochsAhead > 0, 'the network has no epochs');
+    return info;
+  };
+  return gateway.get('v1/ledger/info', {}, shape, signal);
+}
+
+const account = json.record({ balance: json.amount, nonce: json.count });
+
+/** Undefined if nothing was ever sent to the account. */
+export async function findAccount(gateway: Gateway, address: string, minHeight: number, signal: AbortSignal | undefined) {
+  try {
+    return await gateway.get(`v1/ledger/accounts/${address}`, { limit: 1, minHeight }, account, signal);
+  } catch (error) {
+    if (error instanceof WalrusError && error.reason === 'ACCOUNT_NOT_FOUND') return undefined;
+    throw error;
+  }
+}
+
+const attributes: json.Shape<Map<string, string>> = (value, name) =>
+  new Map([...json.members(value ?? {}, name)].map(([key, text]) => [key, json.text(text, 'an attribute')]));
+
+const blobObject = json.record({
+  id: json.objectId,
+  blobId: json.blobId,
+  certifiedEpoch: json.optional(json.count),
+  deletable: json.flag,
+  storage: json.record({ endEpoch: json.count, storageSize: json.amount }),
+  attributes,
+});
+
+export type BlobObject = ReturnType<typeof blobObject>;
+
+/** A blob object, or the one that a shared blob wraps. */
+export function getBlobObject(gateway: Gateway, objectId: string, signal: AbortSignal | undefined): Promise<BlobObject> {
+  const shape: json.Shape<BlobObject> = (value, name) => {
+    const fields = json.members(value, name);
+    if (fields.get('type') === 'sharedBlob') return blobObject(fields.get('blob'), 'blob');
+    if (fields.get('type') === 'blob') return blobObject(value, name);
+    throw new WalrusError('NotFound', `Object ${objectId} is not a blob.`);
+  };
+  return gateway.get(`v1/ledger/objects/${objectId}`, {}, shape, signal);
+}
+
+const objectPage = json.record({ objects: json.list(blobObject), after: json.optional(json.objectId) });
+
+export async function* listOwned(
+  gateway: Gateway,
+  kind: 'collections' | 'sites',
+  owner: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<BlobObject, void> {
+  let after: string | undefined;
+  do {
+    const page = await gateway.get(`v1/${kind}`, { owner, after }, objectPage, signal);
+    if (page.after !== undefined && page.after === after) throw new WalrusError('VerificationFailed', "The gateway's list does not end.");
+    yield* page.objects;
+    after = page.after;
+  } while (after !== undefined);
+}
+
+const holding = json.record({
+  blobId: json.blobId,
+  endEpoch: json.optional(json.count),
+  permanentEndEpoch: json.optional(json.count),
+  owned: json.optional(
+    json.list(json.record({ objectId: json.objectId, endEpoch: json.count, deletable: json.flag, contentType: json.optional(json.text) })),
+  ),
+  kept: json.optional(json.record({ objectId: json.objectId, endEpoch: json.count, funds: json.amount, fundedUntilEpoch: json.count })),
+});
+
+const holdings = json.record({ renewalFee: json.amount, blobs: json.list(holding) });
+
+/** Who holds a blob, and for how long. */
+export type Holding = ReturnType<typeof holding> & { readonly renewalFee: bigint };
+export type OwnedCopy = NonNullable<Holding['owned']>[number];
+
+/** Returns one holding for each blob, in the same order. */
+export async function getHoldings(
+  gateway: Gateway,
+  blobIds: readonly string[],
+  owner: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<Holding[]> {
+  const all: Holding[] = [];
+  for (const batch of batches(blobIds, HOLDINGS_PER_REQUEST)) {
+    const { blobs, renewalFee } = await gateway.get('v1/holdings', { blobs: [...new Set(batch)].join(','), owner }, holdings, signal);
+    for (const blobId of batch) {
+      const found = blobs.find((blob) => blob.blobId === blobId);
+      if (!found) throw new WalrusError('VerificationFailed', `The gateway was asked who holds blob ${blobId}, but left it out.`);
+      all.push({ ...found, renewalFee });
+    }
+  }
+  return all;
+}
+
+const origin = json.record({ url: json.text });
+
+/** The best address of a collection or site at this gateway. */
+export async function getUrl(gateway: Gateway, id: string, signal: AbortSignal | undefined): Promise<string> {
+  const shape: json.Shape<string> = (value, name) => {
+    const { url } = origin(value, name);
+    // Applications put it into links, where another scheme could run a script.
+    demand(/^https?:\/\//.test(url) && URL.canParse(url), 'url is not an HTTP address');
+    return url;
+  };
+  return gateway.get(`v1/origins/${id}`, {}, shape, signal);
+}

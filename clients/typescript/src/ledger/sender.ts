@@ -1,0 +1,112 @@
+import { batches } from '../arrays.js';
+import { BcsReader } from '../encoding/bcs-reader.js';
+import { type Bytes, toHex } from '../encoding/bytes.js';
+import { demand, parsing, WalrusError } from '../errors.js';
+import type { Network } from '../network.js';
+import type { Signer } from '../options.js';
+import { addressOf } from './ids.js';
+import { findAccount } from './queries.js';
+import { MAX_COMMANDS, Transaction } from './transaction.js';
+
+const MAX_EFFECTS_BYTES = 4 << 20;
+const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };
+
+// Clients that share a signer take turns, because each transaction needs the next nonce.
+const turns = new WeakMap<Signer, Promise<unknown>>();
+
+/** Signs an account's transactions, and has the gateway order them. */
+export class Sender {
+  readonly address: string;
+  readonly #network: Network;
+  readonly #signer: Signer;
+  #height = 0;
+
+  constructor(network: Network, signer: Signer) {
+    this.address = addressOf(signer);
+    this.#network = network;
+    this.#signer = signer;
+  }
+
+  async getBalance(signal: AbortSignal | undefined): Promise<bigint> {
+    return (await findAccount(this.#network.gateway, this.address, this.#height, signal))?.balance ?? 0n;
+  }
+
+  /** Returns the transaction's digest once it has succeeded. */
+  submit(transaction: Transaction, signal: AbortSignal | undefined): Promise<Uint8Array> {
+    const previous = turns.get(this.#signer) ?? Promise.resolve();
+    const turn = previous.then(() => this.#signAndSend(transaction, signal));
+    turns.set(
+      this.#signer,
+      Promise.allSettled([turn]).then(() => undefined),
+    );
+    return turn;
+  }
+
+  /** Submits the commands of all items in order, in as few transactions as possible. An item adds at most `commandsEach`. */
+  async submitEach<T>(
+    items: readonly T[],
+    commandsEach: number,
+    add: (transaction: Transaction, item: T) => void,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    for (const [index, batch] of batches(items, Math.floor(MAX_COMMANDS / commandsEach)).entries()) {
+      const transaction = new Transaction();
+      for (const item of batch) add(transaction, item);
+      try {
+        await this.submit(transaction, signal);
+      } catch (error) {
+        if (error instanceof WalrusError) error.mayHavePaid ||= index > 0;
+        throw error;
+      }
+    }
+  }
+
+  async #signAndSend(transaction: Transaction, signal: AbortSignal | undefined): Promise<Uint8Array> {
+    const { gateway, options } = this.#network;
+    for (let attempt = 1; ; attempt++) {
+      const { networkId, calendar } = await this.#network.getState(signal);
+      const account = await findAccount(gateway, this.address, this.#height, signal);
+      if (!account?.balance) {
+        const advice = 'On a development network, `walrus get-wal` supplies some.';
+        throw new WalrusError('Refused', `Account ${this.address} has no WAL. ${advice}`, { reason: 'EInsufficientBalance' });
+      }
+      const header = { networkId, sender: this.address, nonce: account.nonce, expiryEpoch: calendar.epoch + 1, maxFee: options.maxFee };
+      const { digest, bytes } = await transaction.sign(header, this.#signer);
+      try {
+        await this.#send(bytes, digest, signal);
+        return digest;
+      } catch (error) {
+        // Another process used the nonce, so the transaction is in no block and can be signed again.
+        const isOvertaken = error instanceof WalrusError && error.reason === 'EWrongNonce' && !error.mayHavePaid;
+        if (!isOvertaken || attempt >= gateway.maxAttempts) throw error;
+      }
+    }
+  }
+
+  /** Retries repeat the same bytes, which the ledger applies once. */
+  async #send(body: Bytes, digest: Uint8Array, signal: AbortSignal | undefined): Promise<void> {
+    const { gateway, options } = this.#network;
+    let sent = 0;
+    try {
+      const effects = await gateway.retries(signal).run(async () => {
+        sent++;
+        return (await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal })).bytes(MAX_EFFECTS_BYTES);
+      });
+      const { height, reason } = parsing('VerificationFailed', "The gateway's answer", () => readOutcome(effects, digest));
+      this.#height = Math.max(this.#height, height);
+      if (reason !== undefined) throw new WalrusError('Refused', `The ledger aborted the transaction: ${reason}.`, { reason });
+    } catch (error) {
+      // An aborted transaction pays its fee, and an untrusted gateway may deny one that it has ordered.
+      if (error instanceof WalrusError) {
+        error.mayHavePaid = options.trustedGenesis !== undefined || sent > 1 || error.code !== 'Refused' || error.status === undefined;
+      }
+      throw error;
+    }
+  }
+}
+
+function readOutcome(effects: Uint8Array, digest: Uint8Array): { height: number; reason: string | undefined } {
+  const reader = new BcsReader(effects);
+  demand(reader.hash() === toHex(digest), 'it is about another transaction');
+  return { height: reader.u53(), reason: reader.option(() => reader.string()) };
+}

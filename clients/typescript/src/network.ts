@@ -1,0 +1,107 @@
+import { computeBlobId } from './blobs/blob-id.js';
+import { toBlobId } from './encoding/ids.js';
+import { requireInteger, WalrusError } from './errors.js';
+import { Gateway } from './gateway/gateway.js';
+import { Calendar } from './ledger/calendar.js';
+import { getInfo } from './ledger/queries.js';
+import { Sender } from './ledger/sender.js';
+import type { TrustOptions, WalrusClientOptions } from './options.js';
+import type { LightClient } from './proofs/light-client.js';
+import type { Availability } from './proofs/verify.js';
+
+// A proof about any blob also proves the ledger's epoch and time.
+const ANY_BLOB = toBlobId(new Uint8Array(32));
+
+export interface NetworkState {
+  readonly networkId: string;
+  readonly shards: number;
+  readonly calendar: Calendar;
+}
+
+/** The network as one client sees it: through its gateway, and through proofs if it has a genesis. */
+export class Network {
+  readonly options: WalrusClientOptions;
+  readonly gateway: Gateway;
+  readonly sender: Sender | undefined;
+  #light: LightClient | undefined;
+  #shards: number | undefined;
+
+  constructor(url: string | URL, options: WalrusClientOptions) {
+    if (options.trustGateway && options.trustedGenesis !== undefined)
+      throw new TypeError('Set only one of trustGateway and trustedGenesis.');
+    requireInteger('minHeight', options.minHeight ?? 0, 0);
+    requireInteger('maxProofAge', options.maxProofAge ?? 0, 0);
+    this.options = { ...options };
+    this.gateway = new Gateway(url, this.options);
+    this.sender = options.account && new Sender(this, options.account);
+  }
+
+  /** The account's address, if there is one. */
+  get address(): string | undefined {
+    return this.sender?.address;
+  }
+
+  get verifiedHeight(): number {
+    return this.#light?.height ?? this.options.minHeight ?? 0;
+  }
+
+  requireSender(): Sender {
+    if (!this.sender) throw new TypeError('This client has no account: set the option account.');
+    return this.sender;
+  }
+
+  /** Whether a call skips the checks of blob ids. */
+  trusts(call: TrustOptions): boolean {
+    return call.trustGateway ?? this.options.trustGateway ?? false;
+  }
+
+  async getState(signal: AbortSignal | undefined): Promise<NetworkState> {
+    const light = await this.#getLightClient();
+    if (light) {
+      const { networkId, shards, epochDuration, maxEpochs } = light.genesis;
+      const { epoch, time } = await light.prove(ANY_BLOB, signal);
+      // A proof does not say when its epoch began, so that epoch may end at once.
+      const now = time.getTime();
+      return { networkId, shards, calendar: new Calendar({ now, epoch, nextStart: now, epochDuration, maxEpochs }) };
+    }
+    const info = await getInfo(this.gateway, signal);
+    const { networkId, epoch, nShards: shards, epochDurationMs: epochDuration, maxEpochsAhead: maxEpochs } = info;
+    const now = info.head.time;
+    const nextStart = Math.max((info.epochStart ?? now) + epochDuration, now);
+    this.#shards = shards;
+    return { networkId, shards, calendar: new Calendar({ now, epoch, nextStart, epochDuration, maxEpochs }) };
+  }
+
+  async getShards(signal: AbortSignal | undefined): Promise<number> {
+    return (await this.#getLightClient())?.genesis.shards ?? this.#shards ?? (await this.getState(signal)).shards;
+  }
+
+  async computeBlobId(bytes: Uint8Array, signal: AbortSignal | undefined): Promise<string> {
+    return computeBlobId(bytes, await this.getShards(signal), this.options.wasmUrl);
+  }
+
+  /** What the ledger proves of a blob. Undefined without a genesis. */
+  async prove(blobId: string, signal: AbortSignal | undefined): Promise<Availability | undefined> {
+    return (await this.#getLightClient())?.prove(blobId, signal);
+  }
+
+  /** With a genesis, requires that the ledger proves what the gateway reported of a blob. */
+  async confirm(blobId: string, report: string, signal: AbortSignal | undefined, holds: (proven: Availability) => boolean): Promise<void> {
+    const proven = await this.prove(blobId, signal);
+    if (proven && !holds(proven)) {
+      throw new WalrusError(
+        'VerificationFailed',
+        `The gateway reports blob ${blobId} as ${report}, but the ledger's proof does not show it.`,
+      );
+    }
+  }
+
+  async #getLightClient(): Promise<LightClient | undefined> {
+    const genesis = this.options.trustedGenesis;
+    if (genesis !== undefined && !this.#light) {
+      const { LightClient } = await import('./proofs/light-client.js');
+      this.#light ??= new LightClient(this.gateway, genesis, this.options);
+    }
+    return this.#light;
+  }
+}

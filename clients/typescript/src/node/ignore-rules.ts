@@ -1,0 +1,43 @@
+interface Rule {
+  readonly pattern: RegExp;
+  readonly isNegated: boolean;
+  readonly needsFolder: boolean;
+}
+
+// An escaped letter, a class of letters, or any other letter.
+const TOKEN = /\\(.)|\[([!^]?)([^\]]+)\]|./gsu;
+
+/** Compiles lines in the syntax of `.gitignore`. The last one that matches a path decides. */
+export function ignoreRules(lines: readonly string[]): (path: string, isFolder: boolean) => boolean {
+  const rules = lines.flatMap(parseRule);
+  return (path, isFolder) =>
+    rules.findLast((rule) => (isFolder || !rule.needsFolder) && rule.pattern.test(`/${path}`))?.isNegated === false;
+}
+
+function parseRule(line: string): Rule[] {
+  const text = line.replace(/\r$/, '').replace(/(?<!\\) +$/, '');
+  const isNegated = text.startsWith('!');
+  const glob = isNegated ? text.slice(1) : text;
+  const names = glob.split('/').filter((name) => name !== '');
+  if (names.length === 0 || text.startsWith('#')) return [];
+  // Only a slash before the end ties a pattern to the top.
+  const start = /\/[^/]/.test(glob) ? '^' : '';
+  const parts = names.map((name, index) => (name !== '**' ? `/${toExpression(name)}` : index < names.length - 1 ? '(/.*)?' : '/.*'));
+  try {
+    return [{ pattern: new RegExp(`${start}${parts.join('')}$`, 'su'), isNegated, needsFolder: glob.endsWith('/') }];
+  } catch (cause) {
+    throw new TypeError(`Invalid ignore rule ${JSON.stringify(line)}: a range of letters is out of order.`, { cause });
+  }
+}
+
+function toExpression(name: string): string {
+  return name.replace(TOKEN, (token, escaped?: string, negation?: string, letters?: string) => {
+    if (letters !== undefined) return `(?!/)[${negation ? '^' : ''}${letters.replace(/[^-]/gsu, literal)}]`;
+    if (token === '*') return '[^/]*';
+    return token === '?' ? '[^/]' : literal(escaped ?? token);
+  });
+}
+
+function literal(letter: string): string {
+  return `\\u{${letter.codePointAt(0)?.toString(16)}}`;
+}

@@ -1,0 +1,97 @@
+import { encodedLength } from '../blobs/geometry.js';
+import { getBlobsOf } from '../collections/reader.js';
+import { randomBytes } from '../encoding/bytes.js';
+import { requireObjectId } from '../encoding/ids.js';
+import { afterPayment, WalrusError } from '../errors.js';
+import { deriveBlobId, deriveObjectId } from '../ledger/ids.js';
+import { getBlobObject, getUrl, listOwned } from '../ledger/queries.js';
+import { Transaction } from '../ledger/transaction.js';
+import type { Network } from '../network.js';
+import type { CallOptions } from '../options.js';
+import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.js';
+
+export interface CreateSiteOptions extends CallOptions {
+  /** The owner's name for it: 1 to 63 lowercase letters, digits and inner hyphens. */
+  readonly name?: string | undefined;
+}
+
+/** Gives collections a stable name. All but `get` need an account. No proof covers sites: they are the gateway's word. */
+export class WalrusSiteClient {
+  readonly #network: Network;
+
+  /** @internal */
+  constructor(network: Network) {
+    this.#network = network;
+  }
+
+  async create(collectionId: string, { name, signal }: CreateSiteOptions = {}): Promise<WalrusSite> {
+    const sender = this.#network.requireSender();
+    if (name !== undefined && !isSiteName(name)) {
+      throw new TypeError(`Invalid name ${JSON.stringify(name)}: a site's name has 1 to 63 lowercase letters, digits and inner hyphens.`);
+    }
+    await this.#requireCollection(collectionId, signal);
+    const { shards, calendar } = await this.#network.getState(signal);
+    const pointer = { collectionId, previousCollectionId: undefined, name };
+    const rootHash = randomBytes(32);
+    const transaction = new Transaction();
+    const reservation = transaction.reserveSpace(encodedLength(0, shards), 1);
+    const site = transaction.registerBlob(reservation, deriveBlobId(0, rootHash), rootHash, 0, true);
+    writePointer(transaction, site, pointer, calendar.now);
+    const siteId = deriveObjectId(await sender.submit(transaction, signal), site);
+    return afterPayment(() => this.#describe(siteId, pointer, signal));
+  }
+
+  async get(siteId: string, { signal }: CallOptions = {}): Promise<WalrusSite> {
+    const id = requireObjectId(siteId);
+    const pointer = readPointer((await getBlobObject(this.#network.gateway, id, signal)).attributes);
+    if (!pointer) throw new WalrusError('NotFound', `Object ${id} is not a site.`);
+    return this.#describe(id, pointer, signal);
+  }
+
+  /** Lists the account's sites. */
+  async *list({ signal }: CallOptions = {}): AsyncGenerator<WalrusSite, void> {
+    for await (const { id, attributes } of listOwned(this.#network.gateway, 'sites', this.#network.requireSender().address, signal)) {
+      const pointer = readPointer(attributes);
+      if (pointer) yield await this.#describe(id, pointer, signal);
+    }
+  }
+
+  /** Points a site at another collection, in one transaction. A move to its own collection changes nothing. */
+  async move(siteId: string, collectionId: string, options: CallOptions = {}): Promise<WalrusSite> {
+    return this.#move(await this.get(siteId, options), collectionId, options.signal);
+  }
+
+  /** Moves a site to its previous collection. A second rollback undoes the first. */
+  async rollBack(siteId: string, options: CallOptions = {}): Promise<WalrusSite> {
+    const site = await this.get(siteId, options);
+    if (site.previousCollectionId === undefined) throw new WalrusError('Refused', `Site ${site.siteId} has never moved.`);
+    return this.#move(site, site.previousCollectionId, options.signal);
+  }
+
+  /** Ends a site for good. Its collections stay. */
+  async delete(siteId: string, options: CallOptions = {}): Promise<void> {
+    const transaction = new Transaction();
+    transaction.burnBlob((await this.get(siteId, options)).siteId);
+    await this.#network.requireSender().submit(transaction, options.signal);
+  }
+
+  async #move(site: WalrusSite, collectionId: string, signal: AbortSignal | undefined): Promise<WalrusSite> {
+    const sender = this.#network.requireSender();
+    await this.#requireCollection(collectionId, signal);
+    if (collectionId === site.collectionId) return site;
+    const moved = { ...site, collectionId, previousCollectionId: site.collectionId };
+    const transaction = new Transaction();
+    writePointer(transaction, site.siteId, { ...moved, name: undefined }, (await this.#network.getState(signal)).calendar.now);
+    await sender.submit(transaction, signal);
+    return moved;
+  }
+
+  /** A site that points at a mistyped or expired id would show nothing. */
+  async #requireCollection(collectionId: string, signal: AbortSignal | undefined): Promise<void> {
+    await getBlobsOf(this.#network, collectionId, signal);
+  }
+
+  async #describe(siteId: string, pointer: SitePointer, signal: AbortSignal | undefined): Promise<WalrusSite> {
+    return { siteId, ...pointer, url: await getUrl(this.#network.gateway, siteId, signal) };
+  }
+}

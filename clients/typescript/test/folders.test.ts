@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { appendFile, readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { WalrusAccount } from '../src/index.js';
+import { ignoreRules } from '../src/node/ignore-rules.js';
+import { openFile, openJournal, type ReadFolderOptions, readFolder } from '../src/node.js';
+import { textOf } from './support/checks.js';
+import { MemoryGateway } from './support/memory-gateway.js';
+import { temporaryFolder } from './support/repository.js';
+
+async function pathsOf(folder: string, options: ReadFolderOptions = {}): Promise<string[]> {
+  return (await readFolder(folder, options)).map((file) => file.path).sort();
+}
+
+test('a folder gives the same collection as its files', async (t) => {
+  const files = { 'index.html': 'hi', 'a b/%#+.txt': 'marks', '.well-known/海象': '{}', 'a/b/empty': '' };
+  const gateway = new MemoryGateway();
+  const fromDisk = await gateway.addCollection(await readFolder(await temporaryFolder(t, files)));
+  assert.equal(fromDisk.collectionId, (await gateway.addCollection(files)).collectionId);
+});
+
+test('ignored paths are left out and reported', async (t) => {
+  const files = {
+    '.git/HEAD': '',
+    'a/.env.local': '',
+    'a/b.log': '',
+    'a/keep.log': '',
+    'c.map': '',
+    '.walrusignore': '*.log\r\n!keep.log\r\n',
+  };
+  const ignored: string[] = [];
+  assert.deepEqual(await pathsOf(await temporaryFolder(t, files), { ignore: ['*.map'], onIgnored: (path) => ignored.push(path) }), [
+    'a/keep.log',
+  ]);
+  assert.deepEqual(ignored.sort(), ['.git/', '.walrusignore', 'a/.env.local', 'a/b.log', 'c.map']);
+});
+
+test('rules have the syntax of .gitignore', () => {
+  const cases: [rule: string, ignored: string[], kept: string[]][] = [
+    ['a.b  ', ['a.b', 'x/a.b/'], ['axb', 'xa.b']],
+    ['/a', ['a'], ['x/a']],
+    ['a/', ['a/', 'x/a/'], ['a']],
+    ['a/*.?s', ['a/x.js', 'a/.ts'], ['x/a/x.js', 'a/b/x.js', 'a/x.s']],
+    ['a/**/b', ['a/b', 'a/x/y/b'], ['a/xb', 'ax/b']],
+    ['**/a/b', ['a/b', 'x/a/b'], ['xa/b']],
+    ['a/**', ['a/b', 'a/b/c'], ['a/']],
+    ['[a-c][!x]', ['by', 'a🦭'], ['dy', 'bx']],
+    ['\\#(\\*', ['#(*'], ['#(x']],
+    ['#a', [], ['#a', 'a']],
+  ];
+  for (const [rule, ignored, kept] of cases) {
+    const isIgnored = ignoreRules([rule]);
+    assert.deepEqual(
+      [...ignored, ...kept].filter((path) => isIgnored(path.replace(/\/$/, ''), path.endsWith('/'))),
+      ignored,
+      rule,
+    );
+  }
+  assert.throws(() => ignoreRules(['[z-a]']), /Invalid ignore rule "\[z-a\]"/);
+});
+
+test('a link counts as its target, unless it leaves the folder or leads nowhere', async (t) => {
+  const parent = await temporaryFolder(t, { 'site/a/file': 'in', 'site-secret': 'out' });
+  const site = join(parent, 'site');
+  await symlink('a', join(site, 'b'));
+  assert.deepEqual(await pathsOf(site), ['a/file', 'b/file']);
+  await symlink('../site-secret', join(site, 'out'));
+  await assert.rejects(readFolder(site), /"out" cannot be published: it is a link that leaves the folder/);
+  assert.deepEqual(await pathsOf(site, { followLinks: true, ignore: ['b/'] }), ['a/file', 'out']);
+  await symlink('nothing', join(site, 'broken'));
+  await assert.rejects(readFolder(site, { ignore: ['out'] }), /"broken" cannot be published: it is a link that leads nowhere/);
+  await symlink('..', join(site, 'a/up'));
+  await assert.rejects(readFolder(site, { ignore: ['out', 'broken'] }), /points to a folder above it/);
+});
+
+test('a pipe, a name that is not UTF-8 and a missing folder are named', async (t) => {
+  const folder = await temporaryFolder(t);
+  execFileSync('mkfifo', [join(folder, 'pipe')]);
+  await assert.rejects(readFolder(folder), /"pipe" cannot be published: it is a pipe/);
+  await assert.rejects(openFile(join(folder, 'pipe')), /not a regular file/);
+  await writeFile(Buffer.from([...Buffer.from(`${folder}/`), 0xff]), '');
+  await assert.rejects(readFolder(folder, { ignore: ['pipe'] }), /its name is not UTF-8/);
+  await assert.rejects(readFolder(join(folder, 'missing')), /ENOENT.*missing/);
+});
+
+test('a secret key is refused before anything is stored', async (t) => {
+  const pem = generateKeyPairSync('ed25519').privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
+  for (const key of [`${WalrusAccount.generate().export()}\n`, `suiprivkey1${'q'.repeat(59)}`, pem]) {
+    const folder = await temporaryFolder(t, { a: 'harmless', 'notes.txt': key });
+    const gateway = new MemoryGateway();
+    await assert.rejects(gateway.addCollection(await readFolder(folder)), /"notes.txt" holds a secret key/);
+    assert.equal(gateway.blobs.size, 0);
+    assert.equal((await gateway.addCollection(await readFolder(folder, { allowSecrets: true }))).root.fileCount, 2);
+  }
+});
+
+test('a file that changes after it was opened is named', async (t) => {
+  const path = join(await temporaryFolder(t, { 'log.txt': 'abcdef' }), 'log.txt');
+  const file = await openFile(path);
+  assert.deepEqual([file.name, file.size, textOf(await file.read(2, 3))], ['log.txt', 6, 'cde']);
+  await appendFile(path, 'g');
+  await assert.rejects(file.read(0, 1), /log.txt" changed/);
+});
+
+test('a journal keeps its notes, and survives a crash in any write', async (t) => {
+  const path = join(await temporaryFolder(t), 'journal');
+  const journal = await openJournal(path);
+  await journal.set('a', 'gone');
+  await journal.delete('a');
+  await journal.set('b/ c', 'old');
+  const before = await readFile(path);
+  await journal.set('b/ c', '. é\n');
+  const after = await readFile(path);
+  for (let length = before.length; length <= after.length; length++) {
+    await writeFile(path, after.subarray(0, length));
+    await (await openJournal(path)).set('d', 'later');
+    const notes = await openJournal(path);
+    assert.deepEqual([notes.get('a'), notes.get('b/ c'), notes.get('d')], [undefined, length < after.length ? 'old' : '. é\n', 'later']);
+  }
+});

@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type CollectionFiles, hashFiles, inputsOf } from '../src/collections/files.js';
+import { chunkSizeOf, layOut, splitIntoPages } from '../src/collections/layout.js';
+import type { Pack } from '../src/collections/packs.js';
+import { type ManifestFile, parsePage } from '../src/collections/page.js';
+import type { EarlierVersion } from '../src/collections/reuse.js';
+import { parseRoot } from '../src/collections/root.js';
+import { fromHex } from '../src/encoding/bytes.js';
+import { toBlobId } from '../src/encoding/ids.js';
+import { sha256, textOf } from './support/checks.js';
+import { Random } from './support/random.js';
+
+const KIB = 1 << 10;
+const MIB = 1 << 20;
+const random = new Random('layout');
+
+/** Stands in for a network, and names each blob by its SHA-256. */
+class Shelf {
+  readonly #blobs = new Map<string, Uint8Array>();
+
+  async publish(content: CollectionFiles, blobSize: number, earlier?: EarlierVersion) {
+    const packs: (Pack & { bytes: Uint8Array })[] = [];
+    const hashed = await hashFiles(inputsOf(content), chunkSizeOf(blobSize), undefined, () => undefined);
+    const { bytes } = await layOut(hashed, blobSize, earlier, async (batch) => {
+      const read = await Promise.all(batch.map(async (pack) => ({ ...pack, bytes: await pack.read() })));
+      packs.push(...read);
+      return read.map((pack) => this.#add(pack.bytes));
+    });
+    const root = parseRoot(bytes);
+    const files = root.pages.flatMap(({ content: page }, index) => {
+      const stored = page instanceof Uint8Array ? page : this.#blobs.get(page.blobId)?.subarray(page.offset, page.offset + page.length);
+      return parsePage(stored ?? assert.fail('A page is in no blob.'), root, index);
+    });
+    const sizes = packs.map((pack) => pack.size);
+    return { root, bytes, files, packs, sizes, chunks: files.flatMap((file) => file.chunks), usable: new Set(root.blobs.keys()) };
+  }
+
+  #add(bytes: Uint8Array): string {
+    const blobId = toBlobId(fromHex(sha256(bytes)));
+    this.#blobs.set(blobId, bytes);
+    return blobId;
+  }
+}
+
+test('a type comes from the caller, the extension, or JSON in a name without a dot', async () => {
+  const expected: [path: string, content: string, type: string][] = [
+    ['.HTML', '', 'text/html; charset=utf-8'],
+    ['a.b/1', ' \t{"a":1}\r\n', 'application/json'],
+    ['a.b/2', '[]', 'application/json'],
+    ['a.b/3', '{]', 'application/octet-stream'],
+    ['a.b/4', '{', 'application/octet-stream'],
+    ['a.b/5', '', 'application/octet-stream'],
+    ['a.b/6', '\ufeff{}', 'application/octet-stream'],
+    ['a.b/7', `[${' '.repeat(4000)}]`, 'application/octet-stream'],
+    ['b.', '{}', 'application/octet-stream'],
+    ['b.constructor', '{}', 'application/octet-stream'],
+    ['b.tar.gz', '', 'application/gzip'],
+  ];
+  const named = { path: 'c.png', content: '', contentType: 'x/y' };
+  const { files } = await new Shelf().publish([...expected.map(([path, content]) => ({ path, content })), named], 4000);
+  assert.deepEqual(
+    files.map((file) => file.contentType),
+    [...expected.map(([, , type]) => type), 'x/y'],
+  );
+});
+
+test('chunks are packed in the order of their paths, and equal ones once', async () => {
+  const [a, b, c] = ['a'.repeat(600), 'b'.repeat(400), 'c'.repeat(1000)];
+  const { packs, files } = await new Shelf().publish({ z: `${c}${c}z`, c: a, b, a, empty: '' }, 1000);
+  assert.deepEqual(
+    packs.map((pack) => textOf(pack.bytes)),
+    [a + b, c, 'z'],
+  );
+  assert.equal(packs[0]?.digest, sha256(fromHex(sha256(a) + sha256(b))));
+  assert.deepEqual(
+    files.map((file) => file.sha256),
+    [a, b, a, '', `${c}${c}z`].map(sha256),
+  );
+});
+
+test('chunks have at most 4 MiB, and packs 16 MiB', async () => {
+  const { chunks, sizes } = await new Shelf().publish({ a: random.bytes(16 * MIB + 1) }, 1000 * MIB);
+  assert.deepEqual(
+    chunks.map((chunk) => chunk.length),
+    [4 * MIB, 4 * MIB, 4 * MIB, 4 * MIB, 1],
+  );
+  assert.deepEqual(sizes, [16 * MIB, 1]);
+});
+
+test('an empty collection has no page and no blob', async () => {
+  assert.deepEqual((await new Shelf().publish({}, MIB)).root, { fileCount: 0, size: 0, blobs: new Map(), pages: [] });
+});
+
+test('a page ends at a marked path, at its weight, and before a file of many chunks', () => {
+  const chunk = { blobId: '', offset: 0, length: 1, sha256: '' };
+  const fileOf = (path: string, chunks = 0): ManifestFile => ({
+    path,
+    contentType: 'x',
+    size: 0,
+    sha256: '',
+    chunks: Array(chunks).fill(chunk),
+  });
+  const lengthsOf = (...files: ManifestFile[]) => splitIntoPages(files).map((page) => page.length);
+  assert.match(sha256('286'), /^00/);
+  assert.deepEqual(lengthsOf(fileOf('1'), fileOf('286'), fileOf('3')), [2, 1]);
+  assert.deepEqual(lengthsOf(fileOf('a'), fileOf('b', 1024), fileOf('c')), [3]);
+  assert.deepEqual(lengthsOf(fileOf('a'), fileOf('b', 1025), fileOf('c')), [1, 2]);
+  // These weigh 2 × 129 + 80 × 1,635 = 131,058, and the bytes of their paths.
+  assert.deepEqual(lengthsOf(fileOf('a', 1000), fileOf('b'.repeat(12), 635), fileOf('c')), [3]);
+  assert.deepEqual(lengthsOf(fileOf('a', 1000), fileOf(`b${'é'.repeat(6)}`, 635), fileOf('c')), [2, 1]);
+});
+
+test('many pages get packs of their own, and a new version holds only the changed page', async () => {
+  const shelf = new Shelf();
+  const content = Object.fromEntries(Array.from({ length: 1200 }, (_, index) => [`${'n'.repeat(200)}/${index}`, random.bytes(1000)]));
+  const first = await shelf.publish(content, 4 * MIB);
+  assert.equal(first.packs.length, 2);
+  assert.ok(first.root.pages.length > 2 && first.root.pages.every((page) => !(page.content instanceof Uint8Array)));
+
+  const second = await shelf.publish({ ...content, [`${'n'.repeat(200)}/600`]: 'new' }, 4 * MIB, first);
+  assert.deepEqual(second.sizes, [3]);
+  assert.equal(second.root.pages.filter((page) => page.content instanceof Uint8Array).length, 1);
+  assert.equal(second.root.blobs.size, 3);
+});
+
+test('an earlier blob stays if it is usable, half needed, and not small beside new chunks', async () => {
+  const shelf = new Shelf();
+  const [a, b, small] = [random.bytes(512 * KIB), random.bytes(512 * KIB), random.bytes(10)];
+  const first = await shelf.publish({ a, b, small }, MIB);
+  const sent = async (content: CollectionFiles, earlier = first) => (await shelf.publish(content, MIB, earlier)).sizes;
+  assert.deepEqual(first.sizes, [MIB, 10]);
+  assert.deepEqual((await shelf.publish({ a, b, small }, MIB, first)).bytes, first.bytes);
+  assert.deepEqual(await sent({ moved: a, small }), []);
+  assert.deepEqual(await sent({ a, new: 'x', small }), [11]);
+  assert.deepEqual(await sent({ a, small }, { ...first, usable: new Set() }), [512 * KIB + 10]);
+
+  const uneven = await shelf.publish({ a: a.subarray(1), b, c: 'c', small }, MIB);
+  assert.deepEqual(await sent({ a: a.subarray(1), small }, uneven), [512 * KIB - 1 + 10]);
+});
+
+test('a folder beyond the limits of a page or root is refused', async () => {
+  await assert.rejects(new Shelf().publish({ 'big.bin': random.bytes(10_000) }, 200), /File "big.bin" is too large/);
+  await assert.rejects(new Shelf().publish({ 286: random.bytes(900), a: random.bytes(900) }, 450), /One root cannot list 4 blobs/);
+});
+
+test('a file that changes between hashing and storing is named', async () => {
+  let reads = 0;
+  const changing = { size: 1, read: () => Promise.resolve(Uint8Array.of(reads++)) };
+  const shrunk = { size: 2, read: () => Promise.resolve(Uint8Array.of(0)) };
+  await assert.rejects(new Shelf().publish({ 'log.txt': changing }, MIB), /File "log.txt" changed/);
+  await assert.rejects(new Shelf().publish({ 'log.txt': shrunk }, MIB), /File "log.txt" changed/);
+});

@@ -1,0 +1,22 @@
+import { after, before, describe } from 'node:test';
+import { blobTests } from './network/blobs.js';
+import { collectionTests } from './network/collections.js';
+import { commandTests } from './network/command.js';
+import { genesisTests } from './network/genesis.js';
+import { keepingTests } from './network/keeping.js';
+import { siteTests } from './network/sites.js';
+import { TestServer } from './support/server.js';
+
+// A server takes seconds to start, so these tests share one. They run in turn, because some move its clock.
+describe('a real network', () => {
+  const server = new TestServer();
+  before(() => server.start());
+  after(() => server.stop());
+
+  describe('blobs', () => blobTests(server));
+  describe('collections', () => collectionTests(server));
+  describe('the walrus command', () => commandTests(server));
+  describe('sites', () => siteTests(server));
+  describe('a trusted genesis', () => genesisTests(server));
+  describe('keeping', () => keepingTests(server));
+});

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { PublishProgress } from '../../src/index.js';
+import { assertBytes, failure, textOf, toArray } from '../support/checks.js';
+import { Random } from '../support/random.js';
+import type { TestServer } from '../support/server.js';
+
+const MIB = 1 << 20;
+const random = new Random('collections');
+
+export function collectionTests(server: TestServer): void {
+  test('the gateway serves what was published, under any name', async () => {
+    const walrus = server.client();
+    const files = {
+      'index.html': '<h1>Hi</h1>',
+      'a b/100%#+?.txt': 'marks',
+      '\u00e9': 'one',
+      'e\u0301': 'two',
+      '海象/🦭': '{}',
+      empty: '',
+    };
+    const progress: PublishProgress[] = [];
+    const published = await walrus.collections.publish(files, { name: 'demo', onProgress: (step) => progress.push(step) });
+    assert.deepEqual([published.fileCount, published.size], [6, 24]);
+    assert.match(published.url, /^http:\/\/.*\/$/);
+    assert.deepEqual(
+      progress.findLast((step) => step.phase === 'hashing'),
+      { phase: 'hashing', bytes: 24, totalBytes: 24 },
+    );
+    assert.deepEqual(progress.at(-1), { phase: 'storing', bytes: published.sentBytes, totalBytes: published.sentBytes });
+
+    const collection = await walrus.collections.open(published.collectionId);
+    assert.equal((await toArray(collection.list())).length, 6);
+    for (const [path, text] of Object.entries(files)) {
+      assert.equal(textOf(await collection.read(path)), text);
+      assert.equal(
+        await server.getText(`v1/collections/${collection.collectionId}/${path.split('/').map(encodeURIComponent).join('/')}`),
+        text,
+      );
+    }
+  });
+
+  repeatTests(server);
+  versionTests(server);
+}
+
+function repeatTests(server: TestServer): void {
+  test('an interrupted publication pays for nothing twice, and with a journal sends nothing twice', async () => {
+    const walrus = await server.owner();
+    const files = { a: random.bytes(5000) };
+    const [journal, cancellation] = [new Map<string, string>(), new AbortController()];
+    const stopAtRoot = ({ totalBytes }: PublishProgress) => totalBytes > 5000 && cancellation.abort();
+    await assert.rejects(walrus.collections.publish(files, { journal, signal: cancellation.signal, onProgress: stopAtRoot }), {
+      name: 'AbortError',
+    });
+    const resumed = await walrus.collections.publish(files, { journal });
+    const repeated = await walrus.collections.publish(files);
+    assert.deepEqual([repeated.collectionId, repeated.sentBytes], [resumed.collectionId, resumed.sentBytes + 5000]);
+    assert.equal((await walrus.collections.publish(files, { journal })).sentBytes, 0);
+    assert.equal(await server.countBlobs(walrus), 2);
+
+    await walrus.collections.delete(resumed.collectionId);
+    await walrus.collections.publish(files, { journal, previous: resumed.collectionId });
+    assertBytes(await (await walrus.collections.open(resumed.collectionId)).read('a'), files.a);
+  });
+
+  test('without an account, a copy that ends too early is stored again', async () => {
+    const walrus = server.client();
+    const files = { a: random.bytes(10) };
+    const first = await walrus.collections.publish(files, { epochs: 2 });
+    await walrus.collections.publish(files, { epochs: 5 });
+    assert.equal((await walrus.collections.find(first.collectionId))?.endEpoch, first.endEpoch + 3);
+  });
+}
+
+function versionTests(server: TestServer): void {
+  test('a new version sends what changed, extends what it shares, and outlives the deletion of the old', async () => {
+    const walrus = await server.owner();
+    const big = random.bytes(MIB);
+    const first = await walrus.collections.publish({ big, note: 'one' }, { epochs: 2 });
+    const second = await walrus.collections.publish({ big, note: 'two' }, { epochs: 6, previous: first.collectionId });
+    assert.ok(second.sentBytes < 1000, `${second.sentBytes} bytes`);
+    assert.deepEqual(
+      [(await walrus.collections.find(first.collectionId))?.endEpoch, (await walrus.collections.find(second.collectionId))?.endEpoch],
+      [first.endEpoch, first.endEpoch + 4],
+    );
+
+    await walrus.collections.delete(first.collectionId);
+    assert.equal(await walrus.collections.find(first.collectionId), undefined);
+    assertBytes(await (await walrus.collections.open(second.collectionId)).read('big'), big);
+    await walrus.collections.delete(second.collectionId);
+    assert.equal(await server.countBlobs(walrus), 0);
+  });
+
+  test('only its owner extends and deletes a collection', async () => {
+    const [owner, stranger] = [await server.owner(), await server.owner()];
+    const published = await owner.collections.publish({ a: random.bytes(10) }, { epochs: 2 });
+    await failure(stranger.collections.extend(published.collectionId, { epochs: 1 }), 'Refused', /owns no copy/);
+    await failure(stranger.collections.delete(published.collectionId), 'Refused', /owns no deletable copy/);
+    assert.equal((await owner.collections.extend(published.collectionId, { epochs: 3 })).endEpoch, published.endEpoch + 3);
+    const lifetime = await stranger.collections.find(published.collectionId);
+    assert.deepEqual([lifetime?.endEpoch, lifetime?.isPermanent, lifetime?.keptUntil], [published.endEpoch + 3, false, undefined]);
+  });
+
+  test('a gateway that reports another blob for a pack is refused before the root names it', async () => {
+    let stores = 0;
+    const lying = async (url: URL, request: RequestInit) => {
+      if (request.method !== 'PUT') return fetch(url, request);
+      stores++;
+      return fetch(url, { ...request, body: 'other bytes' });
+    };
+    await failure(
+      server.client({ fetch: lying }).collections.publish({ a: random.bytes(10) }),
+      'VerificationFailed',
+      /but the content is blob/,
+    );
+    assert.equal(stores, 1);
+  });
+}

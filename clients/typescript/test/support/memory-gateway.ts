@@ -1,0 +1,55 @@
+import { computeBlobId } from '../../src/blobs/blob-id.js';
+import { maxBlobSize } from '../../src/blobs/geometry.js';
+import { type CollectionFiles, hashFiles, inputsOf } from '../../src/collections/files.js';
+import { chunkSizeOf, layOut } from '../../src/collections/layout.js';
+import { WalrusClient, type WalrusClientOptions } from '../../src/index.js';
+
+export function infoOf(nShards: number) {
+  const time = new Date().toISOString();
+  const limits = { nShards, epochDurationMs: 86_400_000, maxEpochsAhead: 53, prices: { storagePricePerUnit: '100' } };
+  return { networkId: `0x${'77'.repeat(32)}`, epoch: 1, epochStart: time, head: { time }, ...limits };
+}
+
+/** Serves blobs from a map, which a test may fill with lies. */
+export class MemoryGateway {
+  readonly blobs = new Map<string, Uint8Array<ArrayBuffer>>();
+  readonly shards: number;
+  sentBytes = 0;
+
+  constructor(shards = 4) {
+    this.shards = shards;
+  }
+
+  client(options: WalrusClientOptions = {}): WalrusClient {
+    const fetch = (url: URL, request: RequestInit) => Promise.resolve(this.#answer(url, new Headers(request.headers)));
+    return new WalrusClient('http://gateway.invalid', { fetch, ...options });
+  }
+
+  async add(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
+    const blobId = await computeBlobId(bytes, this.shards);
+    this.blobs.set(blobId, bytes);
+    return blobId;
+  }
+
+  /** A small `blobSize` makes many chunks and packs of few bytes. */
+  async addCollection(files: CollectionFiles, blobSize = maxBlobSize(this.shards)) {
+    const hashed = await hashFiles(inputsOf(files), chunkSizeOf(blobSize), undefined, () => undefined);
+    const { root, bytes } = await layOut(hashed, blobSize, undefined, (packs) =>
+      Promise.all(packs.map(async (pack) => this.add(await pack.read()))),
+    );
+    return { root, bytes, collectionId: await this.add(bytes) };
+  }
+
+  #answer(url: URL, headers: Headers): Response {
+    if (url.pathname === '/v1/ledger/info') return Response.json(infoOf(this.shards));
+    const blob = this.blobs.get(url.pathname.replace('/v1/blobs/', ''));
+    if (!blob) return new Response('no such blob', { status: 404 });
+    const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.get('Range') ?? '') ?? [];
+    const part = blob.subarray(Number(first ?? 0), last ? Number(last) + 1 : undefined);
+    this.sentBytes += part.length;
+    if (first === undefined || blob.length === 0) return new Response(part);
+    if (part.length === 0) return new Response(null, { status: 416 });
+    const range = `bytes ${first}-${Number(first) + part.length - 1}/${blob.length}`;
+    return new Response(part, { status: 206, headers: { 'Content-Range': range } });
+  }
+}
