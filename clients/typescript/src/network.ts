@@ -1,5 +1,5 @@
 import { computeBlobId } from './blobs/blob-id.js';
-import { toBlobId } from './encoding/ids.js';
+import { ANY_BLOB } from './encoding/ids.js';
 import { requireInteger, WalrusError } from './errors.js';
 import { Gateway } from './gateway/gateway.js';
 import { Calendar } from './ledger/calendar.js';
@@ -8,9 +8,6 @@ import { Sender } from './ledger/sender.js';
 import type { TrustOptions, WalrusClientOptions } from './options.js';
 import type { LightClient } from './proofs/light-client.js';
 import type { Availability } from './proofs/verify.js';
-
-// A proof about any blob also proves the ledger's epoch and time.
-const ANY_BLOB = toBlobId(new Uint8Array(32));
 
 export interface NetworkState {
   readonly networkId: string;
@@ -59,6 +56,7 @@ export class Network {
     const light = await this.#getLightClient();
     if (light) {
       const { networkId, shards, epochDuration, maxEpochs } = light.genesis;
+      // A proof about any blob also proves the ledger's epoch and time.
       const { epoch, time } = await light.prove(ANY_BLOB, signal);
       // A proof does not say when its epoch began, so that epoch may end at once.
       const now = time.getTime();

@@ -188,3 +188,29 @@ test("a gateway's path is kept", async (t) => {
   await new WalrusClient(`${url}/walrus`, { trustGateway: true }).read(BLOB);
   assert.equal(requests[0]?.url, `/walrus/v1/blobs/${BLOB}`);
 });
+
+test('a gateway without collections is named before anything is stored', async (t) => {
+  const { walrus, requests } = await gatewayWith(t, (_, response) => refuse(response, 404, 'NOT_FOUND'));
+  await failure(walrus.collections.publish({ a: 'a' }), 'Refused', /may need a newer release/);
+  assert.deepEqual(
+    requests.map((request) => request.method),
+    ['GET'],
+  );
+});
+
+test('a journal remembers an upload that was interrupted, but not one that was refused', async (t) => {
+  let status = 503;
+  const { walrus } = await gatewayWith(
+    t,
+    (request, response) => {
+      response.writeHead(request.method === 'PUT' ? 201 : status, { Location: '?upload=abc' }).end();
+    },
+    { maxAttempts: 1 },
+  );
+  const [content, journal] = [new Uint8Array((4 << 20) + 1), new Map<string, string>()];
+  const first = await failure(walrus.store(content, { journal }), 'Unavailable');
+  assert.deepEqual([...journal.values()], [`${first.idempotencyKey} abc`]);
+  status = 400;
+  assert.equal((await failure(walrus.store(content, { journal }), 'Refused')).idempotencyKey, first.idempotencyKey);
+  assert.equal(journal.size, 0);
+});

@@ -72,7 +72,10 @@ export async function storeBlob(network: Network, content: Content, options: Sto
     const { blobId, objectId, endEpoch } = receipt;
     return { blobId, objectId, size: source.size, endEpoch, expiresOn: calendar.startOf(endEpoch) };
   } catch (error) {
-    if (error instanceof WalrusError) error.idempotencyKey = idempotencyKey;
+    if (!(error instanceof WalrusError)) throw error;
+    error.idempotencyKey = idempotencyKey;
+    // Resuming would only repeat the same answer.
+    if (!error.isTransient) await note?.forget();
     throw error;
   }
 }

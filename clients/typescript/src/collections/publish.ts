@@ -1,6 +1,7 @@
 import { itemAt } from '../arrays.js';
 import { fileHeaders } from '../blobs/file-headers.js';
 import { maxBlobSize } from '../blobs/geometry.js';
+import { ANY_BLOB } from '../encoding/ids.js';
 import { hasCode, WalrusError } from '../errors.js';
 import { getHoldings, getUrl } from '../ledger/queries.js';
 import type { Network } from '../network.js';
@@ -54,6 +55,8 @@ export async function publish(network: Network, files: CollectionFiles, options:
   const { calendar, shards } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
   const term = { endEpoch: calendar.epoch + epochs, permanent, hasAccount: network.address !== undefined };
+  // A gateway without the routes for collections refuses this before anything is paid for.
+  await getHoldings(network.gateway, [ANY_BLOB], undefined, signal);
   const earlier = await readEarlier(network, term, options);
   const hashed = await hashFiles(inputs, chunkSizeOf(maxBlobSize(shards)), signal, report('hashing'));
 

@@ -4,6 +4,9 @@ import { type Bytes, fromBase64, fromHex, toBase64, toHex } from './bytes.js';
 const BLOB_ID = /^[\w-]{42}[AEIMQUYcgkosw048]$/;
 const OBJECT_ID = /^0x[0-9a-f]{64}$/;
 
+/** For a request whose blob does not matter. */
+export const ANY_BLOB = 'A'.repeat(43);
+
 export function isBlobId(text: string): boolean {
   return BLOB_ID.test(text);
 }

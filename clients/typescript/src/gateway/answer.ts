@@ -65,6 +65,13 @@ export class Answer {
       .slice(0, MAX_MESSAGE_LENGTH)
       .replace(/\p{Cc}+/gu, ' ')
       .trim();
+    // Something that is missing has a reason of its own.
+    if (reason === 'NOT_FOUND') {
+      return new WalrusError('Refused', `The gateway lacks a route, and may need a newer release: ${shown}`, {
+        status: this.status,
+        reason,
+      });
+    }
     return new WalrusError(codeOf(this.status), `The gateway answered ${this.status}${shown && `: ${shown}`}`, {
       status: this.status,
       reason,
