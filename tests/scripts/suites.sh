@@ -80,6 +80,7 @@ run_suite() {
     read -ra projects <<<"$(projects_with "Suite\.$suite\b" | xargs)"
   fi
   build_projects "${projects[@]}"
+  [ "$suite" != packages ] || build_for_typescript
   started=$SECONDS
   if [ "$suite" = seeds ]; then
     run_new_seeds "${projects[@]}"

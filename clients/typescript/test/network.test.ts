@@ -1,7 +1,6 @@
 import { after, before, describe } from 'node:test';
 import { blobTests } from './network/blobs.js';
 import { collectionTests } from './network/collections.js';
-import { commandTests } from './network/command.js';
 import { genesisTests } from './network/genesis.js';
 import { keepingTests } from './network/keeping.js';
 import { siteTests } from './network/sites.js';
@@ -15,7 +14,6 @@ describe('a real network', () => {
 
   describe('blobs', () => blobTests(server));
   describe('collections', () => collectionTests(server));
-  describe('the walrus command', () => commandTests(server));
   describe('sites', () => siteTests(server));
   describe('a trusted genesis', () => genesisTests(server));
   describe('keeping', () => keepingTests(server));

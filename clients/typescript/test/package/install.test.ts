@@ -64,7 +64,7 @@ async function runInChromium(t: TestContext, folder: string): Promise<string> {
   const browser = spawn(CHROMIUM, words, { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
   const exit = once(browser, 'exit');
   t.after(async () => {
-    browser.kill();
+    for (const pipe of browser.stdio) pipe?.destroy();
     await exit;
   });
   const [report] = await Promise.race([once(reports, 'report'), exit]);

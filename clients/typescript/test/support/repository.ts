@@ -17,6 +17,9 @@ export function readVectors<T>(name: string): T {
   return JSON.parse(readFileSync(join(process.env.WALRUS_VECTORS ?? join(REPOSITORY, 'tests/vectors'), name), 'utf8')) as T;
 }
 
+/** These programs end before they gain from profiling themselves. */
+export const DOTNET_ENVIRONMENT = { ...process.env, DOTNET_TieredPGO: '0' };
+
 /** A program of the Release build, unless the variable names another. */
 export function programOf(variable: string, project: string, name: string): string {
   return process.env[variable] ?? join(REPOSITORY, 'src', project, 'bin/Release/net10.0', name);

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { WalrusAccount, WalrusClient, type WalrusClientOptions } from '../../src/index.js';
 import { listen } from './http.js';
-import { programOf } from './repository.js';
+import { DOTNET_ENVIRONMENT, programOf } from './repository.js';
 
 const NODES = 4;
 
@@ -39,8 +39,7 @@ export class TestServer {
     const server = spawn(programOf('WALRUS_SERVER', 'Walrus.Server', 'Walrus.Server'), words, {
       cwd: this.#folder,
       stdio: ['ignore', 'pipe', 'inherit'],
-      // The process is too short-lived to gain from profiling itself.
-      env: { ...process.env, DOTNET_TieredPGO: '0' },
+      env: DOTNET_ENVIRONMENT,
     });
     await once(server, 'spawn');
     this.#process = server;

@@ -2,18 +2,22 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { WalrusAccount } from '../../src/index.js';
 import { readFolder } from '../../src/node.js';
 import { assertBytes } from '../support/checks.js';
 import { Random } from '../support/random.js';
-import { programOf, temporaryFolder } from '../support/repository.js';
-import type { TestServer } from '../support/server.js';
+import { DOTNET_ENVIRONMENT, programOf, temporaryFolder } from '../support/repository.js';
+import { TestServer } from '../support/server.js';
 
 const random = new Random('command');
 
-export function commandTests(server: TestServer): void {
+describe('the walrus command', () => {
+  const server = new TestServer();
+  before(() => server.start());
+  after(() => server.stop());
+
   test('a folder and its next version get the same ids as from `walrus publish`', async (t) => {
     // Long paths fill so many pages that they are stored outside the root.
     const many = Array.from({ length: 400 }, (_, index) => [`${`${'n'.repeat(200)}/`.repeat(3)}${index}`, `{"id":${index}}`] as const);
@@ -35,8 +39,7 @@ export function commandTests(server: TestServer): void {
         '--json',
         ...options,
       ];
-      const env = { ...process.env, DOTNET_TieredPGO: '0' };
-      const { stdout } = await promisify(execFile)(programOf('WALRUS_COMMAND', 'Walrus.Cli', 'walrus'), words, { env });
+      const { stdout } = await promisify(execFile)(programOf('WALRUS_COMMAND', 'Walrus.Cli', 'walrus'), words, { env: DOTNET_ENVIRONMENT });
       return (JSON.parse(stdout) as { collectionId: string }).collectionId;
     };
     const walrus = server.client({ account: WalrusAccount.generate(), trustGateway: true });
@@ -49,4 +52,4 @@ export function commandTests(server: TestServer): void {
     const second = await walrus.collections.publish(await readFolder(folder), { previous: first });
     assert.equal(await publishWithCommand('--previous', first), second.collectionId);
   });
-}
+});
