@@ -64,7 +64,8 @@ export class Network {
     }
     const info = await getInfo(this.gateway, signal);
     const { networkId, epoch, nShards: shards, epochDurationMs: epochDuration, maxEpochsAhead: maxEpochs } = info;
-    const now = info.head.time;
+    // A network that has just started is at block 0, whose time is 0.
+    const now = info.head.time || Date.now();
     const nextStart = Math.max((info.epochStart ?? now) + epochDuration, now);
     this.#shards = shards;
     return { networkId, shards, calendar: new Calendar({ now, epoch, nextStart, epochDuration, maxEpochs }) };

@@ -98,28 +98,29 @@ test('statuses become codes, and text from a gateway is cut and cleaned', async 
   }
 });
 
-test('a busy gateway gets the pause that it asks for', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const settle = () => new Promise((resolve) => setImmediate(resolve));
-  const answers = [
-    new Response(null, { status: 429, headers: { 'Retry-After': '7' } }),
-    new Response(null, { status: 503 }),
-    new Response('a'),
-  ];
+test('a busy gateway gets the pause that it asks for, and pauses double up to a limit', async (t) => {
+  const pauses = [7000, 2222, 30_000];
+  const realTimeout = setTimeout;
+  const timers = t.mock.method(globalThis, 'setTimeout', (wake: () => void, delay: number, ...rest: []) => {
+    return realTimeout(wake, pauses.includes(delay) ? 0 : delay, ...rest);
+  });
+  const busy = (seconds: string) => new Response(null, { status: 429, headers: { 'Retry-After': seconds } });
+  const answers = [busy('7'), new Response(null, { status: 503 }), busy('3600'), new Response('a')];
   const fetch = () => Promise.resolve(answers.shift() ?? assert.fail());
-  const read = new WalrusClient('http://gateway.invalid', { trustGateway: true, fetch }).read(BLOB);
-  for (const [milliseconds, left] of [
-    [0, 2],
-    [6999, 2],
-    [1, 1],
-    [1999, 1],
-    [1, 0],
-  ] as const) {
-    t.mock.timers.tick(milliseconds);
-    await settle();
-    assert.equal(answers.length, left);
-  }
-  assert.equal(textOf(await read), 'a');
+  assert.equal(textOf(await new WalrusClient('http://gateway.invalid', { trustGateway: true, retryDelay: 1111, fetch }).read(BLOB)), 'a');
+  const delays = timers.mock.calls.map((call) => call.arguments[1] ?? 0);
+  assert.deepEqual(
+    delays.filter((delay) => pauses.includes(delay)),
+    pauses,
+  );
+});
+
+test('dates are right on a network that is still at block 0', async () => {
+  const info = { ...infoOf(4), epochStart: null, head: { time: '1970-01-01T00:00:00.000Z' } };
+  const fetch = (url: URL) => Promise.resolve(Response.json(url.search.includes('epochs=8&') ? stored : info));
+  const expiresOn = new Date(Date.now() + 7.5 * 86_400_000);
+  const blob = await new WalrusClient('http://gateway.invalid', { trustGateway: true, fetch }).store('x', { expiresOn });
+  assert.ok(blob.expiresOn >= expiresOn);
 });
 
 test('cancelling ends a request, and the pause after one', async (t) => {
