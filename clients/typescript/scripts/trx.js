@@ -13,7 +13,8 @@ export default async function* trx(events) {
     const outcome = error ? 'Failed' : skip || todo ? 'NotExecuted' : 'Passed';
     counts[outcome]++;
     const duration = new Date(details.duration_ms).toISOString().slice(11, -1);
-    yield `<UnitTestResult testName="${escaped(`${parse(file ?? '').name}.${name.replaceAll(' ', '_')}`)}" duration="${duration}" outcome="${outcome}">\n`;
+    const testName = escaped(`${parse(file ?? '').name}.${name.replaceAll(' ', '_')}`);
+    yield `<UnitTestResult testName="${testName}" duration="${duration}" outcome="${outcome}">\n`;
     if (error) yield `<Message>${escaped(String(error.cause ?? error))}</Message>\n`;
     yield '</UnitTestResult>\n';
   }

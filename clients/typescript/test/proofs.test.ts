@@ -77,6 +77,10 @@ test("another block's genuine signature is refused", () => {
   assert.throws(() => verifyProof(swapped, example.blobId, genesis), /not that of its signers/);
 });
 
+test('a hand-over to other members than its header names is refused', () => {
+  assert.throws(() => verifyProof(flipped(proof, proof.length - 2), example.blobId, genesis), /hands over to another committee/);
+});
+
 test('a proof without one of its hand-overs is refused', () => {
   const withOnly = (handover: Uint8Array) => concat([proof.subarray(0, firstHandover - 1), Uint8Array.of(1), handover]);
   assert.throws(() => verifyProof(withOnly(proof.subarray(secondHandover)), example.blobId, genesis), /lacks the hand-over of epoch 1/);
