@@ -80,12 +80,14 @@ run_suite() {
     read -ra projects <<<"$(projects_with "Suite\.$suite\b" | xargs)"
   fi
   build_projects "${projects[@]}"
+  [ "$suite" != packages ] || build_for_typescript
   started=$SECONDS
   if [ "$suite" = seeds ]; then
     run_new_seeds "${projects[@]}"
   else
     run_side_by_side "${projects[@]}" -- --filter-trait "Suite=$suite"
   fi
+  [ "$suite" != packages ] || run_node npm-package test/package
   report || result=failed
   [ "$commit" = "$(this_commit)" ] || commit=${commit%-dirty}-dirty
   add_result "$suite" $result "$commit" $((SECONDS - started))

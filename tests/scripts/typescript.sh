@@ -1,0 +1,24 @@
+# shellcheck shell=bash
+# Checks and tests the TypeScript client. Some tests start the Release builds of the server and the command.
+
+build_for_typescript() {
+  build src/Walrus.Server
+  build src/Walrus.Cli
+}
+
+run_typescript() {
+  check biome in_client node_modules/.bin/biome check --error-on-warnings
+  check tsc in_client node_modules/.bin/tsc --noEmit
+  run_node TypeScript test
+}
+
+# run_node REPORT FOLDER: the client's test files in this folder.
+run_node() {
+  run_reporting "$1" 1 in_client timeout --foreground 15m node --enable-source-maps \
+    --test-reporter spec --test-reporter-destination stdout \
+    --test-reporter ./scripts/trx.js --test-reporter-destination "$results/$1.trx" scripts/test.js "$2"
+}
+
+in_client() (
+  cd clients/typescript && "$@"
+)
