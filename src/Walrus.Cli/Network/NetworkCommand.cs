@@ -8,6 +8,9 @@ namespace Walrus.Cli.Network;
 /// <summary>Commands that ask a gateway, or sign for an account: their options, their connection, and how they end.</summary>
 internal static class NetworkCommand
 {
+    public static Option<string> MaxFeeOption() =>
+        WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
+
     /// <summary>Gives a command --url and the work that it does with a gateway.</summary>
     public static Command Asks(
         this Command command, CommandConsole console, Func<Gateway, ParseResult, CancellationToken, Task<IReport>> work)
@@ -27,7 +30,7 @@ internal static class NetworkCommand
         this Command command, CommandConsole console, Func<AccountSession, ParseResult, CancellationToken, Task<IReport>> work)
     {
         Option<string> wallet = AccountKey.Option();
-        Option<string> maxFee = WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
+        Option<string> maxFee = MaxFeeOption();
         command.Options.Add(wallet);
         command.Options.Add(maxFee);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
@@ -20,22 +19,17 @@ internal static class RegisterCommand
         size.Required = epochs.Required = true;
         blob.AcceptBlobId();
         Option<string> deletable = Flag.Create("--deletable", "Let the owner delete the blob before its last epoch.");
-        Option<string> wallet = AccountKey.Option();
-        Option<string> url = NetworkOptions.Url();
         Command command = new("register", "Registers a blob for a client that uploads to the nodes itself.")
         {
-            blob, root, size, epochs, deletable, wallet, url,
+            blob, root, size, epochs, deletable,
         };
-        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
+        return command.Signs(console, async (account, parsed, cancellationToken) =>
         {
-            using Ed25519Account account = AccountKey.Load(parsed, wallet);
-            using Gateway gateway = new(parsed.Gateway(url), console.Network);
             Registration wanted = new(
                 BlobId.Parse(parsed.GetValue(blob)!), parsed.Hash(root), parsed.Number(size, 0),
                 (uint)parsed.Number(epochs, 0), parsed.Has(deletable));
-            console.Write(ToReport(await wanted.SubmitAsync(gateway.Ledger, account, cancellationToken)), parsed.Has(SharedOptions.Json));
-        }));
-        return command;
+            return ToReport(await wanted.SubmitAsync(account, cancellationToken));
+        });
     }
 
     private static Report ToReport(Registered registered) => new(

@@ -1,6 +1,5 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Transactions;
@@ -17,9 +16,9 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
 {
     /// <summary>Buys the space and registers the blob.</summary>
     /// <exception cref="CommandFailedException">The network does not sell space for so long.</exception>
-    public async Task<Registered> SubmitAsync(LedgerClient ledger, Ed25519Account account, CancellationToken cancellationToken)
+    public async Task<Registered> SubmitAsync(AccountSession account, CancellationToken cancellationToken)
     {
-        LedgerInfo info = await ledger.GetInfoAsync(cancellationToken);
+        LedgerInfo info = await account.Gateway.Ledger.GetInfoAsync(cancellationToken);
         if (Epochs > info.MaxEpochsAhead)
             throw new CommandFailedException(
                 $"Invalid value '{Epochs}' for --epochs: the network stores blobs for 1 to {info.MaxEpochsAhead} epochs.",
@@ -28,7 +27,7 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
         TransactionBuilder commands = new TransactionBuilder()
             .Add(new ReserveSpace(encoded, Epochs), out ObjectArgument space)
             .Add(new RegisterBlob(space, Blob, Root, (ulong)Size, (byte)EncodingType.RS2, Deletable));
-        TransactionEffects effects = await new AccountClient(ledger, account).SubmitAsync(commands, cancellationToken);
+        TransactionEffects effects = await account.SubmitAsync(commands, cancellationToken);
         BlobRegistered registered = effects.Event<BlobRegistered>();
         LedgerStorage storage = new(space.Resolve(effects.Digest), registered.Epoch, registered.EndEpoch, encoded);
         LedgerBlob blob =

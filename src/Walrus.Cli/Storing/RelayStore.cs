@@ -21,15 +21,16 @@ namespace Walrus.Cli.Storing;
 /// <param name="url">The relay.</param>
 /// <param name="gateway">Carries the transactions.</param>
 /// <param name="account">Pays and signs; disposed with this.</param>
+/// <param name="maxFee">The highest fee of each transaction; null for the network's default.</param>
 /// <param name="network">The network.</param>
 /// <param name="console">Shows progress.</param>
 internal sealed class RelayStore(
-    Uri url, Gateway gateway, Ed25519Account account, NetworkDetails network, CommandConsole console) : IBlobStore
+    Uri url, Gateway gateway, Ed25519Account account, ulong? maxFee, NetworkDetails network, CommandConsole console) : IBlobStore
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Gateway _relay = new(url, console.Network);
-    private readonly AccountSession _session = new(gateway, account);
+    private readonly AccountSession _session = new(gateway, account, maxFee);
 
     /// <summary>Whether to register a blob again that the account has registered and not stored.</summary>
     public bool IgnoresResources { get; init; }
@@ -67,7 +68,7 @@ internal sealed class RelayStore(
         Registered? known = IgnoresResources ? null : await FindRegisteredAsync(metadata.BlobId, order, cancellationToken);
         Registered registered = known
             ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent)
-                .SubmitAsync(gateway.Ledger, account, cancellationToken);
+                .SubmitAsync(_session, cancellationToken);
         try
         {
             ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);

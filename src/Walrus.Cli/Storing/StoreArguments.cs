@@ -71,8 +71,10 @@ internal sealed class StoreArguments
     {
         if (_relay.UrlOf(parsed) is not { } url)
             return new GatewayStore(gateway, UploadTokens.Read(parsed, _token, console), console);
-        RelayStore store =
-            new(url, gateway, AccountKey.Load(parsed, _wallet), network, console) { IgnoresResources = parsed.Has(_ignoreResources) };
+        RelayStore store = new(url, gateway, AccountKey.Load(parsed, _wallet), _relay.MaxFeeOf(parsed), network, console)
+        {
+            IgnoresResources = parsed.Has(_ignoreResources),
+        };
         try
         {
             await store.RequireFreeAsync(cancellationToken);
@@ -106,6 +108,8 @@ internal sealed class RelayOptions
         HelpName = "URL",
     }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
 
+    private readonly Option<string> _maxFee = NetworkCommand.MaxFeeOption();
+
     private readonly Option<string> _noTipQuestion =
         Flag.Create("--skip-tip-confirmation", "Accepted and ignored: only relays without a tip can be used.");
 
@@ -118,14 +122,18 @@ internal sealed class RelayOptions
 
     public void AddTo(Command command)
     {
-        foreach (Option option in new[] { _url, _noTipQuestion, _childProcess })
+        foreach (Option option in new[] { _url, _maxFee, _noTipQuestion, _childProcess })
             command.Options.Add(option);
         command.Validators.Add(result =>
         {
             if (result.GetResult(_noTipQuestion) is not null && result.GetResult(_url) is null)
                 result.AddError($"Use {_noTipQuestion.Name} together with {_url.Name}.");
+            if (result.GetResult(_maxFee) is not null && result.GetResult(_url) is null)
+                result.AddError($"Use {_maxFee.Name} together with {_url.Name}: otherwise the gateway pays the fees.");
         });
     }
+
+    public ulong? MaxFeeOf(ParseResult parsed) => parsed.Frost(_maxFee);
 
     /// <summary>The relay to use, or null for none.</summary>
     public Uri? UrlOf(ParseResult parsed) => parsed.GetValue(_url) is { } text ? NetworkOptions.Find(text) : null;

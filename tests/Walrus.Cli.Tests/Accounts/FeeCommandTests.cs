@@ -36,7 +36,8 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         Assert.Equal((176UL, 176UL), (estimate, dry.GetProperty("fee").GetUInt64()));
         ulong storage = dry.GetProperty("storageCost").GetUInt64();
         await StoreAsync(live, file, wallet, storage);
-        string id = await StoreAsync(live, file, wallet, storage, "--upload-relay", "http://relay.test");
+        string id = await StoreAsync(live, file, wallet, storage, "--upload-relay", "http://relay.test", "--max-fee", "1");
+        await CheckStingyStoresAsync(live, file, wallet);
 
         string[] extend = ["extend", "--blob-obj-id", id, "--wallet", wallet, "--epochs-extended"];
         Assert.Contains("114 FROST", (await live.RunAsync([.. extend, "1", "--max-fee", "0.001"])).Out, StringComparison.Ordinal);
@@ -61,6 +62,20 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         Assert.NotEqual(0UL, fees);
         Assert.Equal(storage + fees, created.GetProperty("cost").GetUInt64());
         return created.GetProperty("blobObject").GetProperty("id").GetString()!;
+    }
+
+    private static async Task CheckStingyStoresAsync(LiveNetwork live, string file, string wallet)
+    {
+        string[] stingy = ["--epochs", "5", "--wallet", wallet, "--max-fee", "0.000000001"];
+        foreach (string command in new[] { "store", "store-quilt" })
+        {
+            string[] store = command == "store" ? [command, file, .. stingy] : [command, "--paths", file, .. stingy];
+            (await live.RunAsync([.. store, "--upload-relay", "http://relay.test"])).AssertFails(1, "(EFeeBelowFloor)");
+            Assert.Contains("Use --max-fee together with --upload-relay", (await live.RunAsync(store)).Error, StringComparison.Ordinal);
+        }
+
+        string[] blob = ["--blob-id", $"{default(BlobId)}", "--root-hash", new string('0', 64), "--size", "1"];
+        (await live.RunAsync(["register", .. blob, .. stingy])).AssertFails(1, "(EFeeBelowFloor)");
     }
 
     private static async Task CheckClientAsync(WalrusNetwork network)
