@@ -143,6 +143,13 @@ groups:
         annotations:
           summary: Transactions pay {{ printf "%.0f" $value }} times the floor price.
 
+      - alert: WalrusPoolFull
+        expr: walrus_consensus_pool_percent > 90
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The pool of {{ $labels.instance }} is full, and evicts the cheapest transactions.
+
       - alert: WalrusS3FundsLow
         expr: walrus_s3_funded_time_seconds < 14 * 86400
         for: 5m

@@ -190,6 +190,19 @@ tests:
           - exp_labels: {severity: warning, instance: 'gateway:31415'}
             exp_annotations: {summary: Transactions pay 512 times the floor price.}
 
+  - name: The pool fills for a moment, then for long
+    interval: 1m
+    input_series:
+      - {series: 'walrus_consensus_pool_percent{instance="gateway:31415"}', values: 100x2 3x5 94x10}
+    alert_rule_test:
+      - alertname: WalrusPoolFull
+        eval_time: 6m
+      - alertname: WalrusPoolFull
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 'gateway:31415'}
+            exp_annotations: {summary: 'The pool of gateway:31415 is full, and evicts the cheapest transactions.'}
+
   - name: S3 recovers from short trouble, then runs out of funds
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 using Bunit;
 using Walrus.Dashboard.Pages;
+using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Pages;
 
@@ -13,5 +14,16 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("1.0", page.Find("[data-label=Release]").TextContent);
         Assert.Matches(@"node, gateway[\s\S]*gateway .* WAL", page.Find("[aria-labelledby=processes] tbody tr").TextContent);
         Assert.Contains("survive", page.Find("header").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task It_has_the_warnings_about_shards()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, Shards = 10, OpenNetwork = true });
+        Services.AddParts(network.Services(0), new DashboardOptions(GatewayPort: 31415));
+
+        IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
+
+        Assert.Contains("2 nodes share 10 shards", page.Find("[aria-labelledby=problems]").TextContent, StringComparison.Ordinal);
     }
 }
