@@ -126,7 +126,7 @@ internal static class GenesisCommand
             node => !OperatorCommand.HasKey(keys, node))];
         Genesis genesis = NetworkFounder.Found(plan, new KeyRing(keys, seed: null));
         foreach (string node in plan.OrdersByCommittee ? newNodes : [])
-            VotingPermit.Write(keys, node);
+            VotingPermit.WriteForNewKey(keys, node);
         return genesis;
     }
 

@@ -42,7 +42,7 @@ internal static class OperatorCommand
                 made = made with { StakeOwner = Address.Parse(given) };
             // An older key may have voted.
             if (isNew)
-                VotingPermit.Write(folder, node);
+                VotingPermit.WriteForNewKey(folder, node);
             new OperatorNote(node, address, made.Node.CapacityBytes).Write(folder);
             made.Write(file);
             FieldReport report = new FieldReport().Add("name", node).Add("nodeAccount", made.Node.Account.ToString())

@@ -84,7 +84,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         ulong stake = ChooseStake(known?.Id ?? default, bytes, others, out bool isLimited);
         AccountSession account = known is null ? owner.Open(name) : owner.Require(known);
         BlsSecretKey key = owner.Keys.Protocol(name);
-        if (await owner.ProbeAsync(url, key.PublicKey, networkKey: default, cancellationToken) == Occupant.AnotherNode)
+        if (await owner.ProbeAsync(url, name, key.PublicKey, networkKey: default, cancellationToken) == Occupant.AnotherNode)
         {
             throw new CommandFailedException(
                 $"The node at {url} does not have the keys of {name}.",

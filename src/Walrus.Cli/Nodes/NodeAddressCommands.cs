@@ -96,8 +96,8 @@ internal static class NodeAddressCommands
 
             LedgerNode node = await account.RequireNodeAsync(known.Id, cancellationToken);
             BlsPublicKey key = owner.RequireProtocolKey(known.Name);
-            Occupant[] occupants = await Task.WhenAll(
-                new[] { known.Url, url }.Select(address => owner.ProbeAsync(address, key, node.Profile.NetworkKey, cancellationToken)));
+            Occupant[] occupants = await Task.WhenAll(new[] { known.Url, url }.Select(
+                address => owner.ProbeAsync(address, known.Name, key, node.Profile.NetworkKey, cancellationToken)));
             return occupants[1] == Occupant.AnotherNode
                 ? throw new CommandFailedException(
                     $"Another node answers at {url}.", $"Nothing was changed. {owner.DescribeStart(known.Name, url)}")

@@ -11,6 +11,7 @@ internal static class NodeCommand
         AddNodeCommand.Create(console),
         NodeAddressCommands.CreateReplace(console),
         NodeAddressCommands.CreateMove(console),
+        RotateKeyCommand.Create(console),
         RetireNodeCommand.Create(console),
         RegisterNodeCommand.Create(console),
         NodeChanges.CreateSetUrl(console),

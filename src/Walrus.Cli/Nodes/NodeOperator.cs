@@ -132,9 +132,9 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         }
     }
 
-    /// <summary>Asks the listener at a URL for its protocol key.</summary>
+    /// <summary>Asks the listener at a URL for its protocol key, which may be a node's first or a later one.</summary>
     public async Task<Occupant> ProbeAsync(
-        string url, BlsPublicKey key, ReadOnlyMemory<byte> networkKey, CancellationToken cancellationToken)
+        string url, string node, BlsPublicKey first, ReadOnlyMemory<byte> networkKey, CancellationToken cancellationToken)
     {
         if (Options.NetworkOptions.Find(url) is not { } address)
             return Occupant.None;
@@ -142,7 +142,8 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         try
         {
             NodeHealth health = await nodes.Clients.For(address, networkKey).GetHealthAsync(detailed: false, cancellationToken);
-            return health.PublicKey.Span.SequenceEqual(key.Bytes.Span) ? Occupant.TheNode : Occupant.AnotherNode;
+            IEnumerable<BlsPublicKey> own = keys.ListRotated(node).Select(static key => key.PublicKey).Prepend(first);
+            return own.Any(key => health.PublicKey.Span.SequenceEqual(key.Bytes.Span)) ? Occupant.TheNode : Occupant.AnotherNode;
         }
         catch (StorageNodeException)
         {

@@ -6,13 +6,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Http;
 using Walrus.Core.Bcs;
-using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
 
@@ -43,7 +43,7 @@ internal static class LedgerApiRoutes
     }
 
     /// <summary>The part that storage nodes serve too, so that followers and verifying clients need no gateway. Answers are BCS.</summary>
-    public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services, BlsSecretKey nodeKey)
+    public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services, LocalNode node)
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
         NetworkClock clock = services.GetRequiredService<NetworkClock>();
@@ -53,7 +53,7 @@ internal static class LedgerApiRoutes
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
         SourceEndpoints source = new(reads, services);
         source.Map(routes);
-        source.MapSignature(routes, nodeKey);
+        source.MapSignature(routes, node);
     }
 }
 

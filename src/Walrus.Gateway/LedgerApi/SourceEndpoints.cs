@@ -7,10 +7,10 @@ using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 
@@ -37,7 +37,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     }
 
     /// <summary>A node signs only the snapshot that its own process has computed.</summary>
-    public void MapSignature(IEndpointRouteBuilder routes, BlsSecretKey key)
+    public void MapSignature(IEndpointRouteBuilder routes, LocalNode node)
     {
         Tuple<SnapshotSummary, SignedMessage>? last = null;
         reads.Map(routes, "/v1/ledger/snapshots/{height}/signature", (http, _) =>
@@ -46,7 +46,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
                 throw NoSnapshot();
             var signed = last is { } known && known.Item1 == summary
                 ? known
-                : last = Tuple.Create(summary, SignedMessage.Sign(key, summary.Epoch, summary.Message.Body));
+                : last = Tuple.Create(summary, SignedMessage.Sign(node.KeyIn(_replica, summary.Epoch), summary.Epoch, summary.Message.Body));
             return SendAsync(http, signed.Item2);
         });
     }

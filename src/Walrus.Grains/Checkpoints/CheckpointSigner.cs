@@ -31,7 +31,7 @@ public sealed class CheckpointSigner(
             return null;
         await guard.RecordAsync(header);
         ProtocolMessage message = Checkpoint.MessageOf(header);
-        return BcsFormat.ToBytes(SignedMessage.Sign(node.ProtocolKey, message.Epoch, message.Body));
+        return BcsFormat.ToBytes(SignedMessage.Sign(node.KeyIn(replica, message.Epoch), message.Epoch, message.Body));
     }
 
     /// <summary>

@@ -80,6 +80,8 @@ internal sealed class ConsensusLoop(
             fetcher.Continue(Context.Height, Verify);
         if (_time.GetElapsedTime(_tidiedAt) >= Second)
             Tidy();
+        else if (voters.OfNodes.Any(static voter => voter.AwaitsLedger))
+            voters.ApplyPermits();
         bool hasWork = OfferWork();
 
         Voter[] all = [.. voters.All];
@@ -103,7 +105,7 @@ internal sealed class ConsensusLoop(
     {
         pool.Settle();
         _executions.Clear();
-        HeightBlocks height = await heights.NextAsync(voters.AddRegistered, cancellationToken);
+        HeightBlocks height = await heights.NextAsync(voters.Follow, cancellationToken);
         foreach (Voter voter in voters.All)
             voter.StartHeight(height, Now);
         _height = height;

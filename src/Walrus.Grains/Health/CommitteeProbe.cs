@@ -69,6 +69,8 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         }
     }
 
-    private static bool HasKeyOf(StorageNode node, NodeHealth health) => health.PublicKey.Span.SequenceEqual(node.BlsKey.Bytes.Span)
-        || (node.NextBlsKey is { } next && health.PublicKey.Span.SequenceEqual(next.Bytes.Span));
+    /// <summary>A committee that was chosen before a key was announced still has the old one.</summary>
+    private bool HasKeyOf(StorageNode node, NodeHealth health) => replica.Read(machine =>
+        new[] { node.BlsKey, node.NextBlsKey, machine.CurrentCommittee.Find(node.Id)?.Key, machine.PreviousCommittee?.Find(node.Id)?.Key }
+            .Any(key => key is not null && health.PublicKey.Span.SequenceEqual(key.Bytes.Span)));
 }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
 using Walrus.Storage.Bookmarks;
@@ -13,6 +15,7 @@ public sealed class LocalNode
 {
     private const long LeastFreeBytes = 64 << 10;
 
+    private readonly List<BlsSecretKey> _rotated = [];
     private volatile bool _stopped;
 
     /// <summary>Creates a running node.</summary>
@@ -31,7 +34,7 @@ public sealed class LocalNode
     /// <summary>Base URL it is reached at.</summary>
     public required Uri Url { get; init; }
 
-    /// <summary>Signs confirmations and other protocol messages.</summary>
+    /// <summary>Signs confirmations and other protocol messages, until a committee has a later key of this node.</summary>
     public required BlsSecretKey ProtocolKey { get; init; }
 
     /// <summary>Pays for and signs the node's transactions.</summary>
@@ -48,6 +51,9 @@ public sealed class LocalNode
 
     /// <summary>Shards that it is being given.</summary>
     public IncomingShards Incoming { get; }
+
+    /// <summary>Reads its second, third or later protocol key; null if it has not been made.</summary>
+    internal Func<int, BlsSecretKey?> FindRotatedKey { get; init; } = static _ => null;
 
     /// <summary>The state of its shards, as their grains have written it.</summary>
     internal ShardTable Shards { get; }
@@ -79,6 +85,29 @@ public sealed class LocalNode
     {
         get => _stopped;
         set => _stopped = value;
+    }
+
+    /// <summary>The key that it signs with in an epoch, or now.</summary>
+    internal BlsSecretKey KeyIn(LedgerReplica replica, Epoch? epoch = null) => KeyIn(replica.Read(machine =>
+        new[] { machine.PreviousCommittee, machine.NextCommittee }.FirstOrDefault(other => other?.Epoch == epoch)
+        ?? machine.CurrentCommittee).Certifying);
+
+    /// <summary>The key by which a committee knows it; its newest if there is none. A key may be made while the node runs.</summary>
+    internal BlsSecretKey KeyIn(CertifyingCommittee committee)
+    {
+        lock (_rotated)
+        {
+            BlsSecretKey? known = _rotated.Prepend(ProtocolKey).FirstOrDefault(IsKnown);
+            while (known is null && FindRotatedKey(_rotated.Count + 2) is { } later)
+            {
+                _rotated.Add(later);
+                known = IsKnown(later) ? later : null;
+            }
+
+            return known ?? _rotated.LastOrDefault(ProtocolKey);
+        }
+
+        bool IsKnown(BlsSecretKey key) => committee.Members.Any(member => member.Key == key.PublicKey);
     }
 }
 

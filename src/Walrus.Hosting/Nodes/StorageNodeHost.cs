@@ -137,7 +137,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.MapStorageNodeApi(service);
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());
-        application.MapNodeLedgerApi(services, hosted.Node.ProtocolKey);
+        application.MapNodeLedgerApi(services, hosted.Node);
         application.MapConsensusApi(hosted.Node, services.GetRequiredService<ConsensusInbox>(), _time);
         application.MapApiPage(NodeDocument.Create);
         return application;

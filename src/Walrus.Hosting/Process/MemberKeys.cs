@@ -23,6 +23,9 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
     public BlsSecretKey Protocol(string node, bool joins) =>
         joins ? keys.Protocol(node) : keys.ExistingProtocol(node, key => genesis.Nodes.Any(founder => founder.BlsKey == key));
 
+    /// <inheritdoc cref="KeyRing.FindRotated"/>
+    public BlsSecretKey? FindRotated(string node, int number) => keys.FindRotated(node, number);
+
     /// <summary>The key of a node's TLS certificate. Any node may get a new one, which it then registers.</summary>
     /// <exception cref="OptionException">The key folder cannot be used.</exception>
     public NetworkKey Network(string node)

@@ -127,6 +127,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             Index = node.Index,
             Url = UrlOf(node),
             ProtocolKey = protocolKey,
+            FindRotatedKey = number => keys.FindRotated(node.Name, number),
             Account = account,
             Store = store,
             Disk = options.Slivers == StorageKind.Local ? FindDisk(StorageFactory.SliverFolder(options, node.Name)) : null,

@@ -27,6 +27,8 @@ internal sealed record FeeStatus(
     private const ulong StoreUnits = 3000;
     private const ulong StoreStateBytes = 1400;
 
+    public bool IsAboveFloor => Math.Max(UnitPrice, StatePrice) > FloorPrice;
+
     /// <summary>About what a store pays in fees now, whatever its size, in FROST.</summary>
     public ulong StoreFee => Tariff.Frost((UInt128)StoreUnits * UnitPrice + (UInt128)StoreStateBytes * StatePrice);
 }

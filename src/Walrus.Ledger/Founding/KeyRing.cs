@@ -94,6 +94,26 @@ public sealed class KeyRing
         throw Missing(node, ProtocolPurpose);
     }
 
+    /// <summary>The second, third or later protocol key of a node; null if it has not been made.</summary>
+    /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>
+    internal BlsSecretKey? FindRotated(string node, int number) => ReadProtocol(RotatedName(node, number));
+
+    /// <summary>The protocol keys that a node has got after its first, oldest first.</summary>
+    internal IEnumerable<BlsSecretKey> ListRotated(string node)
+    {
+        for (int number = 2; FindRotated(node, number) is { } key; number++)
+            yield return key;
+    }
+
+    /// <summary>Makes a node's next protocol key.</summary>
+    internal (BlsSecretKey Key, string? File) Rotate(string node)
+    {
+        string name = RotatedName(node, ListRotated(node).Count() + 2);
+        return (Protocol(name), FileOf(name, ProtocolPurpose));
+    }
+
+    private static string RotatedName(string node, int number) => $"{node}@{number}";
+
     /// <summary>
     /// The key of a node's TLS certificate, created if missing. If it is lost, the node's account can register a new one.
     /// </summary>

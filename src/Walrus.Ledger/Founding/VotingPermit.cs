@@ -8,12 +8,22 @@ namespace Walrus.Ledger.Founding;
 /// </summary>
 internal static class VotingPermit
 {
+    private static ReadOnlySpan<byte> FirstStart => "This node's key is new, so it may vote at its first start.\n"u8;
+
     public static string PathOf(string keysFolder, string node) => Path.Combine(keysFolder, $"{node}.may-vote");
 
-    public static void Write(string keysFolder, string node)
+    /// <summary>Writes the permit of a new key. Copies of the folder keep it, so it holds only while the node has never run.</summary>
+    public static void WriteForNewKey(string keysFolder, string node) => Replace(PathOf(keysFolder, node), FirstStart);
+
+    public static void Write(string keysFolder, string node) =>
+        Replace(PathOf(keysFolder, node), "This node may vote without a signing record, once. Do not back up this file.\n"u8);
+
+    public static bool IsForNewKey(string path) => FirstStart.SequenceEqual(File.ReadAllBytes(path));
+
+    private static void Replace(string path, ReadOnlySpan<byte> text)
     {
-        string path = PathOf(keysFolder, node);
-        if (!File.Exists(path))
-            DurableFile.Create(path, "This node may vote without a signing record, once. Do not back up this file.\n"u8);
+        if (File.Exists(path))
+            File.Delete(path);
+        DurableFile.Create(path, text);
     }
 }

@@ -100,4 +100,13 @@ public sealed class Transaction : IBcs<Transaction>
             throw new BcsException($"Transactions of version {version} are not supported; this program reads versions 1 and 2.");
         return new Transaction(ref reader, start, hasMaxFee: version == VersionWithMaxFee);
     }
+
+    /// <summary>The sender that these bytes name, without decoding the commands.</summary>
+    /// <exception cref="BcsException">They are too short.</exception>
+    internal static Address ReadSender(ReadOnlySpan<byte> bytes)
+    {
+        BcsReader reader = new(bytes);
+        reader.Fixed(sizeof(byte) + Bytes32.Length);
+        return Address.Read(ref reader);
+    }
 }

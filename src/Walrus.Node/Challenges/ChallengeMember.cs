@@ -135,7 +135,7 @@ public sealed partial class ChallengeMember(
     {
         byte round = duty.Round!.Number;
         ChallengeNonceMessage message = new(replica.Read(static machine => machine.Network.Bytes), round);
-        SignedMessage nonce = await Task.Run(() => SignedMessage.Sign(node.ProtocolKey, duty.Epoch, message));
+        SignedMessage nonce = await Task.Run(() => SignedMessage.Sign(node.KeyIn(replica, duty.Epoch), duty.Epoch, message));
         return new RevealNonce(duty.Member.Node, duty.Epoch, round, nonce.Signature);
     }
 

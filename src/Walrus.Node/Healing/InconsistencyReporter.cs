@@ -75,7 +75,7 @@ public sealed partial class InconsistencyReporter(
 
     private Task<SignedMessage?> SignAsync(
         LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellationToken) =>
-        work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.ProtocolKey, epoch, statement), cancellationToken);
+        work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, statement), cancellationToken);
 
     private async Task<SignedMessage?> AskAsync(
         CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
-using Walrus.Core.Bcs;
+using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Nodes;
@@ -50,7 +50,7 @@ internal static class ConsensusEndpoints
         {
             await handler(context, caller);
         }
-        catch (BcsException malformed)
+        catch (ProtocolException malformed)
         {
             throw RefusalException.Malformed($"Invalid body: {malformed.Message}");
         }

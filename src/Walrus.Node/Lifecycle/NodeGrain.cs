@@ -143,8 +143,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     /// <summary>Queues behind other work, so that the syncs start first.</summary>
     private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(
-        () => SignedMessage.Sign(_node.ProtocolKey, epoch, confirmation), CancellationToken.None, TaskCreationOptions.PreferFairness,
-        TaskScheduler.Default);
+        () => SignedMessage.Sign(_node.KeyIn(_replica, epoch), epoch, confirmation), CancellationToken.None,
+        TaskCreationOptions.PreferFairness, TaskScheduler.Default);
 
     private bool AllShardsHold(BlobId blob)
     {

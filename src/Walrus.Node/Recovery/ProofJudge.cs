@@ -33,6 +33,6 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
             throw new NodeUnavailableException(node.Name);
         Epoch epoch = replica.Read(static machine => machine.Epoch);
         return await work.RunAsync(
-            () => SignedMessage.Sign(node.ProtocolKey, epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
+            () => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
     }
 }

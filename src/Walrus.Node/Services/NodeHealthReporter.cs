@@ -28,7 +28,7 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
             [.. report.ReadOnly.Select(static shard => new ShardHealth(shard, ShardHealthStatus.ReadOnly))]) : null;
         EventProgress progress = new(report.EventCursor, (ulong)report.Backlog, report.EventCursor == 0 ? null : report.EventCursor - 1);
         return new NodeHealth(
-            time.GetElapsedTime(_started), report.Epoch, node.ProtocolKey.PublicKey.Bytes,
+            time.GetElapsedTime(_started), report.Epoch, node.KeyIn(replica).PublicKey.Bytes,
             report.Status, progress, summary, detail, height)
         {
             Problems = [.. FindProblems()],

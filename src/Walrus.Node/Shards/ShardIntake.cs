@@ -50,7 +50,7 @@ internal sealed partial class ShardIntake(
     private readonly CancellationTokenSource _stopping = new();
     private volatile Task _metadata = Task.CompletedTask;
 
-    public BlsSecretKey Key => node.ProtocolKey;
+    public BlsSecretKey Key => node.KeyIn(replica);
 
     /// <summary>Cancelled when the process stops.</summary>
     public CancellationToken Stopping => _stopping.Token;

@@ -1,7 +1,10 @@
 using System.Text.Json;
+using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Cluster.Tests.Hosts;
+using Walrus.Cluster.Tests.Upgrades;
+using Walrus.Ledger.Accounts;
 using Walrus.Support.Hosts;
 using Walrus.Testing;
 
@@ -11,6 +14,10 @@ namespace Walrus.Cluster.Tests.Operators;
 internal sealed record Release(string[] Server, string Command)
 {
     public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
+
+    /// <summary>Release 1.0.0, which is built from the history the first time.</summary>
+    public static async Task<Release> BuildFirstAsync() =>
+        new(["dotnet", await ReleasedServer.BuildAsync("cdbf60f0")], await ReleasedServer.BuildCommandAsync("cdbf60f0"));
 }
 
 /// <summary>An operator as <c>docs/run/operators.md</c> sets it up: one process, with its files in its host's folder.</summary>
@@ -35,6 +42,10 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
     public WalrusTestClient Blobs => new(_gateway);
 
     public LedgerClient Ledger => new(_gateway);
+
+    /// <summary>The account that pays for its gateway's stores. The caller disposes it.</summary>
+    public Ed25519Account LoadGatewayAccount() =>
+        new KeyRing(Path.Combine(host.Folder, "keys"), seed: null).Account(NetworkFounder.GatewayAccount);
 
     /// <summary>Runs a script in the host's folder, where <c>walrus</c> talks to this operator's gateway.</summary>
     public Task<string> RunAsync(string script) => host.RunAsync($$"""

@@ -1,3 +1,5 @@
+using Walrus.Core.Bcs;
+using Walrus.Ledger.Networks;
 using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Operators;
@@ -35,7 +37,7 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
     }
 
     /// <summary>Founds and starts a network of 100 shards. The first operator assembles the genesis from all public files.</summary>
-    public async Task FoundAsync(int operators, string epoch, Release? release = null)
+    public async Task FoundAsync(int operators, string epoch, Release? release = null, Func<Genesis, Genesis>? change = null)
     {
         while (_operators.Count < operators)
             (await AddAsync()).Release = release ?? Release.Current;
@@ -46,6 +48,9 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
         string files = string.Join(' ', _operators.Select(static each => $"--operator {each.Name}.json"));
         Note(await founder.RunAsync(
             $"walrus genesis --ordering committee {files} --out genesis.bin --n-shards 100 --epoch {epoch} --clock-skew 100ms"));
+        string genesis = Path.Combine(founder.Host.Folder, "genesis.bin");
+        if (change?.Invoke(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(genesis))) is { } changed)
+            await File.WriteAllBytesAsync(genesis, BcsFormat.ToBytes(changed));
         foreach (OperatorHost other in _operators.Skip(1))
             Copy("genesis.bin", founder, other);
         await Task.WhenAll(_operators.Select(static each => each.StartAsync()));

@@ -4,6 +4,7 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
@@ -33,6 +34,8 @@ internal sealed class Stranger : IDisposable
         _network = network;
         SocketsHttpHandler sockets = network.Client.CreateHandler();
         sockets.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        // Searching the system's authorities for each of 2,400 connections would take the operators' processors for minutes.
+        sockets.SslOptions.CertificateChainPolicy = NetworkKey.CreateOfflinePolicy();
         _nodes = new HttpClient(sockets);
         (_pairings, _bytes, _dust) = (_keys.Account("pairings"), _keys.Account("bytes"), _keys.Account("dust"));
         _gaps = [.. Enumerable.Range(0, 4).Select(index => _keys.Account($"gap-{index}"))];

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cluster.Tests.Operators;
@@ -13,6 +13,8 @@ namespace Walrus.Cluster.Tests.Operators;
 [Suite(Suite.Strangers)]
 public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
+    private const ulong Quarter = Genesis.Supply / 4;
+
     private static readonly TimeSpan Attack = TimeSpan.FromMinutes(10), FirstMinute = TimeSpan.FromMinutes(1);
 
     private OperatorNetwork _network = null!;
@@ -28,10 +30,12 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     {
         await _network.FoundAsync(operators: 4, epoch: "200s");
         BlobLoad before = new(_network), during = new(_network);
+        ulong atStart = await GetFundsAsync();
         await _network.UntilAsync("twenty blobs are stored", async () =>
             await before.TryStoreAsync(Witness) is null && before.Times.Count >= 20);
+        ulong atAttack = await GetFundsAsync();
         using Stranger stranger = new(_network);
-        using Ed25519Account payer = GatewayOf(_network.Operators[3]);
+        using Ed25519Account payer = _network.Operators[3].LoadGatewayAccount();
         await stranger.FundAsync(payer, wal: 1000);
         double funds = await stranger.GetBalanceAsync();
         await stranger.RegisterDustAsync();
@@ -40,16 +44,18 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         using CancellationTokenSource ending = new(Attack);
         Task attack = stranger.RunAsync(maxFee: Stranger.Wal / 10, ending.Token);
         Task storing = during.RunAsync([Witness], ending.Token);
-        await RestartAsync(_network.Operators[2]);
+        (long killed, long back) = await RestartAsync(_network.Operators[2]);
         await Task.WhenAll(attack, storing);
 
         double spent = funds - await stranger.GetBalanceAsync();
         _network.Note($"The stranger spent {spent:F0} WAL. {during}. {(await Witness.Ledger.GetInfoAsync()).Fees}");
+        _network.Note($"On average, a store cost {(atStart - atAttack) / (ulong)before.Times.Count} FROST before, "
+            + $"and {(atAttack - await GetFundsAsync()) / (ulong)during.Times.Count} FROST under attack.");
         Assert.Equal(0, during.Failures);
-        TimeSpan[] later = [.. during.Times.Where(it => Stopwatch.GetElapsedTime(began, it.Ended) > FirstMinute).Select(it => it.Took)];
         TimeSpan usual = Median(before.Times.Skip(5).Select(static it => it.Took));
-        Timing.Report($"the median store under attack, against {usual.TotalMilliseconds:F0} ms before", Median(later) / usual, target: 3);
-        Timing.Report("the slowest store after the first minute, against the median before", later.Max() / usual, target: 3);
+        var later = during.Times.Where(it => Stopwatch.GetElapsedTime(began, it.Ended) > FirstMinute).ToList();
+        ReportSlowdown("after the first minute", [.. later.Select(static it => it.Took)], usual);
+        ReportSlowdown("with all operators up", [.. from it in later where it.Ended < killed || it.Ended > back select it.Took], usual);
         await during.ReadAllAsync(_network.Operators[2]);
         await AssertNothingIsLostAsync();
     }
@@ -57,24 +63,27 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     [Fact]
     public async Task A_rich_operator_cannot_outbid_a_due_extension()
     {
-        await _network.FoundAsync(operators: 4, epoch: "1h");
+        Release old = await Release.BuildFirstAsync();
+        await _network.FoundAsync(operators: 4, epoch: "1h", change: genesis => Enrich(genesis, _network.Operators[3]));
         await _network.UntilAsync("the network stores", async () => await new BlobLoad(_network).TryStoreAsync(Witness) is null);
-        ObjectId blob = (await Witness.Blobs.StoreAsync(new byte[1000], epochs: 1)).Object!.Value;
+        ObjectId first = (await Witness.Blobs.StoreAsync(new byte[1000], epochs: 1)).Object!.Value;
+        ObjectId second = (await Witness.Blobs.StoreAsync(new byte[1001], epochs: 1)).Object!.Value;
         using Stranger rich = new(_network);
-        using Ed25519Account payer = GatewayOf(_network.Operators[3]), owner = GatewayOf(Witness);
-        await rich.FundAsync(payer, wal: (await Witness.Ledger.GetAccountAsync(payer.Address)).Balance / Stranger.Wal - 1);
+        using Ed25519Account payer = _network.Operators[3].LoadGatewayAccount(), owner = Witness.LoadGatewayAccount();
+        await rich.FundAsync(payer, Quarter / Stranger.Wal);
+        await rich.RegisterDustAsync();
 
         using CancellationTokenSource ending = new();
-        Task attack = rich.RunAsync(maxFee: 1000 * Stranger.Wal, ending.Token);
+        Task attack = rich.RunAsync(maxFee: 100_000 * Stranger.Wal, ending.Token);
         try
         {
             await _network.UntilAsync("a store costs more than a client of 1.0 offers", async () =>
                 (await Witness.Ledger.GetInfoAsync()).Fees is { } fees && fees.StoreFee.Value > 4 * fees.DefaultMaxFee.Value);
-            long began = Stopwatch.GetTimestamp();
-            TransactionEffects effects =
-                await new AccountClient(Witness.Ledger, owner).SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(blob, 1)));
-            Timing.Report("a due extension under attack", Stopwatch.GetElapsedTime(began), TimeSpan.FromSeconds(60));
-            Assert.InRange(effects.Cost.Other, 1ul, 100ul);
+            await ExtendAsync("this release", () =>
+                new AccountClient(Witness.Ledger, owner).SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(first, 1))));
+            Witness.Release = old;
+            await ExtendAsync("the command of 1.0", () =>
+                Witness.RunAsync($"walrus extend --blob-obj-id {second} --epochs-extended 1 --wallet keys/gateway.account.key"));
         }
         finally
         {
@@ -83,15 +92,50 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         }
     }
 
-    private static Ed25519Account GatewayOf(OperatorHost each) =>
-        new KeyRing(Path.Combine(each.Host.Folder, "keys"), seed: null).Account(NetworkFounder.GatewayAccount);
-
     private static TimeSpan Median(IEnumerable<TimeSpan> times) => times.Order().ElementAt(times.Count() / 2);
 
-    /// <summary>Early in an epoch, so that it is back for the challenge.</summary>
-    private async Task RestartAsync(OperatorHost victim)
+    private static void ReportSlowdown(string when, TimeSpan[] times, TimeSpan usual)
+    {
+        Timing.Report($"the median store {when}, against {usual.TotalMilliseconds:F0} ms before", Median(times) / usual, target: 3);
+        Timing.Report($"the slowest store {when}", times.Max() / usual, target: 3);
+        Timing.Report($"of {times.Length} stores {when}, those over three times slower", times.Count(took => took > 3 * usual), target: 0);
+    }
+
+    /// <summary>Unstakes a quarter of all WAL, from all nodes alike, and gives it to one operator.</summary>
+    private static Genesis Enrich(Genesis genesis, OperatorHost rich)
+    {
+        using Ed25519Account gateway = rich.LoadGatewayAccount();
+        return genesis with
+        {
+            Nodes = [.. genesis.Nodes.Select(node => node with { Stake = node.Stake - (Quarter / (ulong)genesis.Nodes.Length) })],
+            Accounts = [.. genesis.Accounts.Select(it => it.Address == gateway.Address ? it with { Balance = it.Balance + Quarter } : it)],
+        };
+    }
+
+    /// <summary>The FROST of the witness's gateway.</summary>
+    private async Task<ulong> GetFundsAsync()
+    {
+        using Ed25519Account gateway = Witness.LoadGatewayAccount();
+        return (await Witness.Ledger.GetAccountAsync(gateway.Address)).Balance;
+    }
+
+    /// <summary>Extends a blob by one epoch. The storage costs 100 FROST, and a fee at the floor price less than that.</summary>
+    private async Task ExtendAsync(string who, Func<Task> extend)
+    {
+        ulong funds = await GetFundsAsync();
+        long began = Stopwatch.GetTimestamp();
+        await extend();
+        Timing.Report($"a due extension by {who} under attack", Stopwatch.GetElapsedTime(began), TimeSpan.FromSeconds(60));
+        ulong cost = funds - await GetFundsAsync();
+        _network.Note($"It cost {cost} FROST. {(await Witness.Ledger.GetInfoAsync()).Fees}");
+        Assert.InRange(cost, GenesisDefaults.StoragePrice + 1, GenesisDefaults.StoragePrice + 100);
+    }
+
+    /// <summary>Early in an epoch, so that it is back for the challenge. Returns when it was away.</summary>
+    private async Task<(long Killed, long Back)> RestartAsync(OperatorHost victim)
     {
         await _network.UntilAsync("the second epoch has begun", async () => (await Witness.Ledger.GetInfoAsync()).Epoch.Value >= 2);
+        long killed = Stopwatch.GetTimestamp();
         await victim.KillAsync();
         ulong left = (await Witness.Ledger.GetInfoAsync()).HeadHeight;
         await _network.UntilAsync("it has missed blocks", async () => (await Witness.Ledger.GetInfoAsync()).HeadHeight > left + 10);
@@ -99,6 +143,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         ulong back = (await Witness.Ledger.GetInfoAsync()).HeadHeight;
         await _network.UntilAsync($"{victim.Name} votes again", async () =>
             (await Witness.GetConsensusAsync()).RecentBlocks.Any(block => block.Height > back && block.Voters.Contains(victim.Name)));
+        return (killed, Stopwatch.GetTimestamp());
     }
 
     private async Task AssertNothingIsLostAsync()

@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Tests.Upgrades;
 [Suite(Suite.Upgrades)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
-    private const string FirstRelease = "cdbf60f0", Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
+    private const string Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
 
     private OperatorNetwork _network = null!;
     private Release _old = null!;
@@ -16,7 +16,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public async ValueTask InitializeAsync()
     {
-        _old = new Release(["dotnet", await ReleasedServer.BuildAsync(FirstRelease)], await ReleasedServer.BuildCommandAsync(FirstRelease));
+        _old = await Release.BuildFirstAsync();
         _network = await OperatorNetwork.CreateAsync(output);
     }
 

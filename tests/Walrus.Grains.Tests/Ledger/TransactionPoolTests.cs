@@ -8,6 +8,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
@@ -184,7 +185,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
             Assert.True(_pool.AddForwarded(Sign(Cast.Stranger(fresh), 0, new VotingEnd())));
         TransactionBuilder twice = new TransactionBuilder().Add(new VotingEnd()).Add(new VotingEnd());
 
-        Assert.Single(_pool.SelectBlock(1 << 20, keepsBudget: true));
+        Assert.Single(_pool.SelectBlock(1 << 20, BlockBudget.PaidUnits));
         Assert.Equal(Reason.EDutyFailed, (await Submit(twice.Sign(_writer.Machine.Network, Ann, 0, new Epoch(2)))).Refusal);
     }
 
@@ -197,7 +198,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
         foreach (ulong nonce in new ulong[] { 0, 1, 2 })
             _pool.AddForwarded(costly.Sign(_writer.Machine.Network, Ann, nonce, new Epoch(2)));
 
-        Assert.Equal((3, 2), (_pool.SelectBlock(1 << 20).Count, _pool.SelectBlock(1 << 20, keepsBudget: true).Count));
+        Assert.Equal((3, 2), (_pool.SelectBlock(1 << 20).Count, _pool.SelectBlock(1 << 20, BlockBudget.PaidUnits).Count));
     }
 
     private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) => Sign(account, nonce, new BurnWal(amount));

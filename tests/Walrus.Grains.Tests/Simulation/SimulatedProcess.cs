@@ -29,6 +29,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     private readonly Queue<Func<LoopEvent>> _work = new();
     private readonly JournalWriter _writer;
     private readonly ConsensusLoop _loop;
+    private readonly LocalVoters _voters;
     private readonly ConsensusInbox _inbox;
     private readonly CommitteeBlocks _blocks;
     private readonly HealthBoard _board;
@@ -49,11 +50,12 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
         EvidenceLog evidence = new(parts, NullLogger<EvidenceLog>.Instance);
         Watch = new(Replica, Pool, evidence, _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
-        LocalVoters voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
+        _voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
         DecisionArchive archive = new(owner.Journal, Replica, clock);
         HeightKeeper heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);
-        _loop = new(_events, this, voters, heights, Pool, new(Pool, voters, this, clock), new(this, voters, clock), Watch, Replica, clock);
-        _inbox = new ConsensusInbox(_loop, _events, voters, Pool, archive, Replica);
+        Fetcher = new DecisionFetcher(this, _voters, clock);
+        _loop = new(_events, this, _voters, heights, Pool, new(Pool, _voters, this, clock), Fetcher, Watch, Replica, clock);
+        _inbox = CreateInbox(world.Time);
         Done(_loop.StartAsync(default));
         PlanTurn(0);
     }
@@ -63,6 +65,10 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     public TransactionPool Pool { get; }
 
     public ConsensusWatch Watch { get; }
+
+    public DecisionFetcher Fetcher { get; }
+
+    public int CheckedForgeries => _bls.Forgeries;
 
     /// <summary>The longest time for which a turn has kept the loop from votes and timers, apart from taking up a decided block.</summary>
     public long LongestTurnMs { get; private set; }
@@ -83,6 +89,10 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     }
 
     public T Read<T>(Func<LedgerMachine, T> query) => Replica.Read(query);
+
+    /// <summary>An inbox whose long polls end by this clock.</summary>
+    public ConsensusInbox CreateInbox(TimeProvider time) =>
+        new(_loop, _events, _voters, Pool, new DecisionArchive(_owner.Journal, Replica, new NetworkClock(time)), Replica);
 
     public Task<SubmissionReply> Submit(SignedTransaction signed)
     {

@@ -43,10 +43,10 @@ internal sealed class Stranger(Simulator world)
     });
 
     /// <summary>Sends aborting transactions of almost the largest size.</summary>
-    public void FloodWithBytes() => Repeat(periodMs: 2000, () =>
+    public void FloodWithBytes(int count = 2) => Repeat(periodMs: 2000, () =>
     {
         RegisterNode large = Register("large", FakeBls.WrongProof, description: new string('x', 120_000));
-        Forward([.. Enumerable.Range(0, 2).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);
+        Forward([.. Enumerable.Range(0, count).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);
     });
 
     /// <summary>Registers nine nodes that never run, and stakes 1 WAL with each.</summary>

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Xml.Linq;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Operators;
@@ -29,10 +32,14 @@ public sealed class MoveCampaign
     }
 
     [Fact]
-    public async Task A_blob_is_carried_from_a_ledger_that_has_lost_a_third_into_a_new_network()
+    public async Task A_blob_and_a_bucket_are_carried_from_a_ledger_that_has_lost_a_third_into_a_new_network()
     {
         await using HostedOperators old = new(), fresh = new();
+        old.Add().HasS3 = fresh.Add().HasS3 = true;
         await old.FoundAsync(operators: 4, epoch: "1h");
+        S3Probe oldS3 = new(old.All[0].Data);
+        Dictionary<string, string> files = new() { ["large"] = RandomNumberGenerator.GetHexString(300_000), ["small"] = "a few bytes" };
+        await PutBucketAsync(oldS3, files);
         var (blob, bytes) = await old.All[0].StoreAsync();
         await Task.WhenAll(old.All[2..].Select(static each => each.WipeAsync()));
         await fresh.FoundAsync(operators: 4, epoch: "1h");
@@ -42,5 +49,25 @@ public sealed class MoveCampaign
 
         Assert.Equal(blob, carried.BlobId);
         Assert.Equal(bytes, await fresh.All[1].ReadAsync(blob));
+
+        S3Probe freshS3 = new(fresh.All[0].Data);
+        await PutBucketAsync(freshS3, await GetBucketAsync(oldS3));
+        Assert.Equal(files, await GetBucketAsync(freshS3));
+    }
+
+    private static async Task PutBucketAsync(S3Probe s3, Dictionary<string, string> files)
+    {
+        await s3.SendAsync(HttpMethod.Put, "/bucket");
+        foreach ((string name, string text) in files)
+            await s3.SendAsync(HttpMethod.Put, $"/bucket/{name}", Encoding.ASCII.GetBytes(text));
+    }
+
+    private static async Task<Dictionary<string, string>> GetBucketAsync(S3Probe s3)
+    {
+        XElement listing = XElement.Parse(await s3.SendAsync(HttpMethod.Get, "/bucket"));
+        Dictionary<string, string> files = [];
+        foreach (XElement key in listing.Descendants(listing.Name.Namespace + "Key"))
+            files[key.Value] = await s3.SendAsync(HttpMethod.Get, $"/bucket/{key.Value}");
+        return files;
     }
 }

@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Client.Committees;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -22,6 +24,7 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Services;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
@@ -66,6 +69,8 @@ public sealed class ReleaseProblemTests
     public async Task A_process_stops_at_a_block_of_a_later_release_and_keeps_what_it_has()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
+        StoredBlob blob = await network.Client.StoreAsync("kept"u8.ToArray());
+        await network.AssertAvailableAsync(blob.BlobId);
         await StateAsync(network, "7.2", network.Nodes);
         await Assert.ThrowsAsync<LedgerRefusedException>(() => ProposeAsync(network, (Feature)900));
         await using MemoryLedgerJournal journal = await CopyAsLaterReleaseAsync(network.Journal);
@@ -82,6 +87,22 @@ public sealed class ReleaseProblemTests
 
         ActiveProblem problem = Assert.Single(await FindProblemsAsync(network.Services(0), replica));
         Assert.Equal(new ActiveProblem(new Problem("upgrade_required"), behind.Message), problem);
+        byte[] sliver = await ReadSliverAsync(network, network.Ledger, blob.BlobId);
+        Assert.NotEmpty(sliver);
+        Assert.Equal(sliver, await ReadSliverAsync(network, replica, blob.BlobId));
+    }
+
+    /// <summary>Asks the first node, as it would answer with this copy of the ledger.</summary>
+    private static async Task<byte[]> ReadSliverAsync(WalrusNetwork network, LedgerReplica replica, BlobId blob)
+    {
+        IServiceProvider services = network.Services(0);
+        LocalNode local = services.GetRequiredService<LocalNodes>().All[0];
+        CommitteeSnapshot committee = services.GetRequiredService<CommitteeDirectory>().Current;
+        SliverPairIndex pair = committee.PairsOf(committee.Members.Single(member => member.Name == local.Name), blob).First();
+        StorageNodeService node = ActivatorUtilities.CreateInstance<StorageNodeService>(
+            services, local, replica, services.GetRequiredService<NodeHealers>().For(local), TimeProvider.System);
+        using IMemoryOwner<byte> sliver = await node.GetSliverAsync(blob, pair, Axis.Primary, Cancel);
+        return sliver.Memory.ToArray();
     }
 
     private static async Task StateAsync(WalrusNetwork network, string release, IEnumerable<WalrusTestNode> nodes)

@@ -71,7 +71,6 @@ public sealed class HostService
     /// <summary>Sends SIGKILL and waits for the exit. The service stays down.</summary>
     public Task KillAsync() => EndAsync("KILL");
 
-    /// <summary>Sends a signal, such as <c>KILL</c> for a crash that is followed by a restart.</summary>
     /// <summary>The most memory that the running process has had.</summary>
     public async Task<long> GetPeakBytesAsync()
     {
@@ -79,6 +78,14 @@ public sealed class HostService
         return 1024 * long.Parse(kibibytes, System.Globalization.CultureInfo.InvariantCulture);
     }
 
+    /// <summary>The processor time that the running process has used.</summary>
+    public async Task<TimeSpan> GetProcessorTimeAsync()
+    {
+        string ticks = await Host.RunAsync($"awk '{{ print $14 + $15 }}' /proc/{await _run.ProcessId.Task}/stat");
+        return TimeSpan.FromMilliseconds(10 * long.Parse(ticks, System.Globalization.CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Sends a signal, such as <c>KILL</c> for a crash that is followed by a restart.</summary>
     public async Task SignalAsync(string signal)
     {
         Run run = _run;

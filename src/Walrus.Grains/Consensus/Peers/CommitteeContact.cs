@@ -41,6 +41,9 @@ internal sealed class CommitteeContact(
     /// <summary>Whether this process has been current at some moment since its start.</summary>
     public bool IsConfirmed => Head >= Volatile.Read(ref _firstTarget);
 
+    /// <summary>Whether a quorum had only the genesis when the members last answered.</summary>
+    public bool HasNoBlocks { get; private set; }
+
     /// <summary>Whether it is known to lack blocks, other than for a moment.</summary>
     public bool IsBehind => ProvenHeight > Head + (IsConfirmed ? UsualLag : 0);
 
@@ -176,6 +179,7 @@ internal sealed class CommitteeContact(
     {
         lock (_lock)
         {
+            HasNoBlocks = claims.HasNoBlocks;
             // The members of an old committee may have lied.
             Volatile.Write(ref _proven, claims.HasQuorum ? claims.Proven : Math.Max(_proven, claims.Proven));
 

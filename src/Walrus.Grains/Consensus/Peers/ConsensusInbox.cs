@@ -1,5 +1,6 @@
 using Walrus.Consensus;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
@@ -35,20 +36,35 @@ internal sealed class ConsensusInbox(
     }
 
     /// <summary>Takes transactions that another process forwards, each with its length.</summary>
-    /// <exception cref="BcsException">The body is malformed.</exception>
+    /// <exception cref="Core.ProtocolException">The body is malformed.</exception>
     public void ReceiveTransactions(ReadOnlySpan<byte> body)
     {
         // Nothing would empty the pool. The sender tries again, or another member has them.
         if (!loop.IsRunning)
             return;
         BcsReader reader = new(body);
+        // Decoding can cost more than a signature, and what follows a transaction that is held up could only wait too.
+        HashSet<Address> heldUp = [];
         for (int count = 0; reader.Remaining > 0; count++)
         {
-            byte[] bytes = reader.Bytes().ToArray();
-            if (count == ConsensusLimits.BatchItems || !SubmissionChecks.TryRead(bytes, out SignedTransaction? signed, out _))
-                throw new BcsException($"Expected at most {ConsensusLimits.BatchItems} transactions with valid signatures.");
-            pool.AddForwarded(signed);
+            if (count == ConsensusLimits.BatchItems)
+                throw new BcsException($"Expected at most {ConsensusLimits.BatchItems} transactions.");
+            ReadOnlySpan<byte> bytes = reader.Bytes();
+            Address sender = Transaction.ReadSender(bytes);
+            if (!heldUp.Contains(sender) && !Offer(SignedTransaction.FromBytes(bytes)))
+                heldUp.Add(sender);
         }
+    }
+
+    private bool Offer(SignedTransaction signed)
+    {
+        if (pool.IsHeldUp(signed.Transaction))
+            return false;
+        pool.Recognize(signed);
+        if (!signed.HasValidSignature)
+            throw new BcsException("A transaction has an invalid signature.");
+        pool.AddForwarded(signed);
+        return true;
     }
 
     /// <summary>Around an epoch change, the sender may be a block ahead or behind.</summary>

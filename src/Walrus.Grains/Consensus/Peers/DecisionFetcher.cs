@@ -72,11 +72,13 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
         _running.Remove(fetch);
         if (!isValid || fetch.Applied == 0 || (fetch.Decisions!.Count == 1 && voters.Members.Any()))
             return;
+        // A faulty peer can pad a few decisions to a full batch.
+        bool wasFull = fetch.Decisions.Count == DecisionArchive.BatchSize && height >= fetch.From + DecisionArchive.BatchSize;
         // Slow peers must not keep all the slots.
         if (_waiting.Exists(peer => !IsDoubted(peer)))
             _waiting.Add(fetch.Peer);
         else
-            Start(fetch.Peer, height).ProvesLag = fetch.ProvesLag && fetch.Decisions.Count == DecisionArchive.BatchSize;
+            Start(fetch.Peer, height).ProvesLag = fetch.ProvesLag && wasFull;
     }
 
     private void StartWaiting(ulong height)

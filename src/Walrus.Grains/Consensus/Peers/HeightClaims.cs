@@ -45,6 +45,10 @@ internal sealed class HeightClaims(int shards)
     /// <summary>Whether so many have answered that their claims overrule earlier ones.</summary>
     public bool HasQuorum => ShardWeights.IsQuorum(_claims.Sum(static claim => claim.Weight), shards);
 
+    /// <summary>Whether a quorum has no block after the genesis.</summary>
+    public bool HasNoBlocks =>
+        ShardWeights.IsQuorum(_claims.Where(static claim => claim.Decided == 0).Sum(static claim => claim.Weight), shards);
+
     /// <summary>Whether the target is a block that some have voted for and none has. In a halt, it stays that way.</summary>
     public bool IsTargetUndecided => Target is { } target && target - 1 == _claims.Max(static claim => claim.Decided);
 

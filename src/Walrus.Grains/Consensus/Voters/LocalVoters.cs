@@ -19,6 +19,7 @@ internal sealed partial class LocalVoters(
     private readonly Digest _network = NetworkId.Of(founding.Genesis).Bytes.ToDigest();
     private readonly Dictionary<string, SigningRecordFile> _records = [];
     private readonly HashSet<string> _usedPermits = [];
+    private readonly HashSet<Voter> _ranBefore = [];
     private volatile Voter[] _ofNodes = [];
 
     public Voter Observer => field ??= NewVoter(default, node: null);
@@ -37,29 +38,23 @@ internal sealed partial class LocalVoters(
     /// </summary>
     public async Task LoadAsync(bool isFirstHeight, CancellationToken cancellationToken)
     {
-        long switchedAtMs = (long)replica.Read(static machine => machine.Head.Header.TimestampMs) - (long)clock.Offset.TotalMilliseconds;
+        bool isSwitchNew = isFirstHeight && replica.Read(IsHeadSinceStart);
         foreach (LocalNode node in nodes.All)
         {
             SigningRecordFile record = _records[node.Name] = new SigningRecordFile(parts.Device.Value, node.Name);
             await record.LoadAsync(cancellationToken);
-            if (record.Synced is null && (parts.IsDevelopment || (isFirstHeight && switchedAtMs > _startedAtMs)))
+            if (record.Synced is null && (parts.IsDevelopment || isSwitchNew))
                 await record.SaveAsync(SigningRecord.New);
         }
     }
 
-    /// <summary>Adds the nodes that have been registered since the last call.</summary>
-    public void AddRegistered(LedgerMachine machine)
+    /// <summary>Adds the nodes that have been registered since the last call, and notes those that attested before this start.</summary>
+    public void Follow(LedgerMachine machine)
     {
-        if (_ofNodes.Length == _records.Count)
-            return;
-        _ofNodes =
-        [
-            .. _ofNodes,
-            .. from node in nodes.All.Except(_ofNodes.Select(static voter => voter.Node!))
-               let known = machine.Nodes().FirstOrDefault(other => other.Name == node.Name && other.Account == node.Account.Address)
-               where known is not null
-               select NewVoter(known.Id.ToNodeId(), node),
-        ];
+        if (_ofNodes.Length < _records.Count)
+            _ofNodes = [.. _ofNodes, .. FindRegistered(machine)];
+        if (!IsHeadSinceStart(machine))
+            _ranBefore.UnionWith(_ofNodes.Where(voter => machine.FindNode(voter.Id.ToObjectId())!.LastSyncDone.Value > 0));
     }
 
     /// <summary>Lets nodes without a record vote if they have a permit, and uses a permit up once its node has a record on disk.</summary>
@@ -70,12 +65,40 @@ internal sealed partial class LocalVoters(
         foreach (Voter voter in _ofNodes.Where(voter => !_usedPermits.Contains(voter.Node!.Name)))
         {
             string name = voter.Node!.Name, permit = VotingPermit.PathOf(keys, name);
+            voter.AwaitsLedger = false;
             if (_records[name].Synced is not null)
                 UseUp(name, permit);
-            else if (File.Exists(permit))
+            else if (File.Exists(permit) && Holds(permit, voter))
                 voter.Handle(new Input.OverrideLostRecord(), clock.WallMilliseconds);
         }
     }
+
+    /// <summary>The permit of a new key may come from a copy of the folder. Only the whole ledger shows that the node never ran.</summary>
+    private bool Holds(string permit, Voter voter)
+    {
+        try
+        {
+            if (!VotingPermit.IsForNewKey(permit))
+                return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Log.PermitUnreadable(logger, permit, failure.Message);
+            return false;
+        }
+
+        voter.AwaitsLedger = !_ranBefore.Contains(voter);
+        return voter.AwaitsLedger && replica.Contact is { IsConfirmed: true } or { HasNoBlocks: true };
+    }
+
+    private bool IsHeadSinceStart(LedgerMachine machine) =>
+        (long)machine.Head.Header.TimestampMs - (long)clock.Offset.TotalMilliseconds > _startedAtMs;
+
+    private IEnumerable<Voter> FindRegistered(LedgerMachine machine) =>
+        from node in nodes.All.Except(_ofNodes.Select(static voter => voter.Node!))
+        let known = machine.Nodes().FirstOrDefault(other => other.Name == node.Name && other.Account == node.Account.Address)
+        where known is not null
+        select NewVoter(known.Id.ToNodeId(), node);
 
     private Voter NewVoter(NodeId id, LocalNode? node) =>
         new(id, node, node is null ? null : _records[node.Name], _network, parts.Signer, founding.Signatures, _startedAtMs);
@@ -98,5 +121,8 @@ internal sealed partial class LocalVoters(
     {
         [LoggerMessage(1, LogLevel.Warning, "Delete {Permit}, or node {Node} may vote twice after it loses its data folder. {Reason}")]
         public static partial void PermitStays(ILogger logger, string permit, string node, string reason);
+
+        [LoggerMessage(2, LogLevel.Warning, "The permit {Permit} cannot be read. {Reason}")]
+        public static partial void PermitUnreadable(ILogger logger, string permit, string reason);
     }
 }

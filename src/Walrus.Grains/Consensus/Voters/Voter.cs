@@ -38,6 +38,9 @@ internal sealed class Voter(
     public ulong? VotedHeight =>
         record?.Synced is not { } signed ? null : signed.State.Locked is null ? Math.Max(signed.Height, 1) - 1 : signed.Height;
 
+    /// <summary>Whether it will get its first record as soon as the ledger shows that it has never run.</summary>
+    public bool AwaitsLedger { get; set; }
+
     public bool HasDecided { get; private set; }
 
     /// <summary>Whether it has seen a valid block for this height, which others may have decided already.</summary>
@@ -84,7 +87,7 @@ internal sealed class Voter(
         }
     }
 
-    public byte[] Sign(ReadOnlySpan<byte> message) => signer.Sign(node!.ProtocolKey, message);
+    public byte[] Sign(ReadOnlySpan<byte> message) => signer.Sign(node!.KeyIn(_height.Keys), message);
 
     public bool Verify(ValidatorSet validators, ReadOnlySpan<int> signers, ReadOnlySpan<byte> message, byte[] signature) =>
         signatures.IsSignedBy(_keys[validators], [.. signers.ToArray().Select(static signer => (ushort)signer)], message, signature);

@@ -154,7 +154,7 @@ internal sealed partial class ConsensusWatch
         string name = voter.Node!.Name;
         if (voter.DiskFailure is { } failure)
             return $"Node {name} does not vote, because it cannot sync its signing record: {failure} Check the disk of the data folder.";
-        if (voter is not { IsMember: true, Validator.Status.HasLostRecord: true })
+        if (voter is not { IsMember: true, AwaitsLedger: false, Validator.Status.HasLostRecord: true })
             return null;
         return isStalled
             ? $"Node {name} has no signing record, and the ledger may be unable to continue without its vote. Make sure that no other "

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Core;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
@@ -51,9 +53,8 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         CancellationToken cancellationToken, TransactionPool? committeePool = null)
     {
         JournalWriter writer = await replica.LeadAsync(founding, cancellationToken);
-        CertificateChecks certificates = new(replica, founding.Certificates);
         SubmissionChecks checks = new(options.QueueLength);
-        OwnBlocks own = new(writer, replica, certificates, checks, clock, options);
+        OwnBlocks own = new(writer, replica, founding.Certificates, checks, clock, options);
         CommitteeBlocks committee = new(writer, replica, committeePool ?? new(replica, clock, options), clock);
         return new LedgerSequencer(writer, checks, own, committee, logger);
     }
@@ -81,10 +82,20 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private Task<SubmissionReply> Check(byte[] bytes, PaymentFence? fence) =>
-        SubmissionChecks.TryRead(bytes, out SignedTransaction? signed, out string? refusal)
-            ? _source.SubmitAsync(signed, fence)
-            : Refuse(refusal);
+    private Task<SubmissionReply> Check(byte[] bytes, PaymentFence? fence)
+    {
+        SignedTransaction signed;
+        try
+        {
+            signed = SignedTransaction.FromBytes(bytes);
+        }
+        catch (ProtocolException malformed)
+        {
+            return Refuse((malformed as LedgerException)?.Reason ?? SubmissionChecks.Malformed);
+        }
+
+        return signed.HasValidSignature ? _source.SubmitAsync(signed, fence) : Refuse(Reason.EInvalidSignature);
+    }
 
     /// <summary>The transaction may be a resend of one that other members have, so only a sole orderer can refuse it unseen.</summary>
     private Task<SubmissionReply> TurnAway() => _source == _committee || Completion.IsCompleted

@@ -1,7 +1,9 @@
 using System.Threading.Channels;
+using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
@@ -18,7 +20,7 @@ internal sealed class OwnBlocks : IBlockSource
 
     private readonly JournalWriter _writer;
     private readonly LedgerReplica _replica;
-    private readonly CertificateChecks _certificates;
+    private readonly ICertificateVerifier _verifier;
     private readonly SubmissionChecks _checks;
     private readonly NetworkClock _clock;
     private readonly LedgerSequencerOptions _options;
@@ -27,17 +29,25 @@ internal sealed class OwnBlocks : IBlockSource
     private readonly Channel<bool> _news = Channel.CreateBounded<bool>(capacity: 1);
 
     public OwnBlocks(
-        JournalWriter writer, LedgerReplica replica, CertificateChecks certificates, SubmissionChecks checks, NetworkClock clock,
+        JournalWriter writer, LedgerReplica replica, ICertificateVerifier verifier, SubmissionChecks checks, NetworkClock clock,
         LedgerSequencerOptions options)
     {
-        (_writer, _replica, _certificates, _checks, _clock, _options) = (writer, replica, certificates, checks, clock, options);
+        (_writer, _replica, _verifier, _checks, _clock, _options) = (writer, replica, verifier, checks, clock, options);
         _pool = new TransactionPool(replica, clock, options) { IsSole = true, Added = () => _news.Writer.TryWrite(true) };
         _pool.Settle();
     }
 
     public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        _certificates.CheckAhead(signed);
+        // Pairings take milliseconds, which the one loop cannot spare. The verifier remembers what it finds.
+        if (signed.Transaction.Commands.Any(static command => command is RevealNonce))
+        {
+            foreach (NonceCheck check in _replica.Read(machine => machine.NoncesToCheck(signed)))
+                _verifier.IsSignedBy(check.Committee, check.Member, check.Message.Span, check.Signature.Span);
+        }
+
+        if (signed.Transaction.HasCertificates)
+            CheckCertificatesAhead(signed);
         return _pool.SubmitAsync(signed, fence);
     }
 
@@ -68,6 +78,19 @@ internal sealed class OwnBlocks : IBlockSource
         finally
         {
             Close(LedgerSequencer.Stopped());
+        }
+    }
+
+    private void CheckCertificatesAhead(SignedTransaction signed)
+    {
+        try
+        {
+            foreach (CertificateCheck check in _replica.Read(machine => machine.CertificatesToCheck(signed)))
+                _verifier.Verify(check.Certificate, check.Committee, check.Type);
+        }
+        catch (InvalidCertificateException)
+        {
+            // The transaction is ordered all the same, and its execution says why it aborts.
         }
     }
 

@@ -12,8 +12,8 @@ internal static class PoolOrder
     /// <summary>The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
     /// <param name="accounts">What each account has ready.</param>
     /// <param name="bytes">The most bytes of transactions.</param>
-    /// <param name="keepsBudget">Whether to keep to a block's budget of work, also on a network whose rules do not ask for that.</param>
-    public static IEnumerable<PoolEntry> ForBlock(IEnumerable<IEnumerable<PoolEntry>> accounts, long bytes, bool keepsBudget)
+    /// <param name="paidUnits">The room for paying transactions, even where the rules set none; null for no budget in any lane.</param>
+    public static IEnumerable<PoolEntry> ForBlock(IEnumerable<IEnumerable<PoolEntry>> accounts, long bytes, ulong? paidUnits)
     {
         Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
             .Where(static ready => ready.Count > 0)
@@ -25,7 +25,8 @@ internal static class PoolOrder
             if (!ready.TryDequeue(out PoolEntry? next) || next.Signed.Length > bytes)
                 continue;
             ulong units = used.GetValueOrDefault(next.Bid.Lane);
-            if (keepsBudget && (units >= BlockBudget.Of(next.Bid.Lane) || IsRepeatedStep(next, steps)))
+            ulong? room = next.Bid.Lane == Lane.Paid ? paidUnits : BlockBudget.Of(next.Bid.Lane);
+            if (paidUnits is not null && (units >= room || IsRepeatedStep(next, steps)))
                 continue;
             used[next.Bid.Lane] = units + next.Bid.Units;
             bytes -= next.Signed.Length;

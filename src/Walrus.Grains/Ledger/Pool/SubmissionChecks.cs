@@ -1,9 +1,5 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
-using Walrus.Core;
 using Walrus.Grains.Contracts.Ledger;
-using Walrus.Ledger.Errors;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
@@ -29,23 +25,6 @@ internal sealed class SubmissionChecks
     }
 
     public int Waiting => _arrived.Reader.Count;
-
-    /// <summary>Decodes a transaction and checks its signature.</summary>
-    public static bool TryRead(byte[] bytes, [NotNullWhen(true)] out SignedTransaction? signed, [NotNullWhen(false)] out string? refusal)
-    {
-        try
-        {
-            signed = SignedTransaction.FromBytes(bytes);
-            refusal = signed.HasValidSignature ? null : Reason.EInvalidSignature;
-        }
-        catch (ProtocolException malformed)
-        {
-            signed = null;
-            refusal = malformed is LedgerException { Reason: { } reason } ? reason : Malformed;
-        }
-
-        return refusal is null;
-    }
 
     /// <summary>Has a worker call <paramref name="check"/>. Returns null if too many wait, or none is taken any more.</summary>
     public Task<SubmissionReply>? TryQueue(Func<Task<SubmissionReply>> check)

@@ -79,11 +79,20 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     public bool WouldRefuse(Transaction transaction) =>
         replica.Read(machine => machine.FindRefusal(transaction) is not null || machine.IsFailingDuty(transaction, NowMs(machine)));
 
-    /// <summary>Lets a transaction of a proposed block skip the check of its signature, if it has passed that here.</summary>
-    public void Recognize(SignedTransaction proposed)
+    /// <summary>Whether a forwarded transaction could only wait, so that it is not worth the check of its signature.</summary>
+    public bool IsHeldUp(Transaction transaction) => Change(machine =>
     {
-        if (Locked(() => _entries.GetValueOrDefault(proposed.Digest)) is { } known)
-            proposed.TakeSignatureCheck(known.Signed);
+        AccountQueue? account = _accounts.GetValueOrDefault(transaction.Sender);
+        account?.Follow(machine.FindAccount(transaction.Sender));
+        return (account is not null && IsTooEarly(account, transaction.Nonce))
+            || machine.FindRefusal(transaction) is not null || machine.BidOf(transaction).IsUnderpriced;
+    });
+
+    /// <summary>Lets a transaction skip the check of its signature, if it has passed that here.</summary>
+    public void Recognize(SignedTransaction signed)
+    {
+        if (Locked(() => _entries.GetValueOrDefault(signed.Digest)) is { } known)
+            signed.TakeSignatureCheck(known.Signed);
     }
 
     /// <summary>Looks at each account's entries that the next block could take, under the pool's lock.</summary>
@@ -91,9 +100,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         Locked(() => look(_accounts.Values.Select(static account => account.Ready())));
 
     /// <summary>Takes the transactions for a block, in the order of <see cref="PoolOrder.ForBlock"/>.</summary>
-    public List<SignedTransaction> SelectBlock(long bytes, bool keepsBudget = false) => Read(accounts =>
+    public List<SignedTransaction> SelectBlock(long bytes, ulong? paidUnits = null) => Read(accounts =>
     {
-        List<PoolEntry> block = [.. PoolOrder.ForBlock(accounts, bytes, keepsBudget).Take(options.TransactionsPerBlock)];
+        List<PoolEntry> block = [.. PoolOrder.ForBlock(accounts, bytes, paidUnits).Take(options.TransactionsPerBlock)];
         long now = _time.GetTimestamp();
         block.ForEach(entry => entry.LeftAt ??= now);
         return block.ConvertAll(static entry => entry.Signed);
@@ -216,7 +225,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         bool wins = rival is null || entry.Beats(rival);
         if (!wins && (IsSole || entry.Reply is null))
             return Reason.EWrongNonce;
-        if (rival is null && account.IsEarly(entry.Nonce) && account.Early >= options.EarlyPerAccount)
+        if (IsTooEarly(account, entry.Nonce))
             return SubmissionRefusals.ResourceExhausted;
 
         _accounts[sender] = account;
@@ -231,6 +240,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             Evict(RoomOf(entry));
         return null;
     }
+
+    private bool IsTooEarly(AccountQueue account, ulong nonce) =>
+        account.IsEarly(nonce) && account.Early >= options.EarlyPerAccount && account.Find(nonce) is null;
 
     /// <summary>Trying a forwarded duty can cost a pairing, so an account's rivals come at a limited rate.</summary>
     private bool MayContest(AccountQueue account)

@@ -7,6 +7,9 @@ public sealed partial class LedgerReplica
 {
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1), CommitteeLimit = TimeSpan.FromSeconds(2);
 
+    // Strangers can make a block slow, and that must not fail a store.
+    private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);
+
     /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
     internal LedgerCopier? Copier { get; set; }
 
@@ -67,13 +70,15 @@ public sealed partial class LedgerReplica
     /// If it fails, the answer is "not known yet", which callers answer with 503 and <c>Retry-After</c>.
     /// </summary>
     /// <exception cref="LedgerBehindException">It has not caught up within a second, or two if it has to ask the committee.</exception>
-    public Task RequireCaughtUpAsync(CancellationToken cancellation = default) => RequireAsync(Contact, cancellation);
+    public Task RequireCaughtUpAsync(CancellationToken cancellation = default) =>
+        RequireAsync(Contact, Contact is null ? CatchUpLimit : CommitteeLimit, cancellation);
 
     /// <summary>
     /// As <see cref="RequireCaughtUpAsync"/>, but saves the round trip to the committee. For writes, which the ledger checks anyway.
     /// </summary>
-    internal Task RequireKnownBlocksAsync(CancellationToken cancellationToken) =>
-        RequireAsync(MayBeOutdated ? Contact : null, cancellationToken);
+    internal Task RequireKnownBlocksAsync(CancellationToken cancellationToken) => MayBeOutdated
+        ? RequireCaughtUpAsync(cancellationToken)
+        : RequireAsync(committee: null, OrdersByCommittee && JournalTrouble is null ? BusyLimit : CatchUpLimit, cancellationToken);
 
     /// <summary>Call this before answering with what the state has. A process that is merely cut off keeps serving that.</summary>
     /// <exception cref="LedgerBehindException">The state is history, or only what a new process begins with.</exception>
@@ -120,9 +125,9 @@ public sealed partial class LedgerReplica
         }
     }
 
-    private async Task RequireAsync(CommitteeContact? committee, CancellationToken cancellationToken)
+    private async Task RequireAsync(CommitteeContact? committee, TimeSpan wait, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(committee is null ? CatchUpLimit : CommitteeLimit, _time);
+        using CancellationTokenSource limit = new(wait, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {

@@ -131,6 +131,9 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Whether transactions of this process are answered, wherever the orderer is.</summary>
     internal LedgerCondition Answering { get; }
 
+    /// <summary>The last block that the committee decided, as it was executed here for the vote.</summary>
+    internal PreparedBlock? Expected { get; set; }
+
     /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
     internal BlockMetrics? Blocks { get; }
 
@@ -359,7 +362,7 @@ public sealed partial class LedgerReplica : BackgroundService
             bool isBlock;
             using (_executing.EnterScope())
             using (_state.EnterScope())
-                isBlock = _follower.Apply(record);
+                isBlock = _follower.Apply(record, Expected);
             Announce();
             if (isBlock)
                 NoteOrderer();

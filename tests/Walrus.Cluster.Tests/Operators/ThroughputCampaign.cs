@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Walrus.Client.Founding;
+using Walrus.Client.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Cluster.Tests.Operators;
+
+/// <summary>Four operators of this release and four of 1.0.0 get the same load in turns, so that other work meets them alike.</summary>
+[Suite(Suite.Strangers)]
+public sealed class ThroughputCampaign(ITestOutputHelper output)
+{
+    // All rounds together stay within the allowance of the fees.
+    private const int Accounts = 2000, EachInRound = 2, Rounds = 3, LoneInRound = 7;
+
+    [Fact]
+    public async Task Four_operators_are_no_slower_than_those_of_release_1_0()
+    {
+        await using OperatorNetwork current = await OperatorNetwork.CreateAsync(output), old = await OperatorNetwork.CreateAsync(output);
+        Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildFirstAsync())];
+        foreach (int roundTripMs in new[] { 0, 100 })
+        {
+            TimeSpan delay = TimeSpan.FromMilliseconds(roundTripMs) / 4;
+            await Task.WhenAll(current.Hosts.Hosts.Concat(old.Hosts.Hosts).Select(host => host.SetDelayAsync(delay)));
+            List<(Figures Now, Figures Then)> rounds = [];
+            while (rounds.Count < Rounds)
+                rounds.Add((await loads[0].MeasureAsync(), await loads[1].MeasureAsync()));
+
+            Report("the time for all transfers", static figures => 1 / figures.PerSecond);
+            Report("processor time for a transfer", static figures => figures.ProcessorMs);
+            Report("a lone transfer", static figures => figures.TransferMs);
+            Report("a lone store", static figures => figures.StoreMs);
+
+            void Report(string what, Func<Figures, double> time) => Timing.Report(
+                $"{what} at {roundTripMs} ms, against 1.0", Median(rounds.Select(round => time(round.Now) / time(round.Then))), target: 1);
+        }
+    }
+
+    private static double Median(IEnumerable<double> values) => values.Order().ElementAt(values.Count() / 2);
+
+    private sealed record Figures(double PerSecond, double LoadedMs, double ProcessorMs, double TransferMs, double StoreMs);
+
+    /// <summary>Accounts that each send one transfer at a time, through all four gateways.</summary>
+    private sealed class Load(OperatorNetwork network, Ed25519Account[] accounts, LedgerInfo info)
+    {
+        private readonly ulong[] _nonces = new ulong[accounts.Length];
+
+        public static async Task<Load> StartAsync(OperatorNetwork network, Release release)
+        {
+            await network.FoundAsync(operators: 4, epoch: "1h", release);
+            OperatorHost first = network.Operators[0];
+            await network.UntilAsync("the network stores", async () => await new BlobLoad(network).TryStoreAsync(first) is null);
+            KeyRing keys = new(folder: null, seed: 7);
+            Ed25519Account[] accounts = [.. Enumerable.Range(0, Accounts).Select(index => keys.Account($"{index}"))];
+            using Ed25519Account payer = first.LoadGatewayAccount();
+            foreach (Ed25519Account[] some in accounts.Chunk(TransactionLimits.MaxCommands))
+            {
+                TransactionBuilder payments = new();
+                Array.ForEach(some, account => payments.Add(new TransferWal(account.Address, Stranger.Wal)));
+                await new AccountClient(first.Ledger, payer).SubmitAsync(payments);
+            }
+
+            Load load = new(network, accounts, await first.Ledger.GetInfoAsync());
+            // This round has the code compiled and the connections opened.
+            await load.MeasureAsync();
+            return load;
+        }
+
+        public async Task<Figures> MeasureAsync()
+        {
+            double transfer = await TimeAloneAsync(() => SendAsync(0, Sign(0)));
+            double store = await TimeAloneAsync(() => network.Operators[0].Blobs.StoreAsync(RandomNumberGenerator.GetBytes(1000)));
+
+            SignedTransaction[][] signed = [.. Enumerable.Range(0, Accounts).Select(SignRound)];
+            TimeSpan processor = await GetProcessorTimeAsync();
+            long began = Stopwatch.GetTimestamp();
+            double[] sendersMs = await Task.WhenAll(signed.Select((own, account) => TimeAsync(() => SendAsync(account, own))));
+            double perSecond = Accounts * EachInRound / Stopwatch.GetElapsedTime(began).TotalSeconds;
+            double processorMs = (await GetProcessorTimeAsync() - processor).TotalMilliseconds / (Accounts * EachInRound);
+
+            Figures figures = new(perSecond, Median(sendersMs) / EachInRound, processorMs, transfer, store);
+            network.Note($"{(network.Operators[0].Release == Release.Current ? "This release" : "Release 1.0")}: {perSecond:F0} a second "
+                + $"at {figures.LoadedMs:F0} ms and {processorMs:F2} ms of processor; alone {transfer:F0} ms, a store {store:F0} ms.");
+            return figures;
+        }
+
+        private static async Task<double> TimeAsync(Func<Task> work)
+        {
+            long began = Stopwatch.GetTimestamp();
+            await work();
+            return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+        }
+
+        private static async Task<double> TimeAloneAsync(Func<Task> work)
+        {
+            List<double> times = [];
+            while (times.Count < LoneInRound)
+                times.Add(await TimeAsync(work));
+            return Median(times);
+        }
+
+        private SignedTransaction[] SignRound(int account) => [.. Enumerable.Range(0, EachInRound).Select(_ => Sign(account))];
+
+        private SignedTransaction Sign(int account) => new TransactionBuilder().Add(new TransferWal(accounts[account ^ 1].Address, 1))
+            .Sign(new NetworkId(info.NetworkId), accounts[account], _nonces[account]++, info.Epoch.Plus(1));
+
+        private async Task SendAsync(int account, params SignedTransaction[] transactions)
+        {
+            foreach (SignedTransaction signed in transactions)
+                Assert.True((await network.Operators[account % network.Operators.Count].Ledger.SubmitAsync(signed)).Status.IsOk);
+        }
+
+        private async Task<TimeSpan> GetProcessorTimeAsync() =>
+            (await Task.WhenAll(network.Operators.Select(static each => each.Service!.GetProcessorTimeAsync())))
+                .Aggregate(static (sum, each) => sum + each);
+    }
+}

@@ -1,0 +1,212 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Consensus;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Consensus;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Tests.Simulation;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+using Walrus.Node.Http;
+
+namespace Walrus.Grains.Tests.Consensus;
+
+/// <summary>What a flood may cost one simulated operator.</summary>
+public sealed class FloodTests : IDisposable
+{
+    private const int StrangersAtOnce = 512;
+
+    private readonly Simulator _world = new(seed: 1, Cast.GenesisWith(TimeSpan.FromHours(1), isOpen: true));
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private SimulatedOperator Victim => _world.Operators[0];
+
+    private SimulatedProcess Process => Victim.Process!;
+
+    private ulong Head => Process.Read(static machine => machine.Head.Height);
+
+    private int IncludedForgeries => (int)Process.Read(static machine => machine.FindAccount(Cast.Stranger(0).Address)!.Nonce);
+
+    public void Dispose() => _world.Dispose();
+
+    [Fact]
+    public async Task Strangers_who_hold_all_their_long_polls_take_none_from_a_member()
+    {
+        PayUntil(height: 1);
+        ulong next = Head + 1;
+        await using WebApplication node = await ServeAsync();
+        using HttpClient http = node.GetTestClient();
+
+        Task<byte[]>[] strangers = [.. Enumerable.Range(0, 600).Select(_ => FetchAsync(http, next, asker: null))];
+        await Until("the polls beyond the strangers' share are answered", () => CountWaiting(strangers) <= StrangersAtOnce);
+        Task<byte[]> member = FetchAsync(http, next, _world.Operators[1]);
+        Assert.Equal(Process.Serve(1), await FetchAsync(http, 1, _world.Operators[2]));
+        Assert.Equal(StrangersAtOnce, CountWaiting(strangers));
+        Assert.False(member.IsCompleted);
+
+        PayUntil(next);
+        Assert.Equal(next, DecisionsIn(await member)[0].Height);
+        await Task.WhenAll(strangers);
+
+        static int CountWaiting(Task[] polls) => polls.Count(static poll => !poll.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Strangers_who_never_finish_their_bodies_take_no_request_from_a_member()
+    {
+        await using WebApplication node = await ServeAsync();
+        using HttpClient http = node.GetTestClient();
+        TaskCompletionSource finish = new();
+
+        Task<HttpStatusCode>[] strangers = [.. Enumerable.Range(0, StrangersAtOnce + 1).Select(_ => PostAsync(http, finish.Task, null))];
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await await Task.WhenAny(strangers));
+        Assert.Equal(HttpStatusCode.NoContent, await PostAsync(http, Task.CompletedTask, _world.Operators[1]));
+        finish.SetResult();
+        await Task.WhenAll(strangers);
+    }
+
+    [Fact]
+    public void What_could_only_wait_is_neither_checked_nor_decoded()
+    {
+        int early = Simulator.Options.EarlyPerAccount, before = Process.Pool.Count;
+        Process.ReceiveTransactions([.. Enumerable.Range(1, early).SelectMany(nonce => TransactionForwarder.Frame(Burn(0, nonce)))]);
+        byte[] unsigned = TransactionForwarder.Frame(Burn(0, early + 1)), garbled = TransactionForwarder.Frame(Burn(0, early + 2));
+        unsigned[^40] ^= 1;
+        garbled.AsSpan(80).Fill(0xFF);
+
+        Process.ReceiveTransactions([.. unsigned, .. garbled, .. TransactionForwarder.Frame(Burn(1, nonce: 0))]);
+
+        Assert.Equal(before + early + 1, Process.Pool.Count);
+        byte[] wanted = TransactionForwarder.Frame(Burn(0, nonce: 0));
+        wanted[^40] ^= 1;
+        Assert.Throws<BcsException>(() => Process.ReceiveTransactions(wanted));
+    }
+
+    [Fact]
+    public void A_block_is_executed_once()
+    {
+        new Stranger(_world).FloodWithPairings(count: 40);
+        _world.RunUntil("the forgeries are in a block", limitMs: 20_000, () => IncludedForgeries > 0);
+
+        Assert.Equal((40, 40), (IncludedForgeries, Process.CheckedForgeries));
+    }
+
+    [Fact]
+    public void Above_the_floor_price_blocks_are_small()
+    {
+        Stranger stranger = new(_world);
+        stranger.FloodWithBytes(count: 20);
+        _world.RunUntil("the price has risen", limitMs: 60_000, () => Process.Read(static machine => machine.Fees.IsAboveFloor));
+
+        stranger.FloodWithPairings(count: 40);
+        _world.RunUntil("some forgeries are in a block", limitMs: 20_000, () => IncludedForgeries > 0);
+
+        Assert.InRange(IncludedForgeries, 1, 10);
+    }
+
+    [Fact]
+    public void A_few_decisions_that_are_padded_to_a_full_batch_prove_no_lag()
+    {
+        PayUntil(height: 2);
+        List<Decision> real = DecisionsIn(Process.Serve(1));
+        (DecisionFetcher fetcher, NodeId faulty) = (Process.Fetcher, _world.IdOf(Cast.Members - 1));
+        fetcher.Ask(faulty, height: 1);
+        fetcher.Arrive(faulty, [real[0], .. Enumerable.Repeat(real[1], DecisionArchive.BatchSize - 1)]);
+
+        foreach (ulong height in new ulong[] { 1, 2, 3 })
+            fetcher.Continue(height, static (_, _) => true);
+
+        Assert.False(fetcher.IsBehind);
+    }
+
+    [Fact]
+    public async Task A_write_waits_for_a_replica_that_is_busy_with_a_block()
+    {
+        FakeTimeProvider time = new(_world.Time.GetUtcNow());
+        using LedgerReplica busy = new(Victim.Journal, new LedgerFounding(_world.Genesis, new FakeBls()), new NetworkClock(time));
+        await busy.TakeTurnAsync(Cancel);
+        PayUntil(height: 1);
+
+        Task write = busy.RequireKnownBlocksAsync(Cancel), read = busy.RequireCaughtUpAsync(Cancel);
+        time.Advance(TimeSpan.FromSeconds(10));
+
+        await Assert.ThrowsAsync<LedgerBehindException>(() => read);
+        Assert.False(write.IsCompleted);
+        await busy.TakeTurnAsync(Cancel);
+        await write;
+    }
+
+    private static List<Decision> DecisionsIn(byte[] body) =>
+        [.. MessageFormat.ReadAll(body, ConsensusLimits.BatchItems).Cast<Decision>()];
+
+    private void PayUntil(ulong height)
+    {
+        Victim.Pays = true;
+        _world.RunUntil($"block {height} is decided", limitMs: 20_000, () => Head >= height);
+    }
+
+    private SignedTransaction Burn(int stranger, int nonce) => new TransactionBuilder().Add(new BurnWal(1))
+        .Sign(NetworkId.Of(_world.Genesis), Cast.Stranger(stranger), (ulong)nonce, new Epoch(2));
+
+    /// <summary>The victim's routes, on a clock that stands still.</summary>
+    private async Task<WebApplication> ServeAsync()
+    {
+        FakeTimeProvider time = new();
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseTestServer();
+        builder.Logging.ClearProviders();
+        WebApplication node = builder.Build();
+        node.MapConsensusApi(Victim.Node, Process.CreateInbox(time), time);
+        await node.StartAsync(Cancel);
+        return node;
+    }
+
+    private async Task<byte[]> FetchAsync(HttpClient http, ulong from, SimulatedOperator? asker)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, $"/v1/consensus/decisions/{from}?wait=true");
+        Identify(request, asker, PeerCredential.BodyOfFetch(from));
+        using HttpResponseMessage response = await http.SendAsync(request, Cancel);
+        return await response.Content.ReadAsByteArrayAsync(Cancel);
+    }
+
+    private async Task<HttpStatusCode> PostAsync(HttpClient http, Task finish, SimulatedOperator? sender)
+    {
+        byte[] body = TransactionForwarder.Frame(Burn(0, nonce: 0));
+        using HttpRequestMessage request = new(HttpMethod.Post, "/v1/consensus/transactions") { Content = new LateContent(body, finish) };
+        Identify(request, sender, body);
+        using HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);
+        return response.StatusCode;
+    }
+
+    private void Identify(HttpRequestMessage request, SimulatedOperator? member, byte[] body)
+    {
+        if (member is null)
+            return;
+        (ObjectId from, ObjectId to) = (member.Id.ToObjectId(), Victim.Id.ToObjectId());
+        string credential = PeerCredential.Create(NetworkId.Of(_world.Genesis), from, to, member.Node.Account, body);
+        request.Headers.Add(PeerCredential.Header, credential);
+    }
+
+    private sealed class LateContent(byte[] body, Task finish) : HttpContent
+    {
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
+        {
+            await finish;
+            await stream.WriteAsync(body);
+        }
+
+        protected override bool TryComputeLength(out long length)
+        {
+            length = body.Length;
+            return true;
+        }
+    }
+}
