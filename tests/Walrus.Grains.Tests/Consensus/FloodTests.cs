@@ -100,16 +100,20 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void Above_the_floor_price_blocks_are_small()
+    public void Above_the_floor_price_a_flood_gets_small_blocks_and_others_go_between()
     {
         Stranger stranger = new(_world);
-        stranger.FloodWithBytes(count: 20);
-        _world.RunUntil("the price has risen", limitMs: 60_000, () => Process.Read(static machine => machine.Fees.IsAboveFloor));
+        stranger.FloodWithBytes(count: 19, periodMs: 60_000);
+        _world.RunUntil("those are in blocks", limitMs: 9000, () => Process.Pool.Count == 0);
+        Assert.True(Process.Read(static machine => machine.Fees.IsAboveFloor));
 
         stranger.FloodWithPairings(count: 40);
         _world.RunUntil("some forgeries are in a block", limitMs: 20_000, () => IncludedForgeries > 0);
 
         Assert.InRange(IncludedForgeries, 1, 10);
+        Victim.Pays = true;
+        _world.RunUntil("a payment is made", limitMs: 20_000, () => Victim.Payments.Count > 0);
+        Assert.InRange(IncludedForgeries, 1, 30);
     }
 
     [Fact]

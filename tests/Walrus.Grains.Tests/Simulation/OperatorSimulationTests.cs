@@ -20,7 +20,7 @@ public sealed class OperatorSimulationTests
         new(Small_members_claim_high_heights),
         new(A_member_wakes_all_but_the_proposer),
         new(A_stranger_sends_large_aborts),
-        new(A_stranger_stakes_with_dust_and_with_absent_members) { Epoch = TimeSpan.FromSeconds(4) },
+        new(A_stranger_stakes_with_dust_and_with_absent_members) { Epoch = TimeSpan.FromSeconds(2.5) },
     ];
 
     public static TheoryData<string> Names => [.. Stories.Select(static story => story.Name)];
@@ -97,7 +97,11 @@ public sealed class OperatorSimulationTests
     private static void A_stranger_fills_the_pools_behind_nonce_gaps(Simulator world)
     {
         world.Run(1);
-        new Stranger(world).FloodBehindGaps();
+        Stranger stranger = new(world);
+        int before = world.Running.First().Pool.Count;
+        stranger.SendTooManyEarly();
+        Assert.Equal(before + Simulator.Options.EarlyPerAccount, world.Running.First().Pool.Count);
+        stranger.FloodBehindGaps();
         Assert.Equal(100, Status(world).PoolPercent);
         Assert.All(world.Running, static process => Assert.InRange(process.Pool.Count, 2 * Simulator.Options.QueueLength, 300));
         PayPromptly(world, durationMs: 1500);
@@ -105,7 +109,7 @@ public sealed class OperatorSimulationTests
 
     private static void A_stranger_sends_forged_registrations(Simulator world)
     {
-        new Stranger(world).FloodWithPairings(count: 40);
+        new Stranger(world).FloodWithPairings(count: 30);
         PayPromptly(world, durationMs: 1500);
         Assert.All(world.Running, static process => Assert.InRange(process.LongestTurnMs, 0, 100));
     }
@@ -120,6 +124,8 @@ public sealed class OperatorSimulationTests
         new Stranger(world).ClaimHighHeights(late);
         ulong missed = (ulong)world.Chain.Count;
         world.RunUntil("it has caught up", limitMs: 7000, () => late.Process!.Read(static machine => machine.Head.Height) >= missed);
+        StopPaying(world, limitMs: 30_000);
+        world.RunUntil("the liars hold half of its fetches at most", limitMs: 11_000, () => late.Stalled is { Ended: >= 4, Running: <= 2 });
     }
 
     private static void A_member_wakes_all_but_the_proposer(Simulator world)

@@ -60,6 +60,9 @@ internal sealed class SimulatedOperator
     /// <summary>How long each payment took, in milliseconds.</summary>
     public List<long> Payments { get; } = [];
 
+    /// <summary>Its requests for decisions that small members let time out.</summary>
+    public (int Running, int Ended) Stalled { get; private set; }
+
     public bool IsWaiting => _gateway.Waiting is TransferWal;
 
     public void Start() => Process = new SimulatedProcess(this, _world);
@@ -68,6 +71,12 @@ internal sealed class SimulatedOperator
     {
         Process?.Dispose();
         Process = null;
+    }
+
+    public void NoteStalled(long forMs)
+    {
+        Stalled = (Stalled.Running + 1, Stalled.Ended);
+        _world.Time.After(forMs, () => Stalled = (Stalled.Running - 1, Stalled.Ended + 1));
     }
 
     private void Act()

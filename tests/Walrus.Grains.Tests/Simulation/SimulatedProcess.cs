@@ -97,6 +97,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     public Task<SubmissionReply> Submit(SignedTransaction signed)
     {
         Task<SubmissionReply> reply = Pool.SubmitAsync(signed, fence: null);
+        Assert.InRange(Pool.Fullness, 0, 1);
         PlanTurn(0);
         return reply;
     }

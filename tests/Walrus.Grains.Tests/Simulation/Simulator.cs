@@ -84,6 +84,8 @@ internal sealed class Simulator : IDisposable
         }
         else
         {
+            if (SmallMembersStall && Find(peer) is null)
+                asker.NoteStalled(FetchTimeoutMs);
             Time.After(IsRefusing(peer) ? Delay() : FetchTimeoutMs, () => answer([]));
         }
     });

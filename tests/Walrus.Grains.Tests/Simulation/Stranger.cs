@@ -35,6 +35,10 @@ internal sealed class Stranger(Simulator world)
                 select Sign(Cast.Stranger(account), nonce, new BurnWal(1))];
     }
 
+    /// <summary>Forwards twice as many early transactions as the pools keep for one account.</summary>
+    public void SendTooManyEarly() =>
+        Forward([.. Enumerable.Range(1000, 2 * Simulator.Options.EarlyPerAccount).Select(n => Sign(Cast.Stranger(0), n, new BurnWal(1)))]);
+
     /// <summary>Sends registrations with a wrong proof of possession. Each costs every operator a pairing.</summary>
     public void FloodWithPairings(int count) => Repeat(periodMs: 2000, () =>
     {
@@ -43,7 +47,7 @@ internal sealed class Stranger(Simulator world)
     });
 
     /// <summary>Sends aborting transactions of almost the largest size.</summary>
-    public void FloodWithBytes(int count = 2) => Repeat(periodMs: 2000, () =>
+    public void FloodWithBytes(int count = 2, long periodMs = 2000) => Repeat(periodMs, () =>
     {
         RegisterNode large = Register("large", FakeBls.WrongProof, description: new string('x', 120_000));
         Forward([.. Enumerable.Range(0, count).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);

@@ -12,7 +12,7 @@ internal static class PoolOrder
     /// <summary>The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
     /// <param name="accounts">What each account has ready.</param>
     /// <param name="bytes">The most bytes of transactions.</param>
-    /// <param name="paidUnits">The room for paying transactions, even where the rules set none; null for no budget in any lane.</param>
+    /// <param name="paidUnits">The paid units up to which an account gets a second turn; null to keep to no budget in any lane.</param>
     public static IEnumerable<PoolEntry> ForBlock(IEnumerable<IEnumerable<PoolEntry>> accounts, long bytes, ulong? paidUnits)
     {
         Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
@@ -20,12 +20,12 @@ internal static class PoolOrder
             .OrderBy(static ready => (ready.Take(ReservedPerAccount).Min(static entry => entry.Bid.Lane), ready.Peek().Arrived)));
         Dictionary<Lane, ulong> used = [];
         HashSet<Type> steps = [];
-        while (turns.TryDequeue(out Queue<PoolEntry>? ready))
+        for (int firstTurns = turns.Count; turns.TryDequeue(out Queue<PoolEntry>? ready); firstTurns--)
         {
             if (!ready.TryDequeue(out PoolEntry? next) || next.Signed.Length > bytes)
                 continue;
             ulong units = used.GetValueOrDefault(next.Bid.Lane);
-            ulong? room = next.Bid.Lane == Lane.Paid ? paidUnits : BlockBudget.Of(next.Bid.Lane);
+            ulong? room = next.Bid.Lane == Lane.Paid && firstTurns <= 0 ? paidUnits : BlockBudget.Of(next.Bid.Lane);
             if (paidUnits is not null && (units >= room || IsRepeatedStep(next, steps)))
                 continue;
             used[next.Bid.Lane] = units + next.Bid.Units;
