@@ -7,6 +7,7 @@ using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
@@ -44,9 +45,10 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         {
             if (_snapshots?.Computed is not { } summary || summary.Height != http.Height())
                 throw NoSnapshot();
+            BlsSecretKey key = node.KeyIn(_replica, summary.Epoch);
             var signed = last is { } known && known.Item1 == summary
                 ? known
-                : last = Tuple.Create(summary, SignedMessage.Sign(node.KeyIn(_replica, summary.Epoch), summary.Epoch, summary.Message.Body));
+                : last = Tuple.Create(summary, SignedMessage.Sign(key, summary.Epoch, summary.Message.Body));
             return SendAsync(http, signed.Item2);
         });
     }

@@ -14,7 +14,7 @@ namespace Walrus.Cluster.Tests.Operators;
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
     // All rounds together stay within the allowance of the fees.
-    private const int Accounts = 2000, EachInRound = 2, Rounds = 3, LoneInRound = 7;
+    private const int Accounts = 1000, EachInRound = 4, Rounds = 3, LoneInRound = 7;
 
     [Fact]
     public async Task Four_operators_are_no_slower_than_those_of_release_1_0()
@@ -110,7 +110,21 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
         private async Task SendAsync(int account, params SignedTransaction[] transactions)
         {
             foreach (SignedTransaction signed in transactions)
-                Assert.True((await network.Operators[account % network.Operators.Count].Ledger.SubmitAsync(signed)).Status.IsOk);
+                await Until("a transfer is answered", () => TrySendAsync(network.Operators[account % network.Operators.Count], signed));
+        }
+
+        /// <summary>An overloaded gateway asks for the same transaction again.</summary>
+        private static async Task<bool> TrySendAsync(OperatorHost at, SignedTransaction signed)
+        {
+            try
+            {
+                Assert.True((await at.Ledger.SubmitAsync(signed)).Status.IsOk);
+                return true;
+            }
+            catch (LedgerApiException unknown) when (unknown.Reason == "OUTCOME_UNKNOWN")
+            {
+                return false;
+            }
         }
 
         private async Task<TimeSpan> GetProcessorTimeAsync() =>

@@ -108,10 +108,10 @@ public sealed class FloodTests : IDisposable
         Assert.True(Process.Read(static machine => machine.Fees.IsAboveFloor));
 
         stranger.FloodWithPairings(count: 40);
+        Victim.Pays = true;
         _world.RunUntil("some forgeries are in a block", limitMs: 20_000, () => IncludedForgeries > 0);
 
         Assert.InRange(IncludedForgeries, 1, 10);
-        Victim.Pays = true;
         _world.RunUntil("a payment is made", limitMs: 20_000, () => Victim.Payments.Count > 0);
         Assert.InRange(IncludedForgeries, 1, 30);
     }

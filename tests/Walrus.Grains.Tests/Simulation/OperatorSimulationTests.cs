@@ -125,7 +125,9 @@ public sealed class OperatorSimulationTests
         ulong missed = (ulong)world.Chain.Count;
         world.RunUntil("it has caught up", limitMs: 7000, () => late.Process!.Read(static machine => machine.Head.Height) >= missed);
         StopPaying(world, limitMs: 30_000);
-        world.RunUntil("the liars hold half of its fetches at most", limitMs: 11_000, () => late.Stalled is { Ended: >= 4, Running: <= 2 });
+        world.RunUntil("each liar has failed to deliver", limitMs: 11_000, () => late.Stalled.Ended >= Cast.Members - Cast.Operators);
+        world.Run(300);
+        Assert.InRange(late.Stalled.Running, 0, 2);
     }
 
     private static void A_member_wakes_all_but_the_proposer(Simulator world)
