@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
@@ -27,6 +28,9 @@ internal sealed class Stranger : IDisposable
     private readonly HttpClient _nodes;
     private readonly Ed25519Account _pairings, _bytes, _dust;
     private readonly Ed25519Account[] _gaps;
+
+    // The stranger shares its processors with the operators, so it signs nothing twice.
+    private readonly ConcurrentDictionary<(Ed25519Account Account, ulong Nonce, Epoch Expiry), byte[]> _signed = [];
 
     [SuppressMessage("Security", "CA5359", Justification = "A stranger does not care whose node answers.")]
     public Stranger(OperatorNetwork network)
@@ -125,13 +129,16 @@ internal sealed class Stranger : IDisposable
         {
             BcsWriter body = new();
             foreach (int index in batch)
-                body.Bytes(commands.Sign(new NetworkId(info.NetworkId), account, first + (ulong)index, info.Epoch.Plus(1)).ToBytes());
+                body.Bytes(_signed.GetOrAdd((account, first + (ulong)index, info.Epoch.Plus(1)), Sign));
             await Task.WhenAll(_network.Operators.Select(async each =>
             {
                 using ReadOnlyMemoryContent content = new(body.Written);
                 await TryAsync(_nodes.PostAsync(new Uri($"{each.NodeUrl}/v1/consensus/transactions"), content));
             }));
         }
+
+        byte[] Sign((Ed25519Account Account, ulong Nonce, Epoch Expiry) place) =>
+            commands.Sign(new NetworkId(info.NetworkId), account, place.Nonce, place.Expiry).ToBytes();
     }
 
     private Task HoldPollsAsync(OperatorHost at, CancellationToken ending) => RepeatAsync(

@@ -151,15 +151,23 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         LedgerInfo info = await Witness.Ledger.GetInfoAsync();
         IEnumerable<(string, int)> founded = _network.Operators.Select(static each => (each.Name, 25));
         Assert.Equal(founded, info.Members.Select(static member => (member.Name, member.Shards.Length)).Order());
-        JsonElement[] challenges = await Witness.GetEventsAsync("ChallengeSettled");
-        Assert.InRange(challenges.Length, 2, 4);
-        foreach (JsonElement member in challenges.SelectMany(static settled => settled.GetProperty("members").EnumerateArray()))
-            Assert.Empty(member.GetProperty("unproven").EnumerateArray());
         foreach (OperatorHost each in _network.Operators)
         {
             long peak = await each.Service!.GetPeakBytesAsync();
             _network.Note($"{each.Name} had at most {peak >> 20} MiB.");
             Assert.InRange(peak, 0, 1_000_000_000);
         }
+
+        JsonElement[] challenges = await Witness.GetEventsAsync("ChallengeSettled");
+        foreach (JsonElement settled in challenges)
+        {
+            IEnumerable<int> unproven = settled.GetProperty("members").EnumerateArray()
+                .Select(static member => member.GetProperty("unproven").GetArrayLength());
+            _network.Note($"Epoch {settled.GetProperty("epoch")} left these many shards unproven: {string.Join(", ", unproven)}.");
+        }
+
+        Assert.InRange(challenges.Length, 2, 4);
+        foreach (JsonElement member in challenges.SelectMany(static settled => settled.GetProperty("members").EnumerateArray()))
+            Assert.Empty(member.GetProperty("unproven").EnumerateArray());
     }
 }

@@ -14,7 +14,7 @@ namespace Walrus.Cluster.Tests.Operators;
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
     // All rounds together stay within the allowance of the fees.
-    private const int Accounts = 1000, EachInRound = 4, Rounds = 3, LoneInRound = 7;
+    private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 3, Rounds = 3, LoneInRound = 9;
 
     [Fact]
     public async Task Four_operators_are_no_slower_than_those_of_release_1_0()
@@ -23,8 +23,10 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
         Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildFirstAsync())];
         foreach (int roundTripMs in new[] { 0, 100 })
         {
+            // A link with any delay, even none, passes through two more processes.
             TimeSpan delay = TimeSpan.FromMilliseconds(roundTripMs) / 4;
-            await Task.WhenAll(current.Hosts.Hosts.Concat(old.Hosts.Hosts).Select(host => host.SetDelayAsync(delay)));
+            if (roundTripMs > 0)
+                await Task.WhenAll(current.Hosts.Hosts.Concat(old.Hosts.Hosts).Select(host => host.SetDelayAsync(delay)));
             List<(Figures Now, Figures Then)> rounds = [];
             while (rounds.Count < Rounds)
                 rounds.Add((await loads[0].MeasureAsync(), await loads[1].MeasureAsync()));
@@ -64,8 +66,9 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             }
 
             Load load = new(network, accounts, await first.Ledger.GetInfoAsync());
-            // This round has the code compiled and the connections opened.
-            await load.MeasureAsync();
+            // These rounds have the code compiled and the connections opened.
+            for (int round = 0; round < WarmUpRounds; round++)
+                await load.MeasureAsync();
             return load;
         }
 
