@@ -11,6 +11,7 @@ using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 
@@ -37,13 +38,14 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     }
 
     /// <summary>A node signs only the snapshot that its own process has computed.</summary>
-    public void MapSignature(IEndpointRouteBuilder routes, BlsSecretKey key)
+    public void MapSignature(IEndpointRouteBuilder routes, LocalNode node)
     {
         Tuple<SnapshotSummary, SignedMessage>? last = null;
         reads.Map(routes, "/v1/ledger/snapshots/{height}/signature", (http, _) =>
         {
             if (_snapshots?.Computed is not { } summary || summary.Height != http.Height())
                 throw NoSnapshot();
+            BlsSecretKey key = node.KeyIn(_replica, summary.Epoch);
             var signed = last is { } known && known.Item1 == summary
                 ? known
                 : last = Tuple.Create(summary, SignedMessage.Sign(key, summary.Epoch, summary.Message.Body));
