@@ -13,8 +13,10 @@ internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTime
 {
     public static EpochCalendar Of(NetworkDetails network)
     {
-        DateTimeOffset due = Add(network.EpochStart ?? network.Time, 1, network.EpochDuration);
-        return new EpochCalendar(network.Time, network.Info.Epoch, due > network.Time ? due : network.Time, network.EpochDuration);
+        // A ledger has no time before its first block.
+        DateTimeOffset now = network.Time == DateTimeOffset.UnixEpoch ? TimeProvider.System.GetUtcNow() : network.Time;
+        DateTimeOffset due = Add(network.EpochStart ?? now, 1, network.EpochDuration);
+        return new EpochCalendar(now, network.Info.Epoch, due > now ? due : now, network.EpochDuration);
     }
 
     /// <summary>A proof does not say when its epoch began, so that epoch may end at once.</summary>

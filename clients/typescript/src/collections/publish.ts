@@ -20,7 +20,7 @@ export interface PublishOptions extends CallOptions, LifetimeOptions, TrustOptio
   readonly name?: string | undefined;
   /** If true, not even its owner can delete the collection before it expires. Only a permanent collection can be kept. */
   readonly permanent?: boolean | undefined;
-  /** The id of an earlier version, so that only what changed is sent. One that has expired is ignored. */
+  /** An earlier version that you published: its manifest is trusted, and only what changed is sent. One that has expired is ignored. */
   readonly previous?: string | undefined;
   /** Notes the blob id of each digest, so that a later call skips what this one has uploaded. */
   readonly journal?: Journal | undefined;
