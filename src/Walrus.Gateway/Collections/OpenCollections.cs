@@ -79,14 +79,17 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     {
         if (await collection.FindAsync(path, cancellationToken) is not { Chunks: [{ Length: <= SiteFiles.MaxBytes }] } file)
             return "";
-        return Encoding.UTF8.GetString((await FetchAsync(file.Chunks, cancellationToken))[0].Span);
+        return Encoding.UTF8.GetString((await ReadAsync(file.Chunks[0], cancellationToken)).Span);
     }
 
     private async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
     {
         var fetched = new ReadOnlyMemory<byte>[chunks.Count];
         foreach ((int index, Chunk chunk) in chunks.Index())
-            fetched[index] = await pieces.ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
+            fetched[index] = await ReadAsync(chunk, cancellationToken);
         return fetched;
     }
+
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(Chunk chunk, CancellationToken cancellationToken) =>
+        await pieces.ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
 }

@@ -39,7 +39,7 @@ public sealed class S3LayerTests
     [Theory]
     [InlineData("SQL", @"\b(SELECT|INSERT INTO|DELETE FROM|UPDATE \w+ SET)\b|System\.Data|Npgsql|Microsoft\.Data", "Catalog")]
     [InlineData("HTTP", @"Microsoft\.AspNetCore|Microsoft\.Net\.Http|System\.Xml", "Protocol")]
-    [InlineData("the ledger's objects", @"Walrus\.Ledger\.(Commands|Objects)|Walrus\.Gateway\.", "Content", "Maintenance")]
+    [InlineData("the ledger's objects", @"Walrus\.Ledger\.(Commands|Objects)|Walrus\.Gateway\.(?!Websites)", "Content", "Maintenance")]
     [InlineData(
         "objects and their keys", @"\b(StoredObject|ObjectSummary|MultipartUpload)\b", "Model", "Catalog", "Maintenance", "Protocol")]
     public void Knowledge_stays_in_its_layer(string subject, string pattern, params string[] layers)

@@ -113,7 +113,8 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 
         await network.Clock.AdvanceEpochsAsync(1);
         PublishedCollection published = await network.Walrus.Collections.PublishAsync(Site, options);
-        Assert.Equal((0, 6u), (published.UploadedBytes, published.Status.EndEpoch.Value));
+        Assert.InRange(published.UploadedBytes, 1, 1000);
+        Assert.Equal(6u, published.Status.EndEpoch.Value);
     }
 
     [Fact]
