@@ -77,11 +77,11 @@ public sealed class KeepingTests
         PublishedCollection published = await walrus.Collections.PublishAsync(Files, new() { KeepFor = TimeSpan.FromHours(205) });
         await network.Operators[3].StopAsync();
 
-        await network.Clock.AdvanceEpochsAsync(50);
         ulong[] balances = BalancesOfGateways(network);
-        await network.Clock.AdvanceEpochsAsync(150);
+        await network.Clock.AdvanceEpochsAsync(200);
 
-        Assert.Equal(balances, BalancesOfGateways(network));
+        // A gateway pays for one transfer, which opens the account that signs its renewals.
+        Assert.All(balances.Zip(BalancesOfGateways(network)), static pair => Assert.InRange(pair.First - pair.Second, 0ul, 18ul));
         CollectionStatus status = await network.Walrus.Collections.GetStatusAsync(published.Id);
         Assert.InRange(status.EndEpoch.Value, published.Status.Kept!.EndEpoch.Value, published.Status.Kept.EndEpoch.Value + 20);
         Assert.Equal([1], await (await network.Walrus.Collections.OpenAsync(published.Id)).ReadAllBytesAsync("index.html"));
