@@ -68,7 +68,7 @@ internal static class ConfigurationOptions
     private static Option<string> CreateGasBudget()
     {
         Option<string> budget =
-            NumberOption.Create("--gas-budget", "N", "Accepted and ignored: transactions have no fees.", 0, long.MaxValue);
+            NumberOption.Create("--gas-budget", "N", "Accepted and ignored: --max-fee limits fees.", 0, long.MaxValue);
         budget.Recursive = true;
         return budget;
     }
