@@ -65,7 +65,7 @@ internal sealed class LedgerFollower(
                     + "Move the ledger's folder away, and this process will join again.");
             case JournalEntry.Appended appended:
                 signatures?.Settle(appended.Block);
-                if (executed?.Produced.Block.Header == appended.Block.Header)
+                if (executed?.Produced.Block.Header == appended.Block.Header && Machine.CanCommit(executed))
                     Machine.Commit(executed);
                 else
                     Machine.Apply(appended.Block);
