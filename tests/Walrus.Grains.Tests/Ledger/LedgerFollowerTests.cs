@@ -24,8 +24,8 @@ public sealed class LedgerFollowerTests
         Genesis genesis = reference.Machine.Genesis;
         reference.Ok(reference.Developer, new BurnWal(1));
         Block block = reference.Blocks.Single();
-        LedgerFollower follower = new(
-            new LedgerFounding(genesis, new FakeBls()), new NetworkClock(TimeProvider.System), new ExecutedHeaders(), signatures: null);
+        LedgerFounding founding = new(genesis, new FakeBls()) { Options = new() { Possession = new FakeBls() } };
+        LedgerFollower follower = new(founding, new NetworkClock(TimeProvider.System), new ExecutedHeaders(), signatures: null);
         follower.Apply(Record(0, new JournalEntry.Founding(genesis)));
 
         SetSnapshot(isOpenAtVote);
