@@ -68,6 +68,9 @@ export async function afterPayment<T>(work: () => Promise<T>): Promise<T> {
 /** Untrusted data breaks a rule of its format. {@link parsing} says which data it was. */
 export class FormatError extends Error {}
 
+/** The data may be valid, in a version of its format that this client does not know. */
+export class LaterVersionError extends FormatError {}
+
 export function demand(rule: boolean, problem: string): asserts rule {
   if (!rule) throw new FormatError(problem);
 }
@@ -76,7 +79,7 @@ export function parsing<T>(code: WalrusErrorCode, subject: string, parse: () => 
   try {
     return parse();
   } catch (error) {
-    throw error instanceof FormatError ? new WalrusError(code, `${subject} is invalid: ${error.message}.`) : error;
+    throw error instanceof FormatError ? new WalrusError(code, `${subject} is invalid: ${error.message}.`, { cause: error }) : error;
   }
 }
 

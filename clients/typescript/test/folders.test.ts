@@ -15,6 +15,10 @@ async function pathsOf(folder: string, options: ReadFolderOptions = {}): Promise
   return (await readFolder(folder, options)).map((file) => file.path).sort();
 }
 
+function utf16(text: string): Buffer {
+  return Buffer.from(`\ufeff${text}`, 'utf16le');
+}
+
 test('a folder gives the same collection as its files', async (t) => {
   const files = { 'index.html': 'hi', 'a b/%#+.txt': 'marks', '.well-known/海象': '{}', 'a/b/empty': '' };
   const gateway = new MemoryGateway();
@@ -36,6 +40,12 @@ test('ignored paths are left out and reported', async (t) => {
     'a/keep.log',
   ]);
   assert.deepEqual(ignored.sort(), ['.git/', '.walrusignore', 'a/.env.local', 'a/b.log', 'c.map']);
+});
+
+test('rules may be saved as UTF-16', async (t) => {
+  const folder = await temporaryFolder(t, { a: '', 'b.log': '' });
+  await writeFile(join(folder, '.walrusignore'), utf16('*.log\r\n'));
+  assert.deepEqual(await pathsOf(folder), ['a']);
 });
 
 test('rules have the syntax of .gitignore', () => {
@@ -88,8 +98,10 @@ test('a pipe, a name that is not UTF-8 and a missing folder are named', async (t
 
 test('a secret key is refused before anything is stored', async (t) => {
   const pem = generateKeyPairSync('ed25519').privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
-  for (const key of [`${WalrusAccount.generate().export()}\n`, `suiprivkey1${'q'.repeat(59)}`, pem]) {
-    const folder = await temporaryFolder(t, { a: 'harmless', 'notes.txt': key });
+  const others = [utf16(pem), 'AWS_REGION=x\nAWS_SECRET_ACCESS_KEY=0123456789\n', `PK${' '.repeat(20_000)}backup.json SHA256SUMS`];
+  for (const key of [`${WalrusAccount.generate().export()}\n`, `suiprivkey1${'q'.repeat(59)}`, pem, ...others]) {
+    const folder = await temporaryFolder(t, { a: 'harmless' });
+    await writeFile(join(folder, 'notes.txt'), key);
     const gateway = new MemoryGateway();
     await assert.rejects(gateway.addCollection(await readFolder(folder)), /"notes.txt" holds a secret key/);
     assert.equal(gateway.blobs.size, 0);

@@ -1,9 +1,10 @@
 import { isOfCollection } from '../collections/copies.js';
 import { findBlobsOf, getBlobsOf } from '../collections/reader.js';
-import { afterPayment, hasCode, WalrusError } from '../errors.js';
+import { afterPayment, hasCode, LaterVersionError, WalrusError } from '../errors.js';
 import { getHoldings, listOwned } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import type { BlobRef } from '../options.js';
+import { readPointer } from '../sites/site.js';
 import { getOwnCopy } from './own-copy.js';
 
 interface Copy {
@@ -20,37 +21,54 @@ export async function deleteBlob(network: Network, blob: BlobRef, signal: AbortS
 /** The root goes last, so that an interrupted deletion can be repeated. */
 export async function deleteCollection(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<void> {
   const { address } = network.requireSender();
-  const blobIds = await getBlobsOf(network, collectionId, signal);
-  const spared = await findBlobsOfOthers(network, address, collectionId, signal);
-  const parts = blobIds.filter((blobId) => blobId !== collectionId && !spared.has(blobId));
-  const deleted = (await deleteAll(network, parts, signal)) + (await deleteAll(network, [collectionId], signal));
-  if (deleted === 0) throw new WalrusError('Refused', `Account ${address} owns no deletable copy of collection ${collectionId}.`);
+  const others = await listOthers(network, address, collectionId, signal);
+  const parts = new Set(await getBlobsOf(network, collectionId, signal));
+  if ((await findDeletable(network, [collectionId], signal)).length === 0) {
+    throw new WalrusError('Refused', `Account ${address} owns no deletable copy of collection ${collectionId}.`);
+  }
+  parts.delete(collectionId);
+  for (const other of others) for (const shared of await findBlobsOfOther(network, other, signal)) parts.delete(shared);
+  await deleteAll(network, [...parts], signal);
+  await deleteAll(network, [collectionId], signal);
 }
 
-async function findBlobsOfOthers(network: Network, owner: string, collectionId: string, signal: AbortSignal | undefined) {
+/** The other collections that the account owns, or that its sites show. */
+async function listOthers(network: Network, owner: string, collectionId: string, signal: AbortSignal | undefined): Promise<Set<string>> {
   const others = new Set<string>();
+  for await (const { id, attributes } of listOwned(network.gateway, 'sites', owner, signal)) {
+    const site = readPointer(attributes);
+    if (site?.collectionId === collectionId) {
+      throw new WalrusError('Refused', `The site ${site.name ?? id} shows collection ${collectionId}. Move or delete the site first.`);
+    }
+    if (site) others.add(site.collectionId);
+  }
   for await (const root of listOwned(network.gateway, 'collections', owner, signal)) others.add(root.blobId);
   others.delete(collectionId);
-  const blobIds = new Set<string>();
-  for (const other of others) {
-    try {
-      for (const blobId of (await findBlobsOf(network, other, signal)) ?? []) blobIds.add(blobId);
-    } catch (error) {
-      // Anybody can send the account a blob that only claims to be a root.
-      if (!hasCode(error, 'InvalidCollection')) throw error;
-    }
-  }
-  return blobIds;
+  return others;
 }
 
-/** A gateway names only some copies of a blob at a time, so this asks until it names no new ones. Returns their number. */
-async function deleteAll(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<number> {
+async function findBlobsOfOther(network: Network, other: string, signal: AbortSignal | undefined): Promise<string[]> {
+  try {
+    return (await findBlobsOf(network, other, signal)) ?? [];
+  } catch (error) {
+    // Anybody can send the account a blob that only claims to be a root.
+    if (hasCode(error, 'InvalidCollection') && !(error.cause instanceof LaterVersionError)) return [];
+    throw error;
+  }
+}
+
+async function findDeletable(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<Copy[]> {
+  return (await getHoldings(network.gateway, blobIds, network.address, signal))
+    .flatMap(({ blobId, owned = [] }) => owned.map((copy) => ({ ...copy, blobId })))
+    .filter((copy) => copy.deletable && isOfCollection(copy));
+}
+
+/** A gateway names only some copies of a blob at a time, so this asks until it names no new ones. */
+async function deleteAll(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<void> {
   const deleted = new Set<string>();
   for (;;) {
-    const copies = (await getHoldings(network.gateway, blobIds, network.address, signal))
-      .flatMap(({ blobId, owned = [] }) => owned.map((copy) => ({ ...copy, blobId })))
-      .filter((copy) => copy.deletable && isOfCollection(copy) && !deleted.has(copy.objectId));
-    if (copies.length === 0) return deleted.size;
+    const copies = (await findDeletable(network, blobIds, signal)).filter((copy) => !deleted.has(copy.objectId));
+    if (copies.length === 0) return;
     await deleteCopies(network, copies, signal);
     for (const copy of copies) deleted.add(copy.objectId);
   }

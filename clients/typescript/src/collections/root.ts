@@ -3,13 +3,13 @@ import { BcsReader } from '../encoding/bcs-reader.js';
 import { BcsWriter } from '../encoding/bcs-writer.js';
 import { type Bytes, utf8 } from '../encoding/bytes.js';
 import { compareBlobIds } from '../encoding/ids.js';
-import { demand } from '../errors.js';
+import { demand, LaterVersionError } from '../errors.js';
 import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.js';
 import { comparePaths } from './paths.js';
 
 export const MAX_ROOT_SIZE = 16 << 20;
 
-const MAGIC = 'WCOL';
+export const MAGIC = 'WCOL';
 const VERSION = 1;
 
 export interface PageRef {
@@ -33,7 +33,9 @@ export function parseRoot(bytes: Uint8Array): Root {
   demand(bytes.length <= MAX_ROOT_SIZE, 'its root is larger than 16 MiB');
   return BcsReader.whole(bytes.subarray(MAGIC.length), (reader) => {
     const version = reader.u8();
-    demand(version === VERSION, `it has version ${version}, and this client reads version ${VERSION}`);
+    const mismatch = `it has version ${version}, and this client reads version ${VERSION}`;
+    if (version > VERSION) throw new LaterVersionError(mismatch);
+    demand(version === VERSION, mismatch);
     const fileCount = reader.u53();
     const size = reader.u53();
     const blobs = reader.vector(() => readListed(reader));

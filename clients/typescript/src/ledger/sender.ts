@@ -76,7 +76,7 @@ export class Sender {
         await this.#send(bytes, digest, signal);
         return digest;
       } catch (error) {
-        // Another process used the nonce, so the transaction is in no block and can be signed again.
+        // A trusted gateway says that another process used the nonce. So the transaction is in no block, and can be signed again.
         const isOvertaken = error instanceof WalrusError && error.reason === 'EWrongNonce' && !error.mayHavePaid;
         if (!isOvertaken || attempt >= gateway.maxAttempts) throw error;
       }
@@ -98,7 +98,8 @@ export class Sender {
     } catch (error) {
       // An aborted transaction pays its fee, and an untrusted gateway may deny one that it has ordered.
       if (error instanceof WalrusError) {
-        error.mayHavePaid = options.trustedGenesis !== undefined || sent > 1 || error.code !== 'Refused' || error.status === undefined;
+        const isDoubted = error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined;
+        error.mayHavePaid = isDoubted || sent > 1 || error.code !== 'Refused' || error.status === undefined;
       }
       throw error;
     }

@@ -6,6 +6,7 @@ import type { CollectionFile } from '../collections/files.js';
 import { ignoreRules } from './ignore-rules.js';
 import { fileSource } from './open-file.js';
 import { refusingKeys } from './secrets.js';
+import { decodeText } from './text.js';
 
 const IGNORE_FILE = '.walrusignore';
 const IGNORED = ['.git', '.env', '.env.*', '.DS_Store', 'Thumbs.db', IGNORE_FILE];
@@ -38,7 +39,7 @@ interface Entry {
 /** Lists the files below a folder for `publish`, and leaves out the same ones as `walrus publish`. Their content is read later. */
 export async function readFolder(folder: string, options: ReadFolderOptions = {}): Promise<CollectionFile[]> {
   const root = await realpath(folder);
-  const ownRules = (await readdir(root)).includes(IGNORE_FILE) ? new TextDecoder().decode(await readFile(join(root, IGNORE_FILE))) : '';
+  const ownRules = (await readdir(root)).includes(IGNORE_FILE) ? decodeText(await readFile(join(root, IGNORE_FILE))) : '';
   const scan = { ...options, root, isIgnored: ignoreRules([...IGNORED, ...ownRules.split('\n'), ...(options.ignore ?? [])]) };
   const files: CollectionFile[] = [];
   for await (const { path, location, stats } of walk(scan, root, '', [])) {

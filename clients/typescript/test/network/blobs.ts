@@ -93,7 +93,7 @@ function accountTests(server: TestServer): void {
     assert.equal((await walrus.find(blob.blobId))?.endEpoch, blob.endEpoch + 7);
   });
 
-  test('a transaction is signed again if another process has used its nonce', async () => {
+  test('a transaction is signed again only if a trusted gateway says that another process has used its nonce', async () => {
     const key = WalrusAccount.generate();
     const other = await server.owner({ account: WalrusAccount.parse(key.export()) });
     const blob = await other.store(random.bytes(10), { epochs: 2 });
@@ -102,8 +102,12 @@ function accountTests(server: TestServer): void {
       if (request.method === 'POST' && posts++ === 0) await other.account.extend(blob, { epochs: 1 });
       return fetch(url, request);
     };
-    await server.client({ account: key, fetch: overtaken }).account.extend(blob, { epochs: 2 });
+    await server.client({ account: key, fetch: overtaken, trustGateway: true }).account.extend(blob, { epochs: 2 });
     assert.deepEqual([posts, (await other.find(blob.blobId))?.endEpoch], [2, blob.endEpoch + 3]);
+
+    posts = 0;
+    const refused = await failure(server.client({ account: key, fetch: overtaken }).account.extend(blob, { epochs: 2 }), 'Refused');
+    assert.deepEqual([posts, refused.reason, refused.mayHavePaid], [1, 'EWrongNonce', true]);
   });
 
   test('what an account cannot do is refused with the reason', async () => {

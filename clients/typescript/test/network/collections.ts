@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ROOT_TYPE } from '../../src/collections/copies.js';
+import { MAGIC } from '../../src/collections/root.js';
 import type { PublishProgress } from '../../src/index.js';
 import { assertBytes, failure, textOf, toArray } from '../support/checks.js';
 import { Random } from '../support/random.js';
@@ -90,6 +92,16 @@ function versionTests(server: TestServer): void {
     assertBytes(await (await walrus.collections.open(second.collectionId)).read('big'), big);
     await walrus.collections.delete(second.collectionId);
     assert.equal(await server.countBlobs(walrus), 0);
+  });
+
+  test('nothing is deleted while the account owns a collection of a later version', async () => {
+    const walrus = await server.owner();
+    const { collectionId } = await walrus.collections.publish({ a: random.bytes(10) });
+    const later = await walrus.read(collectionId);
+    later[MAGIC.length] = 2;
+    await walrus.store(later, { contentType: ROOT_TYPE });
+    await failure(walrus.collections.delete(collectionId), 'InvalidCollection', /has version 2/);
+    assert.equal(await server.countBlobs(walrus), 3);
   });
 
   test('only its owner extends and deletes a collection', async () => {

@@ -22,6 +22,7 @@ export function siteTests(server: TestServer): void {
     const restored = await walrus.sites.rollBack(site.siteId);
     assert.equal(await shown(), 'one');
     assert.deepEqual(await toArray(walrus.sites.list()), [restored]);
+    await failure(walrus.collections.delete(one), 'Refused', /The site my-docs shows/);
     await walrus.sites.delete(site.siteId);
     await failure(walrus.sites.get(site.siteId), 'NotFound');
   });
