@@ -11,18 +11,19 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Writes a snapshot periodically, on another thread, without stopping blocks:
-/// the machine is only touched between two blocks, by its writer, under the lock of its queries.
+/// the machine is only touched between two blocks, by its writer, while no query runs and no proposed block is executed.
 /// </summary>
 /// <param name="store">Where they go.</param>
 /// <param name="options">When one is due.</param>
 /// <param name="clock">The network's clock, whose offset they carry.</param>
 /// <param name="headers">Knows the changes of epoch that are open.</param>
 /// <param name="events">Makes the events durable that a snapshot skips; null when none are kept.</param>
-/// <param name="state">The lock.</param>
+/// <param name="executing">The lock of executions, which is taken first.</param>
+/// <param name="state">The lock of queries.</param>
 /// <param name="logger">Logs failed writes.</param>
 internal sealed partial class SnapshotKeeper(
     ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock,
-    ExecutedHeaders headers, EventKeeper? events, Lock state, ILogger logger)
+    ExecutedHeaders headers, EventKeeper? events, Lock executing, Lock state, ILogger logger)
 {
     private Writing? _writing;
     private long _position;
@@ -94,7 +95,8 @@ internal sealed partial class SnapshotKeeper(
     private Writing Begin(LedgerFollower follower, EpochSnapshots? epochs = null)
     {
         LedgerSnapshot snapshot;
-        lock (state)
+        using (executing.EnterScope())
+        using (state.EnterScope())
             snapshot = follower.Machine.BeginSnapshot();
         (ulong position, ulong offset) = ((ulong)follower.Position, (ulong)(clock.Offset.Ticks / TimeSpan.TicksPerMillisecond));
         ImmutableArray<EpochTurn> openTurns = [.. headers.OpenTurns()];
@@ -117,7 +119,8 @@ internal sealed partial class SnapshotKeeper(
 
     private void End(LedgerMachine machine)
     {
-        lock (state)
+        using (executing.EnterScope())
+        using (state.EnterScope())
             machine.EndSnapshot();
         (Task<long> length, CancellationTokenSource givingUp, bool isOfEpoch) = _writing!;
         if (length.IsCompletedSuccessfully)

@@ -75,8 +75,8 @@ public sealed partial class LedgerReplica : BackgroundService
         if (snapshots is not null)
         {
             _loader = new SnapshotLoader(snapshots, journal, founding, checkpoints, logger);
-            _keeper =
-                new SnapshotKeeper(snapshots, _options = options ?? new LedgerSnapshotOptions(), clock, Headers, _events, _state, logger);
+            _options = options ?? new LedgerSnapshotOptions();
+            _keeper = new SnapshotKeeper(snapshots, _options, clock, Headers, _events, _executing, _state, logger);
         }
 
         _follower = new LedgerFollower(founding, clock, Headers, signatures: null);
