@@ -100,13 +100,10 @@ public sealed partial class LedgerMachine
     public void Commit(PreparedBlock block)
     {
         ArgumentNullException.ThrowIfNull(block);
-        if (!CanCommit(block))
+        if (!ReferenceEquals(block.Parent, Head) || !ReferenceEquals(block.Base, _state))
             throw new InvalidOperationException($"The block was prepared on another state than that at height {Head.Height}.");
         Append(block.Draft, block.Produced.Block.Header, block.Availability, block.Produced.Events);
     }
-
-    /// <summary>False if a block has been appended since this one was prepared, or a snapshot has begun or ended.</summary>
-    internal bool CanCommit(PreparedBlock block) => ReferenceEquals(block.Parent, Head) && ReferenceEquals(block.Base, _state);
 
     /// <summary>Executes a block made elsewhere and appends it, if everything its header commits to comes out the same.</summary>
     /// <returns>Effects of its transactions.</returns>

@@ -91,15 +91,6 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void A_block_is_executed_once()
-    {
-        new Stranger(_world).FloodWithPairings(count: 40);
-        _world.RunUntil("the forgeries are in a block", limitMs: 20_000, () => IncludedForgeries > 0);
-
-        Assert.Equal((40, 40), (IncludedForgeries, Process.CheckedForgeries));
-    }
-
-    [Fact]
     public void Above_the_floor_price_a_flood_gets_small_blocks_and_others_go_between()
     {
         Stranger stranger = new(_world);

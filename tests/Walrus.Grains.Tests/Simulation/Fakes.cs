@@ -61,9 +61,6 @@ internal sealed class FakeBls : VoteSigner, IAggregateVerifier, IPossessionVerif
     /// <summary>The time that all checks so far have taken.</summary>
     public long SpentMs { get; private set; }
 
-    /// <summary>How many forged proofs of possession it has checked.</summary>
-    public int Forgeries { get; private set; }
-
     public override byte[] Sign(BlsSecretKey key, ReadOnlySpan<byte> message) => ToSignature(Mix(HashOf(message), key.PublicKey));
 
     public override byte[] Aggregate(IReadOnlyList<byte[]> signatures) =>
@@ -80,7 +77,6 @@ internal sealed class FakeBls : VoteSigner, IAggregateVerifier, IPossessionVerif
     public bool IsProven(ProofOfPossession claim, Epoch epoch, ReadOnlySpan<byte> proof)
     {
         SpentMs += PairingMs;
-        Forgeries += proof[0] == WrongProof ? 1 : 0;
         return proof[0] != WrongProof;
     }
 

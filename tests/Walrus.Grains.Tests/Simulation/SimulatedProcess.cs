@@ -68,8 +68,6 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public DecisionFetcher Fetcher { get; }
 
-    public int CheckedForgeries => _bls.Forgeries;
-
     /// <summary>The longest time for which a turn has kept the loop from votes and timers, apart from taking up a decided block.</summary>
     public long LongestTurnMs { get; private set; }
 

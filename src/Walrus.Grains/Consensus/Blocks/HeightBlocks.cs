@@ -17,10 +17,11 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>
 /// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it.
-/// Each is executed on a layer above the replica's state. The replica takes a layer up once the journal has its block. Thread-safe.
+/// Blocks are executed on a layer above the replica's state, which is then dropped. Only the journal changes the replica. Thread-safe.
 /// </summary>
 internal sealed class HeightBlocks(
-    HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool, TimeProvider time)
+    HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
+    TimeProvider time)
 {
     // By then, a step that its member sent to everyone has reached an honest proposer too.
     private static readonly TimeSpan FairWait = TimeSpan.FromMilliseconds(500);
@@ -42,11 +43,11 @@ internal sealed class HeightBlocks(
         bool isSmall = !duringChallenge && replica.Read(static machine => machine.Fees.IsAboveFloor);
         List<SignedTransaction> transactions =
             pool.SelectBlock(ConsensusLimits.TransactionBytes, isSmall ? BlockBudget.PaidUnits / 8 : BlockBudget.PaidUnits);
-        if (Execute(machine => machine.Prepare(transactions, (ulong)request.TimestampMs)) is not { Produced.Block: var block } executed)
+        if (Execute(machine => machine.Prepare(transactions, (ulong)request.TimestampMs))?.Block is not { } block)
             return null;
         Digest header = block.Header.ComputeHash().ToDigest();
         byte[] body = BcsFormat.ToBytes(block);
-        _valid[header] = new ValidBlock(body, executed, OmitsStep: false);
+        _valid[header] = new ValidBlock(body, block, OmitsStep: false);
         return new Input.BlockBuilt(request, header, body);
     }
 
@@ -58,13 +59,13 @@ internal sealed class HeightBlocks(
         if (IsExecuted(candidate))
             return FindValid(candidate) is not null;
         List<SignedTransaction[]> dueSteps = duringChallenge ? FindDueSteps() : [];
-        if (Decode(candidate) is not { } block || ExecuteClaimed(block) is not { } executed)
+        if (Decode(candidate) is not { } block || !GivesItsHeader(block))
         {
             _invalid.AddOrUpdate(candidate, candidate);
             return false;
         }
 
-        _valid[candidate.Envelope.Header] = new ValidBlock(candidate.Body, executed, OmitsStep(block, dueSteps));
+        _valid[candidate.Envelope.Header] = new ValidBlock(candidate.Body, block, OmitsStep(block, dueSteps));
         return true;
     }
 
@@ -75,12 +76,11 @@ internal sealed class HeightBlocks(
     public bool IsFair(Candidate candidate) =>
         !_valid[candidate.Envelope.Header].OmitsStep || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty;
 
-    /// <summary>The journal's entry for the decision of this height. Spares the replica a second execution.</summary>
+    /// <summary>The journal's entry for the decision of this height.</summary>
     public (Seal Seal, byte[] Entry) Record(Decision decision)
     {
         Candidate block = decision.Block;
         Seal seal = Seal.Of(decision, context.Rotation.After(block.Envelope, block.TimestampMs, duringChallenge));
-        replica.Expected = FindValid(block)?.Executed;
         Block decoded = FindValid(block)?.Block ?? BcsFormat.FromBytes<Block>(block.Body.Span);
         return (seal, BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(decoded) { Seal = BcsFormat.ToBytes(seal) }));
     }
@@ -109,14 +109,12 @@ internal sealed class HeightBlocks(
             ? known
             : null;
 
-    /// <summary>Returns null unless the block gives its header.</summary>
-    private PreparedBlock? ExecuteClaimed(Block block)
+    private bool GivesItsHeader(Block block)
     {
         foreach (SignedTransaction signed in block.Transactions)
             pool.Recognize(signed);
-        PreparedBlock? executed = Execute(machine => machine.PrepareClaimed(block));
-        Block? result = executed?.Produced.Block;
-        return result?.Header == block.Header && result.Transactions.Length == block.Transactions.Length ? executed : null;
+        Block? executed = Execute(machine => machine.PrepareClaimed(block))?.Block;
+        return executed?.Header == block.Header && executed.Transactions.Length == block.Transactions.Length;
     }
 
     /// <summary>Each member's transactions up to its first step that has waited here long enough.</summary>
@@ -138,18 +136,18 @@ internal sealed class HeightBlocks(
             return false;
         HashSet<TransactionDigest> steps = [.. omitted.Select(static queue => queue[^1].Digest)];
         SignedTransaction[] all = [.. block.Transactions, .. omitted.SelectMany(static queue => queue)];
-        ProducedBlock? longer = Execute(machine => machine.Prepare(all, block.Header.TimestampMs))?.Produced;
+        ProducedBlock? longer = Execute(machine => machine.Prepare(all, block.Header.TimestampMs));
         return longer?.Outcomes.Any(outcome => steps.Contains(outcome.Digest) && outcome.Effects is { Status.IsOk: true }) == true;
 
         static (Address, ulong) PlaceOf(SignedTransaction signed) => (signed.Transaction.Sender, signed.Transaction.Nonce);
     }
 
     /// <summary>Returns null if the height is over, or if only a later release can execute the block.</summary>
-    private PreparedBlock? Execute(Func<LedgerMachine, PreparedBlock> prepare)
+    private ProducedBlock? Execute(Func<LedgerMachine, PreparedBlock> prepare)
     {
         try
         {
-            return replica.Execute(machine => machine.Head.Height + 1 == context.Height ? prepare(machine) : null);
+            return replica.Execute(machine => machine.Head.Height + 1 == context.Height ? prepare(machine).Produced : null);
         }
         catch (UpgradeRequiredException upgrade)
         {
@@ -161,8 +159,5 @@ internal sealed class HeightBlocks(
     private int WeightOfRoundsBefore(int round) => Enumerable.Range(0, Math.Min(round, context.Validators.Count))
         .Sum(earlier => context.Validators.Members[context.Rotation.ProposerOf(earlier)].Weight);
 
-    private sealed record ValidBlock(ReadOnlyMemory<byte> Body, PreparedBlock Executed, bool OmitsStep)
-    {
-        public Block Block => Executed.Produced.Block;
-    }
+    private sealed record ValidBlock(ReadOnlyMemory<byte> Body, Block Block, bool OmitsStep);
 }

@@ -6,6 +6,6 @@ internal enum BlockOrigin
     /// <summary>The orderer of this process made it; its bytes have not been replayed here.</summary>
     Orderer,
 
-    /// <summary>It was read from the journal, and executed then or during the committee's vote.</summary>
+    /// <summary>It was read from the journal and executed.</summary>
     Journal,
 }

@@ -43,10 +43,8 @@ internal sealed class LedgerFollower(
     }
 
     /// <summary>Applies the entry at <see cref="Position"/>; entries before it are passed over.</summary>
-    /// <param name="record">The entry.</param>
-    /// <param name="executed">A block that has been executed on this machine already, and may be the entry's.</param>
     /// <returns>Whether it was a block.</returns>
-    public bool Apply(JournalRecord record, PreparedBlock? executed = null)
+    public bool Apply(JournalRecord record)
     {
         if (record.Position < Position)
             return false;
@@ -65,10 +63,7 @@ internal sealed class LedgerFollower(
                     + "Move the ledger's folder away, and this process will join again.");
             case JournalEntry.Appended appended:
                 signatures?.Settle(appended.Block);
-                if (executed?.Produced.Block.Header == appended.Block.Header && Machine.CanCommit(executed))
-                    Machine.Commit(executed);
-                else
-                    Machine.Apply(appended.Block);
+                Machine.Apply(appended.Block);
                 headers.Add(Machine, BlockOrigin.Journal);
                 break;
             case JournalEntry.ClockMoved consent when OrdersByCommittee:

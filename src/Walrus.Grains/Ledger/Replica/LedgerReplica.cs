@@ -131,9 +131,6 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Whether transactions of this process are answered, wherever the orderer is.</summary>
     internal LedgerCondition Answering { get; }
 
-    /// <summary>The last block that the committee decided, as it was executed here for the vote.</summary>
-    internal PreparedBlock? Expected { get; set; }
-
     /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
     internal BlockMetrics? Blocks { get; }
 
@@ -362,7 +359,7 @@ public sealed partial class LedgerReplica : BackgroundService
             bool isBlock;
             using (_executing.EnterScope())
             using (_state.EnterScope())
-                isBlock = _follower.Apply(record, Expected);
+                isBlock = _follower.Apply(record);
             Announce();
             if (isBlock)
                 NoteOrderer();
