@@ -47,7 +47,8 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
     [Fact]
     public async Task Awkward_names_are_found_and_stay_text_in_listings()
     {
-        string[] names = ["a b", "100%", "%2F", "#?", "a+b", "<b>\"", "日本語", "caf\u00e9", "cafe\u0301", "back\\slash", "only-e\u0301"];
+        string[] names =
+            ["a b", "100%", "%2F", "#?", "a+b", "<b>\"", "日本語", "caf\u00e9", "cafe\u0301", "back\\slash", "only-e\u0301"];
         BlobId id = await PublishAsync([.. names.Select(static name => ($"d/{name}", name))]);
 
         foreach (string name in names)
