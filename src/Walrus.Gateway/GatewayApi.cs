@@ -19,6 +19,7 @@ using Walrus.Gateway.Batching;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Documents;
+using Walrus.Gateway.Evm;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Gateway.Payments;
@@ -73,6 +74,8 @@ public static class GatewayApi
         AggregatorEndpoints.Map(routes, readers.Aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, options.Reading);
         readers.Collections.Map(routes);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, options.Sites).Map(routes);
+        ActivatorUtilities.CreateInstance<EvmProofEndpoints>(services, readers.Collections.Opened, readers.Guard).Map(routes);
+        ActivatorUtilities.CreateInstance<ReadProofEndpoint>(services, readers.Aggregator, readers.Guard).Map(routes);
         routes.MapLedgerApi(services);
         routes.MapApiPage(GatewayDocument.Create);
         if (options.Development is { } account)

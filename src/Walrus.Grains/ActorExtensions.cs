@@ -315,5 +315,6 @@ public static class ActorExtensions
         services.AddSingleton<CheckpointGatherer>();
         services.AddSingleton<CheckpointKeeper>();
         services.AddSingleton<AvailabilityProver>();
+        services.AddSingleton<StorageProver>();
     }
 }

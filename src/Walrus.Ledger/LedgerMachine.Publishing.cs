@@ -2,6 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
 using Walrus.Ledger.Publishing;
 
 namespace Walrus.Ledger;
@@ -35,6 +36,11 @@ public sealed partial class LedgerMachine
         bool Fits(BlobObject copy) =>
             Pricing.Units(copy.Storage.Size) == Pricing.Units((ulong)_state.Rules.Encoding.EncodedLength((long)copy.Size));
     }
+
+    /// <summary>The epoch until which nobody can delete a blob; null if it has no certified permanent copy.</summary>
+    internal Epoch? FindPermanentEnd(BlobId blob) =>
+        FindBlob(blob) is { IsClosed: false } info && PoolAvailability.LaterEnd(_state, info, info.PermanentCertified?.End) is { } end
+        && end > Epoch ? end : null;
 }
 
 /// <summary>The certified copies of a blob.</summary>

@@ -162,6 +162,8 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(HealthInfoBody))]
 [JsonSerializable(typeof(NetworkStatusBody))]
 [JsonSerializable(typeof(StakingBody))]
+[JsonSerializable(typeof(EvmProofBody))]
+[JsonSerializable(typeof(EvmReadProofBody))]
 [JsonSerializable(typeof(ConsensusBody))]
 [JsonSerializable(typeof(QuiltPatchBody[]))]
 [JsonSerializable(typeof(HoldingsBody))]

@@ -77,14 +77,14 @@ public sealed class LedgerClient(HttpClient http)
     public Task<TransactionEffects> SubmitAsync(SignedTransaction transaction, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return PostAsync("/v1/ledger/transactions", transaction.ToBytes(), cancellation);
+        return PostAsync<TransactionEffects>("/v1/ledger/transactions", transaction.ToBytes(), cancellation);
     }
 
     /// <summary>Simulates a transaction; nothing is applied.</summary>
     public Task<TransactionEffects> SimulateAsync(Transaction transaction, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return PostAsync("/v1/ledger/simulate", transaction.Bytes.ToArray(), cancellation);
+        return PostAsync<TransactionEffects>("/v1/ledger/simulate", transaction.Bytes.ToArray(), cancellation);
     }
 
     internal static string Kinds(IReadOnlyCollection<string>? kinds) =>
@@ -157,13 +157,12 @@ public sealed class LedgerClient(HttpClient http)
             request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<TransactionEffects> PostAsync(string path, byte[] transaction, CancellationToken cancellationToken)
+    internal async Task<T> PostAsync<T>(string path, byte[] bcs, CancellationToken cancellationToken) where T : IBcs<T>
     {
-        using HttpRequestMessage request =
-            new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(transaction) };
+        using HttpRequestMessage request = new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(bcs) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellationToken)
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellationToken)
             .ConfigureAwait(false);
     }
 

@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Evm;
 
 namespace Walrus.Client.Ledger;
 
@@ -62,6 +63,10 @@ internal sealed class LedgerSource(HttpClient http)
     /// <summary>A node's own signature for the snapshot of a height.</summary>
     public Task<SignedMessage> GetSnapshotSignatureAsync(ulong height, CancellationToken cancellationToken) =>
         Ledger.GetBcsAsync<SignedMessage>(LedgerClient.Path($"/v1/ledger/snapshots/{height}/signature"), cancellationToken);
+
+    /// <summary>A node's own signature for a storage statement. All members get the same request, so it is encoded already.</summary>
+    public Task<SignedMessage> SignStatementAsync(byte[] request, CancellationToken cancellationToken) =>
+        Ledger.PostAsync<SignedMessage>(StatementRequest.Route, request, cancellationToken);
 
     /// <summary>Starts to download the snapshot of a height. The caller disposes the answer.</summary>
     public async Task<HttpResponseMessage> OpenSnapshotAsync(ulong height, CancellationToken cancellationToken)

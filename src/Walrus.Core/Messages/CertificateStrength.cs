@@ -21,7 +21,7 @@ public static class CertificateStrengths
     {
         IntentType.InvalidBlobId or IntentType.DenyListedBlobDeleted => CertificateStrength.OneCorrect,
         IntentType.StorageConfirmation or IntentType.DenyListUpdate or IntentType.ProtocolVersion or IntentType.Checkpoint
-            or IntentType.Snapshot => CertificateStrength.Quorum,
+            or IntentType.Snapshot or IntentType.StorageStatement => CertificateStrength.Quorum,
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "Committees do not certify such messages."),
     };
 

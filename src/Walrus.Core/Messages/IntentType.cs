@@ -32,4 +32,7 @@ public enum IntentType : byte
 
     /// <summary>The ledger's state at the start of an epoch has a certain hash.</summary>
     Snapshot = 9,
+
+    /// <summary>Some blobs are permanent until an epoch; for smart contracts. Type 10 belongs to consensus.</summary>
+    StorageStatement = 11,
 }

@@ -26,6 +26,7 @@ public abstract record MessageBody
         IntentType.ChallengeNonce => ChallengeNonceMessage.Read(ref reader),
         IntentType.Checkpoint => CheckpointMessage.Read(ref reader),
         IntentType.Snapshot => SnapshotMessage.Read(ref reader),
+        IntentType.StorageStatement => StorageStatement.Read(ref reader),
         _ => throw new InvalidMessageException($"{(byte)type} is not a type of message."),
     };
 }

@@ -30,7 +30,6 @@ internal sealed class CollectionEndpoints
     private readonly LedgerReplica _replica;
     private readonly ReadGuard _guard;
     private readonly SiteHosts _hosts;
-    private readonly OpenCollections _collections;
     private readonly FileSender _files;
     private readonly FolderListing _listing;
 
@@ -38,10 +37,12 @@ internal sealed class CollectionEndpoints
     {
         (_replica, _guard, _hosts) = (replica, guard, hosts);
         BlobPieces pieces = new(aggregator);
-        _collections = new OpenCollections(aggregator, pieces);
+        Opened = new OpenCollections(aggregator, pieces);
         _files = new FileSender(aggregator, pieces, payments);
         _listing = new FolderListing(payments);
     }
+
+    public OpenCollections Opened { get; }
 
     /// <summary>What a request asks for. <c>Site</c> is null for a collection.</summary>
     private sealed record Visit(HttpContext Http, BlobId Collection, SitePointer? Site, string Path, bool IsOrigin)
@@ -148,8 +149,8 @@ internal sealed class CollectionEndpoints
     {
         HttpRequest request = visit.Http.Request;
         CancellationToken aborted = visit.Http.RequestAborted;
-        Manifest collection = await _collections.OpenAsync(visit.Collection, aborted);
-        WebsiteRules rules = visit.IsOrigin ? await _collections.GetRulesAsync(collection, aborted) : WebsiteRules.Plain;
+        Manifest collection = await Opened.OpenAsync(visit.Collection, aborted);
+        WebsiteRules rules = visit.IsOrigin ? await Opened.GetRulesAsync(collection, aborted) : WebsiteRules.Plain;
         CollectionFiles files = new(collection, visit.Site is { } site ? () => OpenPreviousAsync(site, aborted) : null, aborted);
         if (!visit.IsOrigin && visit.Path is "" or [.., '/'] && FolderListing.WantsJson(request) && await files.HasFolderAsync(visit.Path))
             return new Resolved(visit, collection, rules, new(StatusCodes.Status200OK, IsListing: true));
@@ -162,7 +163,7 @@ internal sealed class CollectionEndpoints
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds((long)_replica.Read(static machine => machine.Head.Header.TimestampMs));
         bool isRecent = now - site.Moved < Overlap;
-        return isRecent && site.Previous is { } previous ? await _collections.OpenAsync(previous, cancellationToken) : null;
+        return isRecent && site.Previous is { } previous ? await Opened.OpenAsync(previous, cancellationToken) : null;
     }
 
     private async Task SendAsync(Resolved resolved, IDisposable pass)

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Http;
 using Walrus.Core.Bcs;
+using Walrus.Gateway.Evm;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
@@ -54,6 +55,7 @@ internal static class LedgerApiRoutes
         SourceEndpoints source = new(reads, services);
         source.Map(routes);
         source.MapSignature(routes, node);
+        new StatementEndpoint(reads, replica, clock, node).Map(routes);
     }
 }
 

@@ -64,6 +64,9 @@ public sealed class LocalNode
     /// <summary>Why it does not follow the ledger; null while it does.</summary>
     internal string? FollowingFailure { get; set; }
 
+    /// <summary>Why a rotated key cannot be read; null if all can.</summary>
+    internal string? KeyFailure { get; private set; }
+
     /// <summary>The disk of its slivers; null if they are kept elsewhere.</summary>
     internal DriveInfo? Disk { get; init; }
 
@@ -92,22 +95,34 @@ public sealed class LocalNode
         new[] { machine.PreviousCommittee, machine.NextCommittee }.FirstOrDefault(other => other?.Epoch == epoch)
         ?? machine.CurrentCommittee).Certifying);
 
-    /// <summary>The key by which a committee knows it; its newest if there is none. A key may be made while the node runs.</summary>
+    /// <summary>
+    /// The newest of its keys that a committee knows; its newest if there is none. An older one may be there too: whoever stole it can
+    /// register it for another member.
+    /// </summary>
     internal BlsSecretKey KeyIn(CertifyingCommittee committee)
     {
         lock (_rotated)
         {
-            BlsSecretKey? known = _rotated.Prepend(ProtocolKey).FirstOrDefault(IsKnown);
-            while (known is null && FindRotatedKey(_rotated.Count + 2) is { } later)
-            {
-                _rotated.Add(later);
-                known = IsKnown(later) ? later : null;
-            }
-
-            return known ?? _rotated.LastOrDefault(ProtocolKey);
+            ReadNewKeys();
+            return _rotated.Prepend(ProtocolKey).LastOrDefault(IsKnown) ?? _rotated.LastOrDefault(ProtocolKey);
         }
 
         bool IsKnown(BlsSecretKey key) => committee.Members.Any(member => member.Key == key.PublicKey);
+    }
+
+    /// <summary>A key may be made while the node runs. If it cannot be read, the others still serve their epochs.</summary>
+    private void ReadNewKeys()
+    {
+        try
+        {
+            while (FindRotatedKey(_rotated.Count + 2) is { } later)
+                _rotated.Add(later);
+            KeyFailure = null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            KeyFailure = failure.Message;
+        }
     }
 }
 

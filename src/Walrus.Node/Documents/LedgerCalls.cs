@@ -37,6 +37,8 @@ internal static class LedgerCalls
             [Height], Bytes("Frames behind their lengths."), NoSnapshot, Busy),
         .. Ledger("snapshots/{height}/signature", "signSnapshot", "Get the node's signature for it",
             [Height], Bytes("The signature."), NoSnapshot),
+        Send("POST", "/v1/ledger/statements", "signStatement", "Get the node's signature that some blobs are permanent",
+            [], Bytes("The signed message."), Refused(400, "The node does not agree, or the request is invalid."), Busy),
         Send("POST", "/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction, if this node's operator orders",
             [], Bytes("The effects."), Refused(400, "The ledger refuses it."), Refused(403, "It is too large."), Busy),
     ];

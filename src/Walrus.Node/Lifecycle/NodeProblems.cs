@@ -53,6 +53,9 @@ internal sealed partial class NodeProblems(
         Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
             ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
             : null);
+        Watch(new("node_key"), () => node.KeyFailure is { } cause
+            ? $"cannot read its new key, and will stop signing when that takes effect: {cause}"
+            : null);
         Watch(new("node_foreign_data") { IsLogged = false }, () => node.HasForeignSlivers
             ? "holds the slivers of another ledger, and takes no part. Start it with the right ledger or folder."
             : null);

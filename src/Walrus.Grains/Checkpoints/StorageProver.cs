@@ -1,0 +1,145 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Bcs;
+using Walrus.Core.Buffers;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Evm;
+
+namespace Walrus.Grains.Checkpoints;
+
+/// <summary>A blob has no certified permanent copy, so no contract can be told that it stays.</summary>
+internal sealed class BlobNotPermanentException(BlobId blob, string cause) : Exception($"the blob {blob} {cause}");
+
+/// <summary>Has the committee sign that some blobs are permanent, for smart contracts (contracts 1).</summary>
+internal sealed partial class StorageProver(
+    LedgerReplica replica, CommitteeDirectory committees, IStorageNodeConnector connector, NetworkClock clock,
+    ILogger<StorageProver> logger)
+{
+    private const int RememberedProofs = 1000;
+    private const ulong ReuseMs = 5000;
+
+    // Each absent member costs gas, so a quorum waits for the others as long as answers keep coming.
+    private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(500), Limit = TimeSpan.FromSeconds(10);
+
+    private readonly LruCache<Bytes32, Recent> _recent = new(RememberedProofs);
+
+    private sealed record Answer(ushort Member, SignedMessage? Signed, string? Refusal);
+
+    private sealed class Recent
+    {
+        public (StatementRequest Request, Task<StorageProof> Proof)? Last { get; set; }
+    }
+
+    /// <summary>A proof that the blobs last until the first of them ends. Equal requests within a few seconds share one.</summary>
+    /// <exception cref="BlobNotPermanentException">One of them is not permanent.</exception>
+    /// <exception cref="ProofUnavailableException">Too few nodes signed.</exception>
+    /// <exception cref="LedgerBehindException">This process cannot know.</exception>
+    public async Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken)
+    {
+        await replica.RequireCaughtUpAsync(cancellationToken);
+        while (true)
+        {
+            (StatementRequest request, CommitteeRoster roster) = replica.Read(machine => Draft(machine, tree));
+            try
+            {
+                return await ShareAsync(request, roster, tree.Root).WaitAsync(cancellationToken);
+            }
+            catch (ProofUnavailableException)
+            {
+                await replica.RequireCaughtUpAsync(cancellationToken);
+                if (replica.Read(static machine => machine.Epoch) == request.Epoch)
+                    throw;
+            }
+        }
+    }
+
+    private static BlobNotPermanentException NotPermanent(LedgerMachine machine, BlobId blob) => new(
+        blob, machine.IsCertified(blob) ? "is deletable; store it as permanent" : "is unknown, expired, not certified or invalid");
+
+    private static string Explain(IEnumerable<Answer> answers) =>
+        answers.Select(static answer => answer.Refusal).OfType<string>().FirstOrDefault() is { } refusal
+            ? $"too few storage nodes signed; one of them failed with: {refusal}"
+            : "too few storage nodes signed in time";
+
+    private (StatementRequest, CommitteeRoster) Draft(LedgerMachine machine, BlobTree tree)
+    {
+        Epoch end = tree.Blobs.Min(blob => machine.FindPermanentEnd(blob) ?? throw NotPermanent(machine, blob));
+        StatementRequest request = new(machine.Head.Height, machine.Epoch, clock.GetUnixMilliseconds(), end, tree.Blobs);
+        return (request, CommitteeRoster.Of(machine.CurrentCommittee));
+    }
+
+    private Task<StorageProof> ShareAsync(StatementRequest request, CommitteeRoster roster, Bytes32 root)
+    {
+        Recent recent = _recent.GetOrAdd(root, new Recent(), 1);
+        lock (recent)
+        {
+            if (recent.Last is ({ } last, { IsFaulted: false } shared)
+                && (last.Epoch, last.End) == (request.Epoch, request.End) && request.TimeMs < last.TimeMs + ReuseMs)
+                return shared;
+            Task<StorageProof> proof = Task.Run(() => GatherAsync(request, roster, root));
+            recent.Last = (request with { Blobs = [] }, proof);
+            return proof;
+        }
+    }
+
+    private async Task<StorageProof> GatherAsync(StatementRequest request, CommitteeRoster roster, Bytes32 root)
+    {
+        StorageStatement statement = new(replica.Read(static machine => machine.Network).Bytes, request.TimeMs, root, request.End);
+        ProtocolMessage message = new(request.Epoch, statement);
+        ConfirmationAggregator signatures = new(roster.Certifying, message);
+        using CancellationTokenSource limit = new(Limit, clock.Underlying);
+        ImmutableArray<Task<Answer>> all = AskAll(roster, request, message.ToBytes(), limit.Token);
+        for (List<Task<Answer>> open = [.. all]; open.Count > 0;)
+        {
+            Task<Task<Answer>> next = Task.WhenAny(open);
+            bool isQuiet = signatures.IsEnough && await Task.WhenAny(next, Task.Delay(Lull, clock.Underlying)) != next;
+            if (isQuiet && signatures.TryCertify() is not null)
+                break;
+            open.Remove(await next);
+            if (await await next is { Signed: { } signed } answer)
+                signatures.Add(answer.Member, signed);
+        }
+
+        await limit.CancelAsync();
+        return signatures.TryCertify() is { } certificate
+            ? new StorageProof(statement, certificate.ForLedger(roster.Members.Length), roster)
+            : throw new ProofUnavailableException(Explain(await Task.WhenAll(all)));
+    }
+
+    private ImmutableArray<Task<Answer>> AskAll(CommitteeRoster roster, StatementRequest request, byte[] message, CancellationToken limit)
+    {
+        byte[] body = BcsFormat.ToBytes(request);
+        return [.. roster.Members.Select((member, index) => AskAsync((ushort)index, member.Node))];
+
+        async Task<Answer> AskAsync(ushort member, ObjectId id)
+        {
+            if (committees.Locate(id) is not { } node)
+                return new Answer(member, null, $"node {id} has no address");
+            try
+            {
+                SignedMessage signed = await LedgerSource.OfNode(connector, node.Url, node.NetworkKey).SignStatementAsync(body, limit);
+                return signed.SerializedMessage.Span.SequenceEqual(message)
+                    ? new Answer(member, signed, null)
+                    : new Answer(member, null, $"node {id} signed another message");
+            }
+            catch (Exception failure) when (failure is LedgerApiException or OperationCanceledException)
+            {
+                Log.NotSigned(logger, node.Url, failure);
+                return new Answer(member, null, failure is LedgerApiException ? failure.Message : null);
+            }
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Debug, "Node {Node} did not sign a storage statement.")]
+        public static partial void NotSigned(ILogger logger, Uri node, Exception failure);
+    }
+}

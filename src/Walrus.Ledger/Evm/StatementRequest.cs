@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Ledger.Evm;
+
+/// <summary>Asks a node to sign that some blobs are permanent (contracts 1).</summary>
+/// <param name="MinHeight">A block at which this is true. A node that has not reached it waits for a moment.</param>
+/// <param name="Epoch">The present epoch.</param>
+/// <param name="TimeMs">The present time.</param>
+/// <param name="End">The epoch until which they last.</param>
+/// <param name="Blobs">The blobs.</param>
+internal sealed record StatementRequest(ulong MinHeight, Epoch Epoch, ulong TimeMs, Epoch End, ImmutableArray<BlobId> Blobs)
+    : IBcs<StatementRequest>
+{
+    public const string Route = "/v1/ledger/statements";
+    public const int MaxBytes = 32 + BlobTree.MaxBlobs * Bytes32.Length;
+
+    public void Write(BcsWriter writer)
+    {
+        writer.U64(MinHeight);
+        writer.U32(Epoch.Value);
+        writer.U64(TimeMs);
+        writer.U32(End.Value);
+        writer.Vector(Blobs);
+    }
+
+    public static StatementRequest Read(ref BcsReader reader)
+    {
+        StatementRequest request = new(
+            reader.U64(), new Epoch(reader.U32()), reader.U64(), new Epoch(reader.U32()), [.. reader.Vector(BlobId.Read, Bytes32.Length)]);
+        return request.Blobs.Length is >= 1 and <= BlobTree.MaxBlobs
+            ? request
+            : throw new BcsException($"A statement covers 1 to {BlobTree.MaxBlobs} blobs.");
+    }
+}

@@ -1,0 +1,20 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Ledger.Checkpoints;
+
+namespace Walrus.Ledger.Evm;
+
+/// <summary>A statement that a quorum has signed, which a contract can check (contracts 2).</summary>
+internal sealed record StorageProof(StorageStatement Statement, Certificate Certificate, CommitteeRoster Committee)
+{
+    public Epoch Epoch => Committee.Epoch;
+
+    /// <summary>The proof for the statement's root. With a blob's path appended, it is the proof for that blob.</summary>
+    public byte[] ToBytes() => [.. Certificate.Message.Span, .. EvmFormat.Signers(Certificate, Committee)];
+
+    /// <summary>
+    /// Until when the blobs are stored at least, in Unix seconds. The present epoch may end at any moment, so it does not count.
+    /// </summary>
+    public ulong SafeDate(ulong epochDurationMs) =>
+        Statement.TimeMs / 1000 + (Statement.End.Value - Epoch.Value - 1) * epochDurationMs / 1000;
+}
