@@ -48,6 +48,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await ReadAsync(reads, _client.Of(small.Http));
         string[] files = await ReadCollectionsAsync(_client.Of(small.Http));
         await ConcatAsync($"{blob.BlobId}", _client.Of(small.Http));
+        await ProveForContractsAsync();
         await StoreAsync(_client.Of(small.Http));
         await StoreWithTokensAsync();
         await ResumeAsync(_client.Of(small.Http));
@@ -135,6 +136,17 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         }
 
         return [.. folders.Select(static folder => $"{folder}/a.txt")];
+    }
+
+    private async Task ProveForContractsAsync()
+    {
+        StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(43, 1000), epochs: 20, permanent: true);
+        foreach ((int status, string id) in ((int, string)[])[(200, $"{blob.BlobId}"), (404, UnknownId), (400, "nonsense")])
+        {
+            await _client.ReadAsync(status, $"/v1/evm/proofs?blobs={id}&for={id}");
+            await _client.SendAsync(status, HttpMethod.Post, "/v1/evm/proofs", ContractClient.Json($$"""{"blobs":["{{id}}"]}"""));
+            await _client.ReadAsync(status, $"/v1/evm/bytes/{id}?offset=1&length=2");
+        }
     }
 
     private async Task ConcatAsync(string blob, ContractClient small)

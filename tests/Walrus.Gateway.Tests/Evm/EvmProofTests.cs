@@ -1,0 +1,149 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Evm;
+using Walrus.Testing;
+
+namespace Walrus.Gateway.Tests.Evm;
+
+public sealed class EvmProofTests
+{
+    private const ulong Hour = 3600;
+
+    [Fact]
+    public async Task A_proof_lasts_until_the_first_blob_ends_and_serves_each_of_them()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7 });
+        BlobId[] blobs =
+            [await network.StorePermanentAsync(1), await network.StorePermanentAsync(2, epochs: 4), await network.StorePermanentAsync(3)];
+
+        JsonElement one = await network.GetEvmAsync($"proofs?blobs={blobs[0]}");
+        Assert.Equal(network.Now() + 9 * Hour, network.Verify(one, blobs[0].Leaf()));
+        Assert.Equal((network.Now() + 9 * Hour, 0), (one.GetProperty("until").GetUInt64(), ProofVerifier.CountAbsent(one.Hex("proof"))));
+        Assert.Null(network.Verify(one, blobs[1].Leaf()));
+
+        // Order, repeats, spaces and the form of an id do not matter.
+        JsonElement all = await network.GetEvmAsync($"proofs?blobs={blobs[2]},%20{blobs[1]},0x{blobs[0].Bytes},{blobs[2]},");
+        Assert.Equal(network.Now() + 3 * Hour, network.Verify(all, new BlobTree(blobs).Root));
+        foreach (BlobId blob in blobs)
+            Assert.Equal(network.Now() + 3 * Hour, network.Verify(await network.PostProofAsync(blobs, blob), blob.Leaf()));
+        await network.GetEvmAsync($"proofs?blobs={blobs[0]}&for={blobs[1]}", status: 400);
+        await network.PostProofAsync(Enumerable.Repeat(blobs[0], BlobTree.MaxBlobs + 1), one: null, status: 400);
+    }
+
+    [Fact]
+    public async Task A_collection_has_no_proof_while_one_of_its_blobs_is_deletable_or_has_expired()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
+        CollectionFile[] files = [CollectionFile.FromBytes("a", [1, 2, 3])];
+        BlobId id = (await network.Walrus.Collections.PublishAsync(files, new() { Epochs = 2 })).Id;
+        JsonElement deletable = await network.GetEvmAsync($"proofs?collection={id}", status: 404);
+        Assert.Contains("is deletable", $"{deletable}", StringComparison.Ordinal);
+
+        await network.Client.StoreAsync(await network.Client.ReadAsync(id), epochs: 9, permanent: true);
+        BlobId pack = (await network.Client.StoreAsync(new byte[] { 1, 2, 3 }, epochs: 3, permanent: true)).BlobId;
+        JsonElement whole = await network.GetEvmAsync($"proofs?collection={id}");
+        Assert.Equal(network.Now() + 2 * Hour, network.Verify(whole, new BlobTree([id, pack]).Root));
+
+        await network.Clock.AdvanceEpochsAsync(3);
+        await network.GetEvmAsync($"proofs?blobs={id}");
+        JsonElement expired = await network.GetEvmAsync($"proofs?collection={id}", status: 404);
+        Assert.Contains($"{pack} is unknown, expired", $"{expired}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_third_may_be_absent_or_lie_but_no_more()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync();
+        (BlobId first, BlobId second) = (await network.StorePermanentAsync(1), await network.StorePermanentAsync(2));
+        await network.Nodes[0].StopAsync();
+        await network.Nodes[4].StopAsync();
+        await network.Nodes[9].InjectAsync(TestFault.Lie);
+
+        JsonElement answer = await network.GetEvmAsync($"proofs?blobs={first}");
+        Assert.NotNull(network.Verify(answer, first.Leaf()));
+        Assert.InRange(ProofVerifier.CountAbsent(answer.Hex("proof")), 2, 3);
+
+        await network.Nodes[9].StopAsync();
+        await network.Nodes[5].StopAsync();
+        await network.GetEvmAsync($"proofs?blobs={second}", status: 503);
+        Assert.Equal(answer.Hex("proof"), (await network.GetEvmAsync($"proofs?blobs={first}")).Hex("proof"));
+        await network.Nodes[5].StartAsync();
+        Assert.NotNull(network.Verify(await network.GetEvmAsync($"proofs?blobs={second}"), second.Leaf()));
+    }
+
+    [Fact]
+    public async Task A_node_signs_only_what_its_own_ledger_and_clock_say()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
+        BlobId blob = await network.StorePermanentAsync(1), deletable = (await network.Client.StoreAsync(new byte[1], epochs: 20)).BlobId;
+        var place = network.Services(0).GetRequiredService<CommitteeDirectory>().Locate(network.Nodes[0].Id)!;
+        var node = LedgerSource.OfNode(network.Services(0).GetRequiredService<IStorageNodeConnector>(), place.Url, place.NetworkKey);
+        StatementRequest truth = new(MinHeight: 1, new Epoch(1), network.Now() * 1000, new Epoch(11), [blob]);
+
+        SignedMessage signed = await SignAsync(truth with { End = new Epoch(5) });
+        Assert.Equal(
+            (new Epoch(1), new StorageStatement(network.Ledger.Read(static it => it.Network).Bytes, truth.TimeMs, blob.Leaf(), new(5))),
+            ProtocolMessage.Parse<StorageStatement>(signed.SerializedMessage.Span));
+        (StatementRequest Request, string Cause)[] lies =
+        [
+            (truth with { End = new Epoch(12) }, "is not permanent until epoch 12"),
+            (truth with { End = new Epoch(1) }, "has passed"),
+            (truth with { Epoch = new Epoch(0) }, "is in epoch 1"),
+            (truth with { Epoch = new Epoch(2) }, "is in epoch 1"),
+            (truth with { TimeMs = truth.TimeMs + 32_000 }, "this node's clock"),
+            (truth with { TimeMs = truth.TimeMs - 31_000 }, "this node's clock"),
+            (truth with { TimeMs = ulong.MaxValue }, "this node's clock"),
+            (truth with { Blobs = [blob, deletable] }, $"{deletable} is not permanent"),
+            (truth with { Blobs = [default] }, "is not permanent"),
+            (truth with { Blobs = [] }, "covers 1 to"),
+        ];
+        foreach ((StatementRequest request, string cause) in lies)
+        {
+            LedgerApiException refused = await Assert.ThrowsAsync<LedgerApiException>(() => SignAsync(request));
+            Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
+        }
+
+        Task<SignedMessage> SignAsync(StatementRequest request) =>
+            node.SignStatementAsync(BcsFormat.ToBytes(request), TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task A_proof_of_bytes_has_the_size_and_every_symbol_that_the_range_touches()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 10 });
+        const int Size = 2790, Symbol = 100, Paths = (4 + 1 + 4) * 32, SizeProof = 41;
+        BlobId blob = await network.StorePermanentAsync(seed: 5, length: Size);
+        byte[] padded = [.. GatewayFixture.Bytes(5, Size), .. new byte[10]];
+
+        Assert.Equal(blob.Bytes, Core.Hashing.Blake2b256.Hash((await network.GetEvmAsync($"bytes/{blob}")).Hex("proof")));
+        byte[] proof = (await network.GetEvmAsync($"bytes/{blob}?offset=2099&length=691")).Hex("proof");
+        Assert.Equal(padded[2000..], proof[SizeProof..].Chunk(Symbol + Paths).SelectMany(static part => part[..Symbol]));
+        await network.GetEvmAsync($"bytes/{blob}?offset=2099&length=692", status: 400);
+        await network.GetEvmAsync($"bytes/{blob}?offset={ulong.MaxValue}&length=2", status: 400);
+    }
+
+    [Fact, Suite(Suite.Contracts)]
+    public async Task Ten_thousand_deletable_copies_change_neither_the_size_of_a_proof_nor_its_date()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
+        BlobId blob = await network.StorePermanentAsync(1);
+        byte[] before = (await network.GetEvmAsync($"proofs?blobs={blob}")).Hex("proof");
+        await Parallel.ForAsync(0, 10_000, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, cancellationToken) =>
+        {
+            using ByteArrayContent body = new(GatewayFixture.Bytes(1, 100));
+            Uri copy = new("/v1/blobs?epochs=20&deletable=true&force=true", UriKind.Relative);
+            (await network.Gateway.PutAsync(copy, body, cancellationToken)).EnsureSuccessStatusCode().Dispose();
+        });
+        Assert.InRange(network.Ledger.Read(machine => machine.FindBlob(blob)!.Objects.Count), 10_001, int.MaxValue);
+
+        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(1));
+        JsonElement after = await network.GetEvmAsync($"proofs?blobs={blob}");
+        Assert.Equal((before.Length, network.Now() + 9 * Hour), (after.Hex("proof").Length, network.Verify(after, blob.Leaf())));
+    }
+}
