@@ -42,4 +42,25 @@ library Blake2b {
         } while (done < data.length);
         return Bytes.word(input, 4);
     }
+
+    /// @dev `hash(prefix ‖ left ‖ right)` for less gas. Merkle paths consist of these.
+    function hashPair(uint8 prefix, bytes32 left, bytes32 right) internal view returns (bytes32) {
+        bytes memory input;
+        assembly ("memory-safe") {
+            input := mload(0x40)
+            mstore(0x40, add(input, 256))
+            mstore(add(input, 4), 12)
+            mstore(input, 213)
+            mstore(add(input, 36), STATE_0)
+            mstore(add(input, 68), STATE_1)
+            mstore8(add(input, 100), prefix)
+            mstore(add(input, 101), left)
+            mstore(add(input, 133), right)
+            calldatacopy(add(input, 165), calldatasize(), 79)
+            mstore8(add(input, 228), 65)
+            mstore8(add(input, 244), 1)
+        }
+        Precompiles.run(Precompiles.BLAKE2F, input, 4, 64);
+        return Bytes.word(input, 4);
+    }
 }

@@ -79,7 +79,7 @@ library BlobBytes {
         start += matrix.symbolSize;
         node = _climb(node, index % matrix.columns, proof, start, matrix.depth);
         start += 32 * matrix.depth;
-        node = Blake2b.hash(bytes.concat(hex"00", node, Bytes.word(proof, start)));
+        node = Blake2b.hashPair(0, node, Bytes.word(proof, start));
         node = _climb(node, index / matrix.columns, proof, start + 32, matrix.depth);
         if (node != Bytes.word(proof, SIZE_PROOF - 32)) revert WrongBlob();
     }
@@ -89,7 +89,7 @@ library BlobBytes {
             for (uint256 level = 0; level < depth; ++level) {
                 bytes32 sibling = Bytes.word(proof, start + 32 * level);
                 if ((index >> level) & 1 == 1) (node, sibling) = (sibling, node);
-                node = Blake2b.hash(bytes.concat(hex"01", node, sibling));
+                node = Blake2b.hashPair(1, node, sibling);
             }
         }
         return node;
