@@ -177,3 +177,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: S3 objects are lost; the log of {{ $labels.instance }} names their blobs.
+
+      - alert: WalrusLightClientFreezes
+        expr: walrus_health_problem{problem=~"light_client_expiring|light_client_frozen"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The light client of the keeper on {{ $labels.instance }} is about to freeze, or has frozen.
+
+      - alert: WalrusKeeperFundsLow
+        expr: walrus_health_problem{problem=~"keeper_gas_low|keeper_wal_low"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The keeper on {{ $labels.instance }} is running out of gas or WAL.

@@ -6,6 +6,7 @@ using Walrus.Cli.Benchmarks;
 using Walrus.Cli.Blobs;
 using Walrus.Cli.Configuration;
 using Walrus.Cli.Development;
+using Walrus.Cli.Evm;
 using Walrus.Cli.Founding;
 using Walrus.Cli.Information;
 using Walrus.Cli.Network;
@@ -82,6 +83,7 @@ internal static class CommandLine
             KeepCommand.Create(console),
             CollectionCommand.Create(console),
             SiteCommand.Create(console)),
+        new("Smart contracts", EvmCommand.Create(console)),
         new("Many files in one blob",
             StoreQuiltCommand.Create(console),
             ReadQuiltCommand.Create(console),

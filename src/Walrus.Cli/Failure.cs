@@ -2,6 +2,7 @@ using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Parameters;
 using Walrus.Core.Platforms;
+using Walrus.Evm.Chains;
 using Walrus.Ledger.Errors;
 using Walrus.Sdk;
 
@@ -20,6 +21,8 @@ internal sealed record Failure(string Message, string Next)
     public static Failure? Explain(Exception exception) => exception switch
     {
         CommandFailedException failed => new Failure(failed.Message, failed.Next),
+        ChainUnreachableException silent => new Failure(silent.Message, "Check --chain. A transaction that was sent may still go through."),
+        ChainException refused => new Failure(refused.Message, "Check --chain, the addresses, and the balance of the key's account."),
         BlobTooLargeException tooLarge => new Failure(tooLarge.Message, ShardsFor(tooLarge.Size, "--n-shards")),
         UpgradeRequiredException later => new Failure(later.Message, "Nothing is known to be wrong with the ledger."),
         ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of another kind. Fetch it again."),

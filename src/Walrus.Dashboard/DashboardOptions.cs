@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.SignIn;
+using Walrus.Evm;
 
 namespace Walrus.Dashboard;
 
@@ -21,6 +22,9 @@ public sealed record DashboardOptions(int? GatewayPort)
     public string BasePath { get; init; } = "/";
 
     internal S3Location S3 { get; init; } = new();
+
+    /// <summary>Null if this process runs no keeper.</summary>
+    internal Func<KeeperReport>? ReadKeeper { get; init; }
 
     /// <summary>Null if the pages are open to all.</summary>
     internal SignInOptions? SignIn { get; init; }

@@ -6,8 +6,8 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Client.StorageNodes;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
-using Walrus.Gateway.Development;
 using Walrus.Gateway.Collections;
+using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
@@ -20,6 +20,7 @@ using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
+using Walrus.Keeper;
 using Walrus.Ledger.Releases;
 using Walrus.Node;
 using Walrus.Node.Challenges;
@@ -67,6 +68,8 @@ public static class WalrusHostingExtensions
 
         if (parts.S3 is { } s3)
             builder.Services.AddS3(s3.Setup);
+        if (parts.Keeper is { } keeper)
+            builder.Services.AddKeeper(keeper);
 
         // It listens last, so that its default port never displaces one that the operator has chosen for another role.
         if (parts.S3 is { Endpoint: not null } listening)

@@ -31,11 +31,19 @@ public sealed partial class LedgerMachine
             .MaxBy(Keeping.Of(this).FundedUntil);
         Epoch? end = copies.Length > 0 ? copies.Max(static copy => copy.End) : FindEnd(blob);
         return new Holding(blob, end, info.PermanentCertified?.End, owned, kept);
-
-        // A stranger could wrap a blob in a huge reservation, which would eat whatever is paid for it.
-        bool Fits(BlobObject copy) =>
-            Pricing.Units(copy.Storage.Size) == Pricing.Units((ulong)_state.Rules.Encoding.EncodedLength((long)copy.Size));
     }
+
+    /// <summary>The certified permanent copy that ends last, among those that anyone can extend.</summary>
+    internal SharedBlob? FindSharedCopy(BlobId blob) => FindBlob(blob)?.Objects.Values
+        .Where(copy => copy is { CertifiedEpoch: not null, Deletable: false } && copy.End > Epoch)
+        .Select(copy => _indexes.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
+        .OfType<SharedBlob>()
+        .Where(shared => Fits(shared.Blob))
+        .MaxBy(static shared => shared.Blob.End);
+
+    /// <summary>A stranger could wrap a blob in a huge reservation, which would eat whatever is paid for it.</summary>
+    private bool Fits(BlobObject copy) =>
+        Pricing.Units(copy.Storage.Size) == Pricing.Units((ulong)_state.Rules.Encoding.EncodedLength((long)copy.Size));
 
     /// <summary>The epoch until which nobody can delete a blob; null if it has no certified permanent copy.</summary>
     internal Epoch? FindPermanentEnd(BlobId blob) =>

@@ -47,6 +47,9 @@ public enum Suite
     /// <summary>Large folders, real web builds, and keeping over many epochs.</summary>
     Publishing,
 
+    /// <summary>The keeper of a local Ethereum chain: killed, cut off, and over many epochs.</summary>
+    Contracts,
+
     /// <summary>Real S3 clients and applications.</summary>
     S3Clients,
 

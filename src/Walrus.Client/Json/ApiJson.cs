@@ -170,4 +170,7 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(ObjectPageBody))]
 [JsonSerializable(typeof(OriginBody))]
 [JsonSerializable(typeof(ListingBody))]
+[JsonSerializable(typeof(KeeperBody))]
+[JsonSerializable(typeof(KeeperQuoteBody))]
+[JsonSerializable(typeof(KeeperOrderBody))]
 internal sealed partial class ApiJsonContext : JsonSerializerContext;

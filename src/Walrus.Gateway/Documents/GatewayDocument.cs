@@ -24,6 +24,7 @@ public static class GatewayDocument
             new ApiSection(
                 "collections", "Folders under one id, and sites.", [.. ReadingCalls.OfCollections, .. LedgerCalls.OfCollections]),
             new ApiSection("proofs", "Proofs for smart contracts.", EvmProofCalls.All),
+            new ApiSection("keeper", "Storage that is paid for on an Ethereum chain.", KeeperCalls.All),
             new ApiSection("payments", "Paying for reads.", ReadPaymentCalls.All),
             new ApiSection("ledger", "The ledger, from this process's replica.", LedgerCalls.All),
             new ApiSection(
@@ -43,7 +44,7 @@ public static class GatewayDocument
             typeof(CheckpointBody), typeof(HandoverBody), typeof(GenesisBody), typeof(ProofBody), typeof(StorageReservationBody),
             typeof(BlobObjectBody), typeof(SharedBlobBody), typeof(StakingBody), typeof(NetworkStatusBody), typeof(ConsensusBody),
             typeof(HoldingsBody), typeof(ObjectPageBody), typeof(OriginBody), typeof(ListingBody),
-            typeof(EvmProofBody), typeof(EvmReadProofBody),
+            typeof(EvmProofBody), typeof(EvmReadProofBody), typeof(KeeperBody), typeof(KeeperQuoteBody), typeof(KeeperOrderBody),
         ];
         JsonObject schemas = new BodySchemas(ApiJson.Writing, bodies).AddTo(ApiDocument.ReadSchemas(typeof(GatewayDocument).Assembly));
         new BodySchemas(TranscriptJson.Default.Options, typeof(ChallengeTranscript)).AddTo(schemas);

@@ -26,6 +26,9 @@ public sealed class ClockDriver(
     /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
     internal ConcurrentQueue<Func<CancellationToken, Task>> AfterStep { get; } = new();
 
+    /// <summary>Work that must be done at the present time, before the clock is asked to move.</summary>
+    internal ConcurrentQueue<Func<CancellationToken, Task>> BeforeAdvance { get; } = new();
+
     /// <summary>The clock stops for it at the end of a challenge, because nodes show their answers only until the epoch ends.</summary>
     internal TranscriptKeeper? Transcripts { get; set; }
 
@@ -38,6 +41,7 @@ public sealed class ClockDriver(
         await _turn.WaitAsync(cancellation);
         try
         {
+            await RunAsync(BeforeAdvance, cancellation);
             DateTimeOffset target = clock.GetUtcNow() + span;
             while (clock.GetUtcNow() < target)
                 await StepAsync(target, cancellation);
@@ -54,6 +58,7 @@ public sealed class ClockDriver(
         await _turn.WaitAsync(cancellation);
         try
         {
+            await RunAsync(BeforeAdvance, cancellation);
             Epoch target = Read().Epoch.Plus(count);
             while (Inspect() is { } now && (now.Epoch < target || now.Kind == EpochPhaseKind.ChangeSync))
                 await StepAsync(DateTimeOffset.MaxValue, cancellation);
@@ -123,8 +128,13 @@ public sealed class ClockDriver(
             await MoveToAsync(target, cancellationToken);
         }
 
-        foreach (Func<CancellationToken, Task> follow in AfterStep)
-            await follow(cancellationToken);
+        await RunAsync(AfterStep, cancellationToken);
+    }
+
+    private static async Task RunAsync(IEnumerable<Func<CancellationToken, Task>> works, CancellationToken cancellationToken)
+    {
+        foreach (Func<CancellationToken, Task> work in works)
+            await work(cancellationToken);
     }
 
     private async Task MoveToAsync(DateTimeOffset instant, CancellationToken cancellationToken)

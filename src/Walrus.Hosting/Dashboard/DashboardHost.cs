@@ -17,6 +17,7 @@ using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
+using Walrus.Keeper;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
 
@@ -89,6 +90,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         {
             GatewayPort = parts.GatewayPort,
             FindOrigin = sites.FindUrl,
+            ReadKeeper = services.GetService<KeeperParts>() is null ? null : () => services.GetRequiredService<KeeperDriver>().Report,
             S3 = parts.Options.S3 with
             {
                 FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,

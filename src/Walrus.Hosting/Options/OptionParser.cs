@@ -73,6 +73,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Dev = Get(OptionTable.Dev) ?? (secret is null && IPAddress.IsLoopback(bind) && ServerOptions.HostsNetwork(roles)),
             GatewaySettings = gateway,
             NodeSettings = ReadNodes(slivers),
+            Keeper = KeeperOptions.Read(configuration, roles),
             S3Settings = ReadS3(),
             S3Port = Get(OptionTable.S3Port),
             S3Url = Get(OptionTable.S3Url),

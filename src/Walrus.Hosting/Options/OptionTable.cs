@@ -3,12 +3,15 @@ using System.Net;
 using Walrus.Client.Founding;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
+using Walrus.Evm.Abi;
+using Walrus.Evm.Sending;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
 using Walrus.Hosting.Nodes;
+using Walrus.Keeper;
 using Walrus.Node;
 using Walrus.S3;
 using Walrus.S3.Model;
@@ -240,6 +243,31 @@ internal static class OptionTable
     public static readonly TypedOption<string?> S3SecretKey = Optional(
         "s3-secret-key", Text.Where("one line of at least 8 characters", IsPassword) with { IsSecret = true }, "derived from buckets.key",
         "its secret; set Walrus__S3SecretKey, because other users can see a command line");
+
+    // The keeper
+
+    public static readonly TypedOption<Uri?> EvmChain = Optional(
+        "evm-chain", Url with { IsSecret = true }, "no keeper", "RPC server of the Ethereum chain on which the gateway is a keeper");
+    public static readonly TypedOption<EvmAddress?> EvmEscrow = Optional(
+        "evm-escrow",
+        new ValueFormat<EvmAddress?>("an address", static text => EvmAddress.TryParse(text, out EvmAddress address) ? address : null),
+        "none", "the escrow that `walrus evm deploy` has printed");
+    public static readonly TypedOption<string?> EvmKey = Optional(
+        "evm-key", FilePath, "none", "file with the private key of the keeper's account there, in hex; nothing else may use this key");
+    public static readonly TypedOption<PriceList?> EvmTokens = Optional(
+        "evm-tokens", new ValueFormat<PriceList?>(PriceList.Expected, PriceList.TryParse), "none: it only keeps the light client alive",
+        "accepted tokens, with their smallest units for one WAL (PRICE) and for 10^18 wei (GAS)");
+    public static readonly TypedOption<ulong> EvmFirstBlock = Add(
+        "evm-first-block", WholeNumber, 0UL, "block from which the escrow's events are read");
+    public static readonly TypedOption<int> EvmMaxFee = Add(
+        "evm-max-fee", Number(1, 1_000_000), SenderOptions.DefaultMaxGwei, "the most gwei that the keeper offers for a unit of gas");
+    public static readonly TypedOption<TimeSpan> EvmPatience = Add(
+        "evm-patience", Duration(TimeSpan.FromMilliseconds(100)), SenderOptions.Default.Patience,
+        "how long a transaction waits for a block before it is replaced");
+    public static readonly TypedOption<TimeSpan> EvmPoll = Add(
+        "evm-poll", Duration(TimeSpan.FromMilliseconds(10)), TimeSpan.FromSeconds(2), "pause between two readings of the chain");
+    public static readonly TypedOption<TimeSpan> EvmTimeout = Add(
+        "evm-timeout", Duration(TimeSpan.FromMilliseconds(100)), TimeSpan.FromSeconds(10), "deadline of each request to the chain");
 
     /// <summary>Declares an option with a default.</summary>
     private static TypedOption<T> Add<T>(string name, ValueFormat<T?> format, T fallback, string help) where T : struct =>

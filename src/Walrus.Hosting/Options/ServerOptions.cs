@@ -6,6 +6,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Tls;
+using Walrus.Keeper;
 using Walrus.Node;
 using Walrus.S3;
 
@@ -236,6 +237,9 @@ public sealed record ServerOptions
 
     /// <summary>The database of S3's names, from <c>ConnectionStrings:s3db</c>; null when there is none.</summary>
     public string? S3Connection { get; init; }
+
+    /// <summary>Settings of the keeper; null if there is none.</summary>
+    internal KeeperSettings? Keeper { get; init; }
 
     // Existing programs use the shorthands below. A new setting needs none.
 

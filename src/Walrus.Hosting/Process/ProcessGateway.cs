@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Options;
+using Walrus.Keeper;
 using Walrus.Ledger.Accounts;
 
 namespace Walrus.Hosting.Process;
@@ -31,6 +32,9 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
         Settlement = new SettlementOptions { BatchBytes = (ulong)options.ReadBatch },
         AdminToken = options.AdminTokenFile is { } file ? OptionFiles.ReadAdminToken(file) : null,
     };
+
+    public KeeperParts? OpenKeeper() =>
+        options.Keeper is { } keeper ? new KeeperParts(keeper, Path.Combine(options.DataFolder ?? SpoolFolder, "keeper")) : null;
 
     /// <summary>Deletes the bodies that a killed process was receiving.</summary>
     public void SweepSpool()

@@ -11,6 +11,7 @@ using Walrus.Grains.Time;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
+using Walrus.Keeper;
 using Walrus.Ledger.Accounts;
 using Walrus.Node;
 using Walrus.Node.Pending;
@@ -101,6 +102,9 @@ public sealed record ProcessParts
 
     /// <summary>The S3 interface of this process; null when it has none.</summary>
     internal S3Parts? S3 { get; init; }
+
+    /// <summary>The keeper of this process; null when it has none.</summary>
+    internal KeeperParts? Keeper { get; init; }
 
     /// <summary>The surroundings for ordering by the committee.</summary>
     internal ConsensusParts Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }

@@ -160,6 +160,7 @@ public sealed class ServerProcess : IAsyncDisposable
             NodeSettings = _options.NodeSettings,
             Account = account,
             Gateway = Has(ServerRoles.Gateway) ? gateway.Open() : null,
+            Keeper = gateway.OpenKeeper(),
         };
         Parts = Parts with { Actors = PlanActors(Parts.Actors, hasNodes: nodes.Count > 0) };
         if (Parts.Gateway?.Development is { } development)

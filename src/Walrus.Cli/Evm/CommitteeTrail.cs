@@ -1,0 +1,50 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Cli.Evm;
+
+/// <summary>Follows the hand-overs from a genesis, so that the gateway cannot name a committee of its own.</summary>
+internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
+{
+    private readonly List<CommitteeRoster> _rosters = [CommitteeRoster.First(genesis)];
+    private readonly CertificateVerifier _certificates = new();
+
+    public async Task<CommitteeRoster> GetAsync(Epoch epoch)
+    {
+        while (_rosters[^1].Epoch < epoch)
+        {
+            CommitteeHandover handover = await session.Gateway.Ledger.GetHandoverAsync(_rosters[^1].Epoch, session.Cancellation);
+            Require(handover.Checkpoint, () => handover.Verify(_rosters[^1], _certificates));
+            _rosters.Add(handover.Next);
+        }
+
+        return _rosters[Math.Max((int)epoch.Value - 1, 0)];
+    }
+
+    /// <summary>The newest checkpoint, verified, and its committee.</summary>
+    public async Task<(Checkpoint Checkpoint, CommitteeRoster Signers)> GetCheckpointAsync()
+    {
+        Checkpoint checkpoint = await session.Gateway.Ledger.GetCheckpointAsync(session.Cancellation);
+        CommitteeRoster signers = await GetAsync(checkpoint.Header.Epoch);
+        Require(checkpoint, () => checkpoint.Verify(signers, _certificates));
+        return (checkpoint, signers);
+    }
+
+    private void Require(Checkpoint checkpoint, Action verify)
+    {
+        const string Next = "The gateway does not follow this genesis. Choose another one with --url.";
+        if (checkpoint.Header.Network != NetworkId.Of(genesis))
+            throw new CommandFailedException($"Block {checkpoint.Header.Height} is of another network.", Next);
+        try
+        {
+            verify();
+        }
+        catch (InvalidProofException invalid)
+        {
+            throw new CommandFailedException(invalid.Message, Next);
+        }
+    }
+}

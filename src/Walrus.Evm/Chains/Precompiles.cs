@@ -1,0 +1,30 @@
+using Walrus.Evm.Abi;
+
+namespace Walrus.Evm.Chains;
+
+/// <summary>The precompiles that the light client needs. A call of a missing one succeeds and returns nothing.</summary>
+internal static class Precompiles
+{
+    // Zeros are a valid input for each of them.
+    private static readonly (string Name, int Address, int InputBytes, int OutputBytes)[] Needed =
+    [
+        ("BLAKE2b (EIP-152)", 0x09, 213, 64),
+        ("BLS12-381 (EIP-2537)", 0x0b, 256, 128),
+        ("BLS12-381 (EIP-2537)", 0x0d, 512, 256),
+        ("BLS12-381 (EIP-2537)", 0x0f, 384, 32),
+        ("BLS12-381 (EIP-2537)", 0x11, 128, 256),
+    ];
+
+    public static async Task<string[]> FindMissingAsync(Chain chain, CancellationToken cancellationToken)
+    {
+        List<string> missing = [];
+        foreach ((string name, int address, int input, int output) in Needed)
+        {
+            byte[] answer = await chain.CallAsync(new EvmAddress(AbiValue.WordOf(address)), new byte[input], Chain.Latest, cancellationToken);
+            if (answer.Length != output)
+                missing.Add(name);
+        }
+
+        return [.. missing.Distinct()];
+    }
+}

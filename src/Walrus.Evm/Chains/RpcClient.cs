@@ -1,0 +1,85 @@
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Walrus.Client.Http;
+using Walrus.Client.Text;
+using Walrus.Evm.Abi;
+
+namespace Walrus.Evm.Chains;
+
+/// <summary>JSON-RPC over HTTP, with a deadline for each request. Providers put their API keys into the URL, so only its host is shown.</summary>
+internal sealed class RpcClient : IDisposable
+{
+    private const int MaxAnswerBytes = 32 << 20, MaxMessageLength = 300;
+
+    private readonly HttpClient _http;
+    private readonly Uri _url;
+
+    public RpcClient(Uri url, TimeSpan timeout)
+    {
+        _url = url;
+        // A trace would record the whole URL.
+        _http = new HttpClient(HttpHandlers.Create(static sockets => sockets.ActivityHeadersPropagator = null))
+        {
+            Timeout = timeout,
+            MaxResponseContentBufferSize = MaxAnswerBytes,
+        };
+        if (url.UserInfo.Length > 0)
+        {
+            string credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)));
+            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", credentials);
+        }
+    }
+
+    public string Name => $"{_url.Scheme}://{_url.Authority}";
+
+    /// <exception cref="ChainUnreachableException">There is no answer, or a malformed one.</exception>
+    /// <exception cref="RpcException">The answer is an error.</exception>
+    public async Task<T> AskAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
+    {
+        JsonObject request = new() { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = parameters };
+        (int status, byte[] body) = await PostAsync(request.ToJsonString(), cancellationToken);
+        try
+        {
+            using var answer = JsonDocument.Parse(body);
+            return answer.RootElement.TryGetProperty("error", out JsonElement error) && error.ValueKind != JsonValueKind.Null
+                ? throw ToException(method, error)
+                : read(answer.RootElement.GetProperty("result"));
+        }
+        catch (Exception malformed)
+            when (malformed is JsonException or FormatException or OverflowException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw new ChainUnreachableException($"The chain at {Name} gave no valid answer to {method} (HTTP {status}).", malformed);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<(int Status, byte[] Body)> PostAsync(string json, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using StringContent content = new(json, new MediaTypeHeaderValue("application/json"));
+            using HttpResponseMessage response = await _http.PostAsync(_url, content, cancellationToken);
+            return ((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellationToken));
+        }
+        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
+        {
+            string cause = failure is OperationCanceledException
+                ? $"no answer within {_http.Timeout.TotalSeconds:0.#} s"
+                : ConnectionFailure.Describe(failure).TrimEnd('.');
+            throw new ChainUnreachableException($"The chain at {Name} cannot be reached: {cause}.", failure);
+        }
+    }
+
+    private RpcException ToException(string method, JsonElement error)
+    {
+        string text = (error.GetProperty("message").GetString() ?? "").TrimEnd('.');
+        if (_url.PathAndQuery.Length > 1)
+            text = text.Replace(_url.PathAndQuery[1..], "…", StringComparison.Ordinal);
+        string? data = error.TryGetProperty("data", out JsonElement found) && found.ValueKind == JsonValueKind.String ? found.GetString() : null;
+        byte[]? revert = !text.Contains("revert", StringComparison.OrdinalIgnoreCase) ? null : data is ['0', 'x', ..] ? Hex.ToBytes(data) : [];
+        return new RpcException($"The chain at {Name} refused {method}: {text[..Math.Min(text.Length, MaxMessageLength)].Visible()}.", revert);
+    }
+}

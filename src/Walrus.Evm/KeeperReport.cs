@@ -1,0 +1,55 @@
+using System.Numerics;
+using Walrus.Core.Identifiers;
+using Walrus.Evm.Abi;
+using Walrus.Evm.Contracts;
+
+namespace Walrus.Evm;
+
+/// <summary>What a keeper saw in its last round, for the dashboard and the metrics.</summary>
+/// <param name="ChainName">The host of the chain's RPC server.</param>
+/// <param name="Account">The keeper's account there.</param>
+/// <param name="Escrow">The escrow that it serves.</param>
+internal sealed record KeeperReport(string ChainName, EvmAddress Account, EvmAddress Escrow)
+{
+    /// <summary>Null until the chain has answered.</summary>
+    public ChainView? View { get; init; }
+
+    public OrderReport[] Orders { get; init; } = [];
+
+    public EndowmentReport[] Endowments { get; init; } = [];
+
+    /// <summary>Whether the last round could not read the chain.</summary>
+    public bool IsStale { get; init; }
+}
+
+/// <summary>One reading of the chain.</summary>
+/// <param name="Deployment">The contracts.</param>
+/// <param name="Time">The time of the next block.</param>
+/// <param name="FinalBlock">The newest block that is final.</param>
+/// <param name="GasPrice">Wei for a unit of gas.</param>
+/// <param name="Balance">Wei in the keeper's account.</param>
+/// <param name="Client">The state of the light client.</param>
+/// <param name="Committees">Whom it trusts.</param>
+internal sealed record ChainView(
+    Deployment Deployment, ulong Time, ulong FinalBlock, BigInteger GasPrice, BigInteger Balance,
+    LightClientStatus Client, TrustedCommittees Committees);
+
+/// <summary>How far a keeper is with an order (contracts 6).</summary>
+internal enum OrderProgress
+{
+    AwaitingUpload,
+    Storing,
+    Settled,
+    Declined,
+    Expired,
+}
+
+/// <summary>An order that names the keeper. <c>Reason</c> says why it is declined.</summary>
+internal sealed record OrderReport(Bytes32 Id, Order Terms, OrderProgress Progress, BlobId[] Missing, string? Reason = null);
+
+/// <summary>An endowment that names the keeper.</summary>
+/// <param name="Id">Its number in the escrow.</param>
+/// <param name="Terms">Its state in the newest final block.</param>
+/// <param name="StoredUntil">The epoch at whose start the first of its blobs ends; null if one is not stored.</param>
+/// <param name="Obstacle">Why the keeper does not renew it; null if it does.</param>
+internal sealed record EndowmentReport(BigInteger Id, Endowment Terms, Epoch? StoredUntil, string? Obstacle);

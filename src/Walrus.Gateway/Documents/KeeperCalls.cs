@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Walrus.OpenApi;
+
+namespace Walrus.Gateway.Documents;
+
+/// <summary>The keeper, which stores what is paid for on an Ethereum chain.</summary>
+internal static class KeeperCalls
+{
+    private static readonly Parameter Id = Parameter.InPath("id", "The order's id in the escrow.", $"0x{new string('1', 64)}");
+    private static readonly Answer Progress = new(200, "How far the order is.", Content.Json("KeeperOrder"));
+
+    private static readonly Answer[] Refusals =
+    [
+        new(400, "The request is invalid.", Content.Text, Content.Error),
+        new(404, "The gateway runs no keeper (NO_KEEPER), or knows no such final order (ORDER_NOT_FOUND).", Content.Error),
+        new(503, "The keeper cannot work at the moment.", Content.Error),
+    ];
+
+    private static readonly Operation[] Reads =
+    [
+        new("GET", "/v1/evm/keeper", "getKeeper", "Ask for the keeper's chain, contracts and prices")
+        {
+            Answers = [new(200, "The keeper.", Content.Json("Keeper")), .. Refusals],
+        },
+        new("GET", "/v1/evm/quote", "getKeeperQuote", "Ask for terms that the keeper takes now")
+        {
+            Parameters =
+            [
+                Parameter.Query("sizes", "The size of each blob in bytes, with commas between.", example: "1000,2000").Required(),
+                Parameter.Query("token", "An ERC-20; the chain's own currency if not given."),
+                Parameter.Query("seconds", "How long to store them; as long as can be proven if not given.", Schema.Number),
+            ],
+            Answers = [new(200, "The terms.", Content.Json("KeeperQuote")), .. Refusals],
+        },
+        new("GET", "/v1/evm/orders/{id}", "getKeeperOrder", "Ask how far an order is") { Parameters = [Id], Answers = [Progress, .. Refusals] },
+    ];
+
+    public static ImmutableArray<Operation> All { get; } =
+    [
+        .. Reads.SelectMany(static read => (Operation[])[read, read.AsHead("The same without a body")]),
+        new("PUT", "/v1/evm/orders/{id}/blobs", "uploadToKeeper", "Upload one blob that an order covers")
+        {
+            Parameters = [Id],
+            Body = [new("application/octet-stream", Schema.Bytes)],
+            Answers =
+            [
+                Progress, .. Refusals,
+                new(413, "The body is too long.", Content.Text),
+                new(429, "There are too many uploads.", Content.Text, Content.Error),
+            ],
+        },
+    ];
+}

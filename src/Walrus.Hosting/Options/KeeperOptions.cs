@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Evm.Sending;
+using Walrus.Keeper;
+
+namespace Walrus.Hosting.Options;
+
+/// <summary>Reads the options of the keeper, which depend on each other.</summary>
+internal static class KeeperOptions
+{
+    /// <summary>Null if no keeper is asked for.</summary>
+    public static KeeperSettings? Read(IConfiguration configuration, ServerRoles roles)
+    {
+        var given = (OptionTable.EvmChain.From(configuration), OptionTable.EvmEscrow.From(configuration), OptionTable.EvmKey.From(configuration));
+        PriceList? prices = OptionTable.EvmTokens.From(configuration);
+        if (given is (null, null, null) && prices is null)
+            return null;
+        if (given is not ({ } chain, { } escrow, { } keyFile))
+            throw new OptionException("--evm-chain, --evm-escrow and --evm-key: a keeper needs all three.");
+        if (!roles.HasFlag(ServerRoles.Gateway))
+            throw new OptionException("--evm-chain: a keeper needs the role gateway.");
+        return new KeeperSettings(chain, escrow, LoadKey(keyFile), prices ?? PriceList.Empty)
+        {
+            FirstBlock = OptionTable.EvmFirstBlock.From(configuration),
+            Period = OptionTable.EvmPoll.From(configuration),
+            Timeout = OptionTable.EvmTimeout.From(configuration),
+            Sending = new SenderOptions(OptionTable.EvmMaxFee.From(configuration) * GasBid.Gwei, OptionTable.EvmPatience.From(configuration)),
+        };
+    }
+
+    private static EvmKey LoadKey(string file)
+    {
+        try
+        {
+            return EvmKey.Load(file);
+        }
+        catch (InvalidDataException unusable)
+        {
+            throw new OptionException($"--evm-key: {unusable.Message}");
+        }
+    }
+}

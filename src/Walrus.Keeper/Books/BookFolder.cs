@@ -1,0 +1,69 @@
+using System.Globalization;
+using Walrus.Core.Files;
+using Walrus.Evm.Abi;
+
+namespace Walrus.Keeper.Books;
+
+/// <summary>
+/// The keeper's folder. It saves reading the chain's events again and asking for uploads again; nothing in it decides about money.
+/// Each order and endowment has a folder of small notes, which are written once.
+/// </summary>
+internal sealed class BookFolder(KeeperParts parts)
+{
+    public const string Orders = "orders", Endowments = "endowments";
+
+    /// <summary>The notes: the data of the event, that the order is settled, why it is declined, and a collection's blobs.</summary>
+    public const string Event = "event", Settled = "settled", Declined = "declined", Listed = "listed";
+
+    private readonly string _root = Path.Combine(parts.Folder, $"{parts.Settings.Escrow}-{parts.Settings.Key.Address}");
+
+    private string CursorFile => Path.Combine(_root, "cursor");
+
+    public static byte[]? FindNote(string folder, string note) =>
+        Path.Combine(folder, note) is var file && File.Exists(file) ? File.ReadAllBytes(file) : null;
+
+    public static void Note(string folder, string note, ReadOnlySpan<byte> bytes)
+    {
+        if (!File.Exists(Path.Combine(folder, note)))
+            DurableFile.Create(Path.Combine(folder, note), bytes);
+    }
+
+    public static void Delete(string folder)
+    {
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
+    }
+
+    public string Of(string kind, Bytes32 id) => Path.Combine(_root, kind, Hex.Of(id));
+
+    public Bytes32[] List(string kind) => Path.Combine(_root, kind) is var folder && Directory.Exists(folder)
+        ? [.. Directory.EnumerateDirectories(folder).Select(static entry => Hex.FindWord(Path.GetFileName(entry))).OfType<Bytes32>()]
+        : [];
+
+    /// <summary>The last block whose events are noted. A damaged file counts as none.</summary>
+    public (ulong Number, Bytes32 Hash)? FindCursor() =>
+        File.Exists(CursorFile) && File.ReadAllText(CursorFile).Split(' ') is [string block, string hash]
+        && ulong.TryParse(block, CultureInfo.InvariantCulture, out ulong number) && Hex.FindWord(hash) is { } word
+            ? (number, word)
+            : null;
+
+    public void SaveCursor(ulong number, Bytes32 hash)
+    {
+        Directory.CreateDirectory(_root);
+        File.WriteAllText($"{CursorFile}.new", FormattableString.Invariant($"{number} {Hex.Of(hash)}"));
+        File.Move($"{CursorFile}.new", CursorFile, overwrite: true);
+    }
+
+    /// <summary>Forgets what was read from the chain. Uploads stay, because their orders may come again.</summary>
+    public void ForgetEvents()
+    {
+        Directory.CreateDirectory(_root);
+        File.Delete(CursorFile);
+        Delete(Path.Combine(_root, Endowments));
+        foreach (Bytes32 id in List(Orders))
+        {
+            File.Delete(Path.Combine(Of(Orders, id), Event));
+            File.Delete(Path.Combine(Of(Orders, id), Settled));
+        }
+    }
+}

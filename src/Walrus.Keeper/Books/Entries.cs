@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Walrus.Evm.Abi;
+using Walrus.Evm.Contracts;
+using Walrus.Ledger.Evm;
+
+namespace Walrus.Keeper.Books;
+
+/// <summary>An order or an endowment that names this keeper, with the blobs that its root covers.</summary>
+internal abstract class Entry
+{
+    protected Entry(string folder, byte[] contents)
+    {
+        Folder = folder;
+        Flaw = BookFolder.FindNote(folder, BookFolder.Declined) is { } reason ? Encoding.UTF8.GetString(reason) : null;
+        if (RootContents.Find(BookFolder.FindNote(folder, BookFolder.Listed) ?? contents) is not { } found)
+            Flaw = $"its contents are neither 1 to {BlobTree.MaxBlobs} blob ids nor a collection";
+        else if (found.IsCollection)
+            Collection = found.Ids[0];
+        else
+            Tree = new BlobTree(found.Ids);
+    }
+
+    public string Folder { get; }
+
+    /// <summary>The collection whose manifest lists the blobs, if that had to be read.</summary>
+    public BlobId? Collection { get; }
+
+    /// <summary>Null until a collection's manifest is known.</summary>
+    public BlobTree? Tree { get; private set; }
+
+    /// <summary>Why the keeper never takes it.</summary>
+    public string? Flaw { get; private set; }
+
+    public IReadOnlyList<BlobId> Blobs => Tree?.Blobs ?? (Collection is { } id ? [id] : []);
+
+    public void List(IEnumerable<BlobId> blobs)
+    {
+        BlobTree tree = new(blobs);
+        if (tree.Blobs.Length > BlobTree.MaxBlobs)
+        {
+            Decline($"the collection has more than {BlobTree.MaxBlobs} blobs");
+            return;
+        }
+
+        BookFolder.Note(Folder, BookFolder.Listed, new RootContents([.. tree.Blobs], IsCollection: false).ToBytes());
+        Tree = tree;
+    }
+
+    public void Decline(string reason)
+    {
+        BookFolder.Note(Folder, BookFolder.Declined, Encoding.UTF8.GetBytes(reason));
+        Flaw = reason;
+    }
+}
+
+/// <summary>An order from a final block.</summary>
+internal sealed class OrderEntry(Order terms, string folder, byte[] contents) : Entry(folder, contents)
+{
+    public Bytes32 Id { get; } = terms.Id;
+
+    public Order Terms => terms;
+
+    /// <summary>Whether a final block has settled it.</summary>
+    public bool IsClosed { get; set; } = BookFolder.FindNote(folder, BookFolder.Settled) is not null;
+
+    /// <summary>Its state in the latest block, as far as it was asked for. A reorganisation can open it again.</summary>
+    public OrderState State { get; set; } = OrderState.Open;
+
+    /// <summary>The lengths of the uploads that wait in its folder.</summary>
+    public ConcurrentDictionary<BlobId, long> Staged { get; } = new();
+
+    /// <summary>Held while its files change, or are stored.</summary>
+    public SemaphoreSlim Turn { get; } = new(1, 1);
+}
+
+/// <summary>An endowment from a final block.</summary>
+internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents) : Entry(folder, contents)
+{
+    public BigInteger Id { get; } = AbiReader.NumberOf(id);
+
+    /// <summary>Its state in the newest final block; null until that is read.</summary>
+    public Endowment? Terms { get; set; }
+
+    public bool HasChanged { get; set; } = true;
+}

@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Text.Json;
+using Walrus.Client.Collections;
+using Walrus.Client.Http;
+using Walrus.Client.Json;
+using Walrus.Client.Work;
+using Walrus.Core.Encoding;
+using Walrus.Evm.Abi;
+using Walrus.Evm.Contracts;
+using Walrus.Gateway.Evm;
+using Walrus.Http;
+using Walrus.Keeper.Books;
+using Walrus.Keeper.Work;
+using Walrus.Ledger.Evm;
+
+namespace Walrus.Keeper;
+
+/// <summary>Answers the keeper's routes from the last reading of the chain, so that no request causes one to the chain.</summary>
+internal sealed class KeeperDesk(
+    KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, StagedBlobs staged, BoundedWork work) : IKeeperDesk
+{
+    // Time for finality and for the upload.
+    private const ulong OrderTime = 6 * 60 * 60;
+
+    // Gas may get this much dearer before a quoted order, or an endowment, no longer pays.
+    private const int OrderGasReserve = 2, EndowmentGasReserve = 4;
+
+    private Market Market => planner.ReadMarket(watch.View ?? throw Unavailable("the keeper has not read its chain yet"));
+
+    public KeeperBody Describe()
+    {
+        Deployment deployment = Market.Chain.Deployment;
+        return new KeeperBody(
+            deployment.ChainId, $"{settings.Key.Address}", $"{deployment.LightClient.Address}", $"{settings.Escrow}", settings.FirstBlock,
+            [.. settings.Prices.Tokens.Select(static price => new KeeperTokenBody($"{price.Token}", Text(price.PerWal), Text(price.PerCoin)))]);
+    }
+
+    public KeeperQuoteBody Quote(long[] sizes, string? token, ulong? seconds)
+    {
+        Market market = Market;
+        TokenPrice price = (EvmAddress.TryParseToken(token ?? "native", out EvmAddress address) ? settings.Prices.Find(address) : null)
+            ?? throw new RefusalException(ErrorStatus.InvalidArgument, "TOKEN_NOT_ACCEPTED", "the keeper does not accept this token");
+        if (sizes.Length > BlobTree.MaxBlobs || sizes.Any(size => size > market.Parameters.MaxBlobSize))
+            throw RefusalException.Malformed($"an order has at most {BlobTree.MaxBlobs} blobs of {market.Parameters.MaxBlobSize} bytes");
+        if (seconds is 0 || seconds > market.Lifetime)
+            throw RefusalException.Malformed($"an order lasts from 1 to {market.Lifetime} seconds; an endowment keeps blobs for longer");
+        if ((watch.Failure is null ? market.Obstacle : "the keeper cannot read its chain") is { } obstacle)
+            throw Unavailable(obstacle);
+
+        ulong size = sizes.Aggregate(0UL, (sum, length) => sum + market.SizeOf(length)), lifetime = seconds ?? market.Lifetime;
+        // The present epoch does not count, and another may begin before the order is stored.
+        BigInteger cost = market.CostOfStoring(size, sizes.Length, market.EpochsIn(lifetime) + 3);
+        if (cost > market.Funds)
+            throw Unavailable("the keeper has too little WAL");
+        return new KeeperQuoteBody(
+            $"{settings.Key.Address}", $"{price.Token}", size, Math.Min(market.Chain.Time, market.NetworkTime) + lifetime,
+            market.Now + Math.Min(OrderTime, market.Lifetime / 2), Text(price.Of(cost, OrderGasReserve * market.GasCost)),
+            Text(RateOf(market, price, size, sizes.Length)), Endowment.Day);
+    }
+
+    public KeeperOrderBody FindOrder(string id) => Describe(Find(id));
+
+    public async Task<KeeperOrderBody> TakeAsync(string id, IBlobSource blob, CancellationToken cancellationToken)
+    {
+        OrderEntry order = Find(id);
+        BlobEncoder encoder = new(Market.Parameters);
+        BlobId uploaded = await work.RunAsync(() => encoder.ComputeMetadata(blob).BlobId, cancellationToken);
+        await order.Turn.WaitAsync(cancellationToken);
+        try
+        {
+            if (!order.Blobs.Contains(uploaded))
+                throw new RefusalException(
+                    ErrorStatus.InvalidArgument, "BLOB_NOT_ORDERED",
+                    $"the order does not cover the blob {uploaded}{(order.Tree is null ? "; a collection's own blob comes first" : "")}");
+            if (Describe(order).Missing.Contains(uploaded))
+                Stage(order, uploaded, blob);
+            return Describe(order);
+        }
+        finally
+        {
+            order.Turn.Release();
+        }
+    }
+
+    /// <summary>A renewal comes with a quarter of the lifetime left. The rate has room for storage that gets half as dear again.</summary>
+    private static BigInteger RateOf(Market market, TokenPrice price, ulong size, int blobs)
+    {
+        uint longest = market.Keeping.MaxEpochsAhead, epochs = Math.Max(longest, market.Keeping.Window + 2) - market.Keeping.Window - 1;
+        BigInteger cost = market.CostOfKeeping(size, epochs + 1) * 3 / 2 + (BigInteger)market.Keeping.RenewalFee * blobs;
+        BigInteger renewal = price.Of(cost, EndowmentGasReserve * market.GasCost);
+        return BigInteger.Max(1, TokenPrice.DivideUp(renewal * Endowment.Day, Math.Max(1, market.SecondsOf(epochs))));
+    }
+
+    private static string Text(BigInteger amount) => amount.ToString(CultureInfo.InvariantCulture);
+
+    private static RefusalException Unavailable(string cause) => new(ErrorStatus.Unavailable, "KEEPER_UNAVAILABLE", cause);
+
+    private static void ListManifest(OrderEntry order, BlobId collection, IBlobSource blob)
+    {
+        try
+        {
+            ManifestRoot.Require(blob.Length <= ManifestRoot.MaxBytes, "it is too long");
+            byte[] bytes = new byte[blob.Length];
+            blob.Read(0, bytes);
+            order.List(ManifestRoot.Parse(bytes).Blobs.Select(static listed => listed.Id).Append(collection));
+        }
+        catch (InvalidManifestException invalid)
+        {
+            order.Decline(invalid.Message);
+        }
+    }
+
+    private void Stage(OrderEntry order, BlobId id, IBlobSource blob)
+    {
+        Market market = Market;
+        ulong size = order.Staged.Values.Append(blob.Length).Aggregate(0UL, (sum, length) => sum + market.SizeOf(length));
+        if (size > order.Terms.Size)
+            order.Decline(Planner.TooSmall(order.Terms.Size, size));
+        else if (order.Tree is null)
+            ListManifest(order, id, blob);
+        if (order.Flaw is null)
+            staged.Add(order, id, blob);
+    }
+
+    private OrderEntry Find(string id) =>
+        book.Find(Hex.FindWord(id) ?? throw RefusalException.Malformed("an order's id is 0x and 64 hexadecimal digits"))
+        ?? throw new RefusalException(ErrorStatus.NotFound, "ORDER_NOT_FOUND", "no final block has this order for this keeper");
+
+    private KeeperOrderBody Describe(OrderEntry order)
+    {
+        OrderReport report = planner.Plan(order, Market).Report;
+        return new KeeperOrderBody(JsonNamingPolicy.CamelCase.ConvertName($"{report.Progress}"), report.Missing, report.Reason);
+    }
+}

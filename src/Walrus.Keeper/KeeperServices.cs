@@ -1,0 +1,24 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Walrus.Evm.Chains;
+using Walrus.Gateway;
+using Walrus.Gateway.Evm;
+using Walrus.Keeper.Books;
+using Walrus.Keeper.Watching;
+using Walrus.Keeper.Work;
+
+namespace Walrus.Keeper;
+
+/// <summary>Adds a keeper to a process that has a gateway.</summary>
+internal static class KeeperServices
+{
+    public static void AddKeeper(this IServiceCollection services, KeeperParts parts)
+    {
+        services.TryAddSingleton(static provider => StoreResources.Create(provider, provider.GetRequiredService<GatewayOptions>()));
+        services.AddSingleton(parts).AddSingleton(parts.Settings).AddSingleton(_ => new Chain(parts.Settings.Chain, parts.Settings.Timeout));
+        services.AddSingleton<BookFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowBook>().AddSingleton<KeeperBlobs>();
+        services.AddSingleton<ChainWatch>().AddSingleton<Planner>().AddSingleton<OrderStorer>().AddSingleton<LightClientUpkeep>();
+        services.AddSingleton<KeeperHealth>().AddSingleton<KeeperMetrics>().AddSingleton<IKeeperDesk, KeeperDesk>();
+        services.AddSingleton<KeeperDriver>().AddHostedService(static provider => provider.GetRequiredService<KeeperDriver>());
+    }
+}

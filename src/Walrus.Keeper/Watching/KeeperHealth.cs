@@ -1,0 +1,71 @@
+using Walrus.Evm.Chains;
+using Walrus.Gateway;
+using Walrus.Grains.Health;
+using Walrus.Keeper.Books;
+using Walrus.Keeper.Work;
+
+namespace Walrus.Keeper.Watching;
+
+/// <summary>Turns each round into problems for <c>/health</c>, and into the report for the dashboard and the metrics.</summary>
+internal sealed class KeeperHealth(
+    Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, GatewayOptions gateway,
+    HealthBoard board, KeeperMetrics metrics)
+{
+    // The account should last for this many transactions.
+    private const int GasReserve = 10;
+
+    private readonly Problem _unreachable = new("keeper_chain_unreachable") { Grace = 3 * settings.Timeout };
+
+    private static readonly Problem NoGas = new("keeper_gas_low");
+    private static readonly Problem NoWal = new("keeper_wal_low");
+    private static readonly Problem Expiring = new("light_client_expiring");
+    private static readonly Problem Frozen = new("light_client_frozen");
+    private static readonly Problem Failing = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
+
+    public KeeperReport Report { get; private set; } = new(chain.Name, settings.Key.Address, settings.Escrow);
+
+    public string? RoundFailure { get; set; }
+
+    public string? StoreFailure { get; set; }
+
+    public void Update()
+    {
+        board.Report(_unreachable, watch.Failure?.Message);
+        if (watch.View is not { } view)
+            return;
+        Market market = planner.ReadMarket(view);
+        var orders = book.Orders.Select(order => planner.Plan(order, market)).ToArray();
+        var endowments = book.Endowments.Select(entry => (Entry: entry, entry.Terms)).Where(static known => known.Terms is not null)
+            .Select(known => planner.Plan(known.Entry, known.Terms!, market)).ToArray();
+        metrics.Report = Report = Report with
+        {
+            View = view,
+            IsStale = watch.Failure is not null,
+            Orders = [.. orders.Select(static plan => plan.Report)],
+            Endowments = [.. endowments.Select(static plan => plan.Report)],
+        };
+
+        BigInteger needed = orders.Select(static plan => plan.Job).Concat(endowments.Select(static plan => plan.Job))
+            .Select(static job => job?.Cost ?? 0).Append(market.CostOfStoring(market.SizeOf(0), 1, market.Keeping.MaxEpochsAhead)).Max();
+        board.Report(NoWal, settings.Prices.Tokens.Length > 0 && market.Funds < needed
+            ? $"The account {gateway.Account.Address} has {market.Funds} FROST, and the keeper needs {needed}. Send WAL to it."
+            : null);
+        board.Report(NoGas, view.Balance < GasReserve * market.GasCost
+            ? $"The account {settings.Key.Address} has {view.Balance} wei, which pays for under {GasReserve} transactions. Fund it."
+            : null);
+        JudgeLightClient(view, market);
+        bool areClocksOff = watch.Failure is null && !view.Client.IsFrozen && view.Balance >= market.GasCost && market.Obstacle is not null;
+        board.Report(Failing, RoundFailure ?? StoreFailure ?? (areClocksOff ? $"No proof passes, because {market.Obstacle}." : null));
+    }
+
+    /// <summary>The network's time counts too, because the chain may be out of reach.</summary>
+    private void JudgeLightClient(ChainView view, Market market)
+    {
+        ulong left = view.Client.TrustedUntil - Math.Min(view.Client.TrustedUntil, market.Now);
+        string name = $"The light client {view.Deployment.LightClient.Address}";
+        board.Report(Frozen, view.Client.IsFrozen ? $"{name} is frozen for good. Deploy a new one with `walrus evm deploy`." : null);
+        board.Report(Expiring, !view.Client.IsFrozen && left < view.Deployment.Terms.TrustingPeriod / 3
+            ? $"{name} freezes in {left} s unless it is refreshed. {RoundFailure}".TrimEnd()
+            : null);
+    }
+}

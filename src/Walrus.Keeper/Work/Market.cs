@@ -1,0 +1,84 @@
+using Walrus.Core.Parameters;
+using Walrus.Evm.Contracts;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Keeper.Work;
+
+/// <summary>What storage and gas cost at one moment, and which dates can be proven. Times are Unix seconds.</summary>
+internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, Keeping Keeping, RedStuffParameters Parameters)
+{
+    // A proof and a payment in an ERC-20, and what each absent member adds.
+    private const int PaymentGas = 400_000, GasPerAbsent = 6000;
+
+    // A claim's block comes later than its plan, so a plan leaves this much to spare.
+    private const ulong Slack = 120;
+
+    public required ulong WritePrice { get; init; }
+
+    public required ulong StoreFee { get; init; }
+
+    /// <summary>FROST in the keeper's account.</summary>
+    public required ulong Funds { get; init; }
+
+    /// <summary>The most wei that a settlement or a claim costs at present.</summary>
+    public required BigInteger GasCost { get; init; }
+
+    public ulong Now => Math.Max(Chain.Time, NetworkTime);
+
+    /// <summary>The longest time that a proof can show, less a little for the time that passes until it is used.</summary>
+    public ulong Lifetime => SecondsOf(Keeping.MaxEpochsAhead - 1) - Math.Min(Slack, SecondsOf(1) / 2);
+
+    /// <summary>The least time that the keeper needs between paying for storage and being paid.</summary>
+    public ulong Margin => Math.Min(10 * 60, Lifetime / 16);
+
+    /// <summary>Why no proof would be accepted now; null if one would.</summary>
+    public string? Obstacle =>
+        Chain.Client.IsFrozen ? "the light client is frozen"
+        : Chain.Balance < GasCost ? "the keeper cannot pay for gas"
+        : NetworkTime > Chain.Time + LightClientContract.MaxClockLead || Chain.Time > NetworkTime + Chain.Deployment.Terms.MaxProofAge
+            ? $"the clocks of the network and the chain differ by {Now - Earliest} s"
+            : null;
+
+    private ulong Earliest => Math.Min(Chain.Time, NetworkTime);
+
+    private ulong EpochMs => Chain.Deployment.Terms.EpochDurationMs;
+
+    public static Market Of(LedgerMachine machine, ChainView chain, ulong networkTime, Address account) =>
+        new(chain, machine.Epoch, networkTime, Keeping.Of(machine), machine.State.Rules.Encoding)
+        {
+            WritePrice = machine.Prices.Write,
+            StoreFee = machine.Fees.IsCharged ? machine.Fees.StoreFee : 0,
+            Funds = machine.FindAccount(account)?.Balance ?? 0,
+            GasCost = chain.GasPrice * (PaymentGas + GasPerAbsent * (machine.CurrentCommittee.Members.Count / 3)),
+        };
+
+    public ulong SecondsOf(uint epochs) => epochs * EpochMs / 1000;
+
+    /// <summary>The whole epochs in so many seconds.</summary>
+    public uint EpochsIn(ulong seconds) => uint.CreateSaturating((UInt128)seconds * 1000 / EpochMs);
+
+    /// <summary>A blob's encoded size, rounded up to a MiB.</summary>
+    public ulong SizeOf(long length) => Pricing.Units((ulong)Parameters.EncodedLength(length)) * (ulong)RedStuffParameters.StorageUnit;
+
+    public ulong SafeDate(Epoch end) => Earliest + (end > Epoch ? SecondsOf(end.Value - Epoch.Value - 1) : 0);
+
+    /// <summary>The first end whose safe date reaches a date; null if the network does not sell so far ahead.</summary>
+    public Epoch? EndFor(ulong date)
+    {
+        BigInteger epochs = BigInteger.Max(1, TokenPrice.DivideUp(((BigInteger)date - Earliest) * 1000, EpochMs)) + 1;
+        return epochs <= Keeping.MaxEpochsAhead ? Epoch.Plus((uint)epochs) : null;
+    }
+
+    public BigInteger CostOfKeeping(ulong size, uint epochs) => (BigInteger)Keeping.StoragePrice * Pricing.Units(size) * epochs;
+
+    public BigInteger CostOfStoring(ulong size, int blobs, uint epochs) =>
+        CostOfKeeping(size, epochs) + (BigInteger)WritePrice * Pricing.Units(size) + (BigInteger)StoreFee * blobs;
+
+    public BigInteger CostOfExtending(IEnumerable<SharedBlob> copies, Epoch end) => copies
+        .Where(copy => copy.Blob.End < end)
+        .Aggregate(BigInteger.Zero, (sum, copy) =>
+            sum + CostOfKeeping(copy.Blob.Storage.Size, end.Value - copy.Blob.End.Value) + Keeping.RenewalFee);
+}

@@ -1,0 +1,83 @@
+using Microsoft.Win32.SafeHandles;
+using Walrus.Client.Collections;
+using Walrus.Core.Encoding;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Keeper.Books;
+
+namespace Walrus.Keeper.Work;
+
+/// <summary>The work with bytes, which stays in the process that has them: it reads manifests, and stores complete orders.</summary>
+internal sealed class OrderStorer(
+    EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged, LedgerReplica replica, NetworkClock clock)
+{
+    private const int AtOnce = 4;
+
+    // Reads pause during a storage challenge.
+    private static readonly TimeSpan ManifestLimit = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns the last failure; null if there was none. One order's failure does not hold up the others.</summary>
+    public async Task<string?> RunAsync(CancellationToken cancellationToken)
+    {
+        string? failure = null;
+        foreach (Entry entry in book.Orders.Concat<Entry>(book.Endowments))
+        {
+            try
+            {
+                if (entry is { Tree: null, Flaw: null, Collection: { } collection } && blobs.IsCertified(collection))
+                    await ListAsync(entry, collection, cancellationToken);
+                if (entry is OrderEntry { Staged.IsEmpty: false } order)
+                    await StoreAsync(order, cancellationToken);
+            }
+            catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
+            {
+                failure = $"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored: {failed.Message}";
+            }
+        }
+
+        return failure;
+    }
+
+    private async Task ListAsync(Entry entry, BlobId collection, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(ManifestLimit, clock.Underlying);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            entry.List(await blobs.ListAsync(collection, either.Token));
+        }
+        catch (InvalidManifestException invalid)
+        {
+            entry.Decline(invalid.Message);
+        }
+    }
+
+    private async Task StoreAsync(OrderEntry order, CancellationToken cancellationToken)
+    {
+        await replica.RequireCaughtUpAsync(cancellationToken);
+        await order.Turn.WaitAsync(cancellationToken);
+        try
+        {
+            if (watch is not { Failure: null, View: { } view })
+                return;
+            Market market = planner.ReadMarket(view);
+            (OrderReport report, Job? job) = planner.Plan(order, market);
+            // A price or a deadline that fails now may pass later, so those orders keep their uploads.
+            if (order.Flaw is not null || report.Progress is OrderProgress.Settled or OrderProgress.Expired || job?.Unstored is [])
+                staged.Delete(order);
+            else if (job is not null && market.Obstacle is null && job.Cost <= market.Funds)
+                await StoreAllAsync(order, job, cancellationToken);
+        }
+        finally
+        {
+            order.Turn.Release();
+        }
+    }
+
+    private Task StoreAllAsync(OrderEntry order, Job job, CancellationToken cancellationToken) => Parallel.ForEachAsync(
+        job.Unstored, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken }, async (blob, stop) =>
+        {
+            using SafeFileHandle file = StagedBlobs.Open(order, blob);
+            await blobs.StoreAsync(new FileBlobSource(file), order.Id, job.End, stop);
+        });
+}

@@ -1,0 +1,105 @@
+using Walrus.Evm.Contracts;
+using Walrus.Gateway;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Keeper.Books;
+using Walrus.Ledger.Objects;
+
+namespace Walrus.Keeper.Work;
+
+/// <summary>Work that is paid for.</summary>
+/// <param name="End">The epoch until which all blobs must last.</param>
+/// <param name="Unstored">The blobs that have no shared copy yet.</param>
+/// <param name="Cost">FROST that are left to spend.</param>
+/// <param name="Budget">The most wei that being paid may cost.</param>
+internal sealed record Job(Epoch End, BlobId[] Unstored, BigInteger Cost, BigInteger Budget);
+
+/// <summary>
+/// Decides what an order or an endowment needs next, from the chain and the ledger alone. So the same decision starts new work and
+/// resumes that of a killed process. What is spent no longer counts, so work that has begun is finished.
+/// </summary>
+internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs)
+{
+    public Market ReadMarket(ChainView view) =>
+        replica.Read(machine => Market.Of(machine, view, clock.GetUnixMilliseconds() / 1000, gateway.Account.Address));
+
+    /// <summary>There is a job only while the order is being stored.</summary>
+    public (OrderReport Report, Job? Job) Plan(OrderEntry order, Market market)
+    {
+        Order terms = order.Terms;
+        if (order.IsClosed || order.State == OrderState.Settled)
+            return Without(OrderProgress.Settled);
+        if (order.State == OrderState.Refunded || market.Chain.Time > terms.Deadline)
+            return Without(OrderProgress.Expired);
+        if (FindFlaw(order, terms.Root, terms.Token, market) is { } flaw)
+            return Without(OrderProgress.Declined, flaw);
+        if (market.EndFor(terms.Until) is not { } end)
+            return Without(OrderProgress.Declined, "its date is further ahead than the network can prove");
+
+        SharedBlob[] copies = blobs.FindCopies(order.Blobs);
+        BlobId[] unstored = [.. order.Blobs.Except(copies.Select(static copy => copy.Blob.BlobId))];
+        ulong size = unstored.Aggregate(0UL, (sum, blob) => sum + market.SizeOf(order.Staged.GetValueOrDefault(blob)));
+        ulong stored = copies.Aggregate(0UL, (sum, copy) => sum + market.SizeOf((long)copy.Blob.Size));
+        if (size + stored > terms.Size)
+            return Without(OrderProgress.Declined, TooSmall(terms.Size, size + stored));
+
+        BigInteger cost = market.CostOfExtending(copies, end)
+            + (unstored.Length == 0 ? 0 : market.CostOfStoring(terms.Size - stored, unstored.Length, end.Value - market.Epoch.Value));
+        TokenPrice price = settings.Prices.Find(terms.Token)!;
+        if (price.Of(cost, market.GasCost) is var least && terms.Amount < least)
+            return Without(OrderProgress.Declined, $"it pays {terms.Amount}, but storage and gas cost {least}");
+        if ((unstored.Length > 0 || cost > 0) && terms.Deadline < market.Chain.Time + market.Margin)
+            return Without(OrderProgress.Declined, $"less than {market.Margin} s are left until its deadline");
+
+        BlobId[] missing = order.Tree is null ? [.. order.Blobs] : [.. unstored.Where(blob => !order.Staged.ContainsKey(blob))];
+        return missing.Length > 0
+            ? (new OrderReport(order.Id, terms, OrderProgress.AwaitingUpload, missing), null)
+            : (new OrderReport(order.Id, terms, OrderProgress.Storing, []), new Job(end, unstored, cost, price.ToWei(terms.Amount)));
+
+        (OrderReport, Job?) Without(OrderProgress progress, string? reason = null) => (new(order.Id, terms, progress, [], reason), null);
+    }
+
+    /// <summary>There is a job when the paid time runs out within a quarter of the longest lifetime, and more time pays.</summary>
+    public (EndowmentReport Report, Job? Job) Plan(EndowmentEntry entry, Endowment terms, Market market)
+    {
+        SharedBlob[] copies = blobs.FindCopies(entry.Blobs);
+        Epoch? stored = entry.Tree?.Blobs.Length == copies.Length ? copies.Min(static copy => copy.Blob.End) : null;
+        EndowmentReport report = new(entry.Id, terms, stored, FindFlaw(entry, terms.Root, terms.Token, market) ?? FindRisk(terms, market));
+        if (report.Obstacle is not null || stored is not { } present)
+            return (report with { Obstacle = report.Obstacle ?? "not all of its blobs are stored; an order stores them" }, null);
+        if (terms.PaidUntil > market.Now + market.SecondsOf(market.Keeping.Window))
+            return (report, null);
+
+        uint epochs = Math.Min(market.Keeping.MaxEpochsAhead - 1, market.EpochsIn(terms.FundedUntil(market.Now) - market.Now));
+        TokenPrice price = settings.Prices.Find(terms.Token)!;
+        Epoch funded = market.Epoch.Plus(epochs + 1);
+        // If more storage does not pay, a claim for what is already there may.
+        foreach (Epoch end in (Epoch[])[funded > present ? funded : present, present])
+        {
+            BigInteger cost = market.CostOfExtending(copies, end), pay = terms.PayFor(market.SafeDate(end), market.Now);
+            // Without a new epoch to show, claims would follow each other for the seconds in between.
+            bool isNew = market.SafeDate(end) >= Math.Max(terms.PaidUntil, market.Now) + market.SecondsOf(1) / 2;
+            if (isNew && pay > 0 && pay >= price.Of(cost, market.GasCost))
+                return (report, new Job(end, [], cost, price.ToWei(pay)));
+        }
+
+        return (report with { Obstacle = "it does not pay for more storage and the gas" }, null);
+    }
+
+    public static string TooSmall(ulong declared, ulong actual) => $"it declares {declared} encoded bytes, but has at least {actual}";
+
+    private string? FindFlaw(Entry entry, Bytes32 root, Evm.Abi.EvmAddress token, Market market) =>
+        entry.Flaw
+        ?? (settings.Prices.Find(token) is null ? $"the keeper does not accept the token {token.ToTokenName()}"
+        : entry.Tree is { } tree && tree.Root != root ? "its root is not that of its contents"
+        : market.Chain.Client.IsFrozen ? "the light client is frozen"
+        : blobs.FindRefused(entry.Blobs) is { } refused ? $"the blob {refused} is blocked or invalid"
+        : null);
+
+    /// <summary>Its owner must not be able to send the pay elsewhere after the keeper has bought the storage.</summary>
+    private string? FindRisk(Endowment terms, Market market) =>
+        terms.KeeperAt(market.Now) != settings.Key.Address ? "this keeper has not taken over yet, or has been replaced"
+        : terms.KeeperAt(market.Now + market.Margin) != settings.Key.Address ? "another keeper is about to take over"
+        : terms.Notice < market.Margin ? $"its notice period is under {market.Margin} s"
+        : null;
+}

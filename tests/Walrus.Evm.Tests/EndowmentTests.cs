@@ -1,0 +1,72 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Gateway;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Evm.Tests;
+
+[Suite(Suite.Contracts)]
+public sealed class EndowmentTests
+{
+    [Fact]
+    public async Task An_endowment_alone_keeps_a_blob_for_120_epochs_and_two_changes_of_the_committee()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync();
+        byte[] kept = [1], cheap = [2], risky = [3], brief = [4];
+        Endowment terms = await EndowAsync(rig, kept, static terms => terms);
+        await EndowAsync(rig, cheap, static terms => terms with { RatePerDay = 1000 });
+        await EndowAsync(rig, risky, static terms => terms with { Notice = 0 });
+        await EndowAsync(rig, brief, static terms => terms with { Balance = 30 * terms.RatePerDay });
+        LightClientContract client = await rig.Escrow.GetLightClientAsync(default);
+        HashSet<Bytes32> committees = [(await client.GetCommitteesAsync(default)).Current];
+
+        for (int part = 0; part < 2; part++)
+        {
+            await StakeAsync(rig, part);
+            await rig.AdvanceAsync(60);
+            committees.Add((await client.GetCommitteesAsync(default)).Current);
+            Assert.Equal([true, false, false, part == 0], await Task.WhenAll(new[] { kept, cheap, risky, brief }.Select(IsStoredAsync)));
+        }
+
+        Assert.Equal(3, committees.Count);
+        Assert.Equal("live", (await rig.RunAsync("status")).GetProperty("state").GetString());
+        Endowment left = (await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!;
+        Assert.True(left.PaidUntil > (await rig.Chain.GetNextBlockAsync(default)).Time);
+        Assert.InRange((terms.Balance - left.Balance) / terms.RatePerDay, 120 - 52, 121);
+
+        async Task<bool> IsStoredAsync(byte[] blob) => (await rig.Http.GetAsync($"/v1/blobs/{KeeperRig.IdOf(blob)}")).IsSuccessStatusCode;
+    }
+
+    [Fact]
+    public async Task An_idle_client_stays_alive_with_three_refreshes_in_each_period()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
+        await rig.AdvanceAsync(11);
+        Assert.Equal("live", (await rig.RunAsync("status")).GetProperty("state").GetString());
+        Assert.InRange(await rig.CountTransactionsAsync(), 4UL, 6UL);
+    }
+
+    /// <summary>Orders a blob, and endows it for 200 days from the end of the order.</summary>
+    internal static async Task<Endowment> EndowAsync(KeeperRig rig, byte[] blob, Func<Endowment, Endowment> change)
+    {
+        Order order = await rig.StoreAsync(blob);
+        await rig.UntilAsync(order, "settled");
+        KeeperQuoteBody quote = await rig.QuoteAsync(blob);
+        var rate = BigInteger.Parse(quote.RatePerDay, CultureInfo.InvariantCulture);
+        Endowment terms = change(new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, rate, quote.Notice, order.Until, 200 * rate));
+        await rig.SendAsync(rig.Escrow.Endow(terms, KeeperRig.ContentsOf(blob)));
+        return terms;
+    }
+
+    private static Task<TransactionEffects> StakeAsync(KeeperRig rig, int member)
+    {
+        IServiceProvider services = rig.Server!.Services;
+        (ObjectId node, ulong stake) = services.GetRequiredService<LedgerReplica>()
+            .Read(machine => machine.CurrentCommittee.Members[member].Node is var id ? (id, machine.StakeOf(id)) : default);
+        return services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<GatewayOptions>().Development!)
+            .SubmitAsync(new TransactionBuilder().Add(new StakeWal(node, stake)));
+    }
+}

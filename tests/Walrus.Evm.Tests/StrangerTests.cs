@@ -1,0 +1,37 @@
+using System.Net;
+
+namespace Walrus.Evm.Tests;
+
+public sealed class StrangerTests
+{
+    [Fact]
+    public async Task The_keeper_spends_nothing_on_orders_that_do_not_pay()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync();
+        byte[] small = [1], other = [2], large = new byte[1 << 20];
+        (byte[] Blob, Func<Order, Order> Change, string Reason)[] cases =
+        [
+            (small, static order => order with { Amount = order.Amount / 10 }, "storage and gas cost"),
+            (small, static order => order with { Root = default }, "its root"),
+            (small, static order => order with { Until = order.Until + (30 * Endowment.Day) }, "further ahead"),
+            (small, static order => order with { Deadline = order.Deadline - (6 * 3600) + 300 }, "until its deadline"),
+            (large, static order => order with { Size = 1 << 20 }, "it declares"),
+        ];
+        foreach ((byte[] blob, Func<Order, Order> change, string reason) in cases)
+        {
+            Order order = await rig.OrderAsync([blob], change);
+            await rig.UploadAsync(order, blob);
+            await rig.UntilAsync(order, "declined");
+            Assert.Contains(reason, (await rig.FindAsync(order))!.Reason, StringComparison.Ordinal);
+        }
+
+        Order half = await rig.OrderAsync([small, other]);
+        Assert.Equal(HttpStatusCode.OK, (await rig.UploadAsync(half, small)).StatusCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await rig.UploadAsync(half, [3])).StatusCode);
+
+        // The rounds that settle this one have seen all the others.
+        await rig.UntilAsync(await rig.StoreAsync([4]), "settled");
+        Assert.Equal([KeeperRig.IdOf(other)], (await rig.FindAsync(half))!.Missing);
+        Assert.Equal((1, 1UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));
+    }
+}
