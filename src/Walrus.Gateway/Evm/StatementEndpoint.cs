@@ -7,6 +7,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.LedgerApi;
+using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
