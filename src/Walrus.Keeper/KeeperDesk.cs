@@ -32,7 +32,8 @@ internal sealed class KeeperDesk(
         Deployment deployment = Market.Chain.Deployment;
         return new KeeperBody(
             deployment.ChainId, $"{settings.Key.Address}", $"{deployment.LightClient.Address}", $"{settings.Escrow}", settings.FirstBlock,
-            [.. settings.Prices.Tokens.Select(static price => new KeeperTokenBody($"{price.Token}", Text(price.PerWal), Text(price.PerCoin)))]);
+            [.. settings.Prices.Tokens.Select(static price =>
+                new KeeperTokenBody($"{price.Token}", Text(price.PerWal), Text(price.PerCoin)))]);
     }
 
     public KeeperQuoteBody Quote(long[] sizes, string? token, ulong? seconds)

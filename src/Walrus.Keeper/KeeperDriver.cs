@@ -76,7 +76,8 @@ internal sealed class KeeperDriver(
         try
         {
             ChainView view = await watch.ReadAsync(cancellationToken);
-            return await grains.GetGrain<IKeeperGrain>($"{view.Deployment.ChainId}/{settings.Key.Address}").ActAsync().WaitAsync(cancellationToken);
+            return await grains.GetGrain<IKeeperGrain>($"{view.Deployment.ChainId}/{settings.Key.Address}")
+                .ActAsync().WaitAsync(cancellationToken);
         }
         catch (ChainException)
         {

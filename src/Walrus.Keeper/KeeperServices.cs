@@ -15,7 +15,8 @@ internal static class KeeperServices
     public static void AddKeeper(this IServiceCollection services, KeeperParts parts)
     {
         services.TryAddSingleton(static provider => StoreResources.Create(provider, provider.GetRequiredService<GatewayOptions>()));
-        services.AddSingleton(parts).AddSingleton(parts.Settings).AddSingleton(_ => new Chain(parts.Settings.Chain, parts.Settings.Timeout));
+        services.AddSingleton(parts).AddSingleton(parts.Settings);
+        services.AddSingleton(_ => new Chain(parts.Settings.Chain, parts.Settings.Timeout));
         services.AddSingleton<BookFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowBook>().AddSingleton<KeeperBlobs>();
         services.AddSingleton<ChainWatch>().AddSingleton<Planner>().AddSingleton<OrderStorer>().AddSingleton<LightClientUpkeep>();
         services.AddSingleton<KeeperHealth>().AddSingleton<KeeperMetrics>().AddSingleton<IKeeperDesk, KeeperDesk>();

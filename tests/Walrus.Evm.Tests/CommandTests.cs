@@ -60,7 +60,8 @@ public sealed class CommandTests
         Assert.Contains("is not the StorageEscrow", (await rig.TryAsync("status", "--escrow", client)).Error, StringComparison.Ordinal);
         CommandRun foreign = await HostedCommand.RunAsync("evm", "status", "--chain", $"{rig.Anvil.Url}", "--url", url);
         Assert.Contains("is for network", foreign.Error, StringComparison.Ordinal);
-        CommandRun deploy = await HostedCommand.RunAsync("evm", "deploy", "--chain", $"{old.Url}", "--url", url, "--key", rig.PathOf("user.key"));
+        CommandRun deploy =
+            await HostedCommand.RunAsync("evm", "deploy", "--chain", $"{old.Url}", "--url", url, "--key", rig.PathOf("user.key"));
         Assert.Contains("lacks the precompiles for BLS12-381", deploy.Error, StringComparison.Ordinal);
     }
 

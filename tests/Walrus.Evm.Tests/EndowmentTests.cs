@@ -56,7 +56,8 @@ public sealed class EndowmentTests
         await rig.UntilAsync(order, "settled");
         KeeperQuoteBody quote = await rig.QuoteAsync(blob);
         var rate = BigInteger.Parse(quote.RatePerDay, CultureInfo.InvariantCulture);
-        Endowment terms = change(new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, rate, quote.Notice, order.Until, 200 * rate));
+        Endowment terms = change(
+            new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, rate, quote.Notice, order.Until, 200 * rate));
         await rig.SendAsync(rig.Escrow.Endow(terms, KeeperRig.ContentsOf(blob)));
         return terms;
     }

@@ -56,6 +56,7 @@ internal sealed class KeeperRig : IAsyncDisposable
         KeeperRig rig = new(await AnvilChain.StartAsync(slots));
         try
         {
+            await rig.Proxy.StartAsync();
             rig.Server = await HostedServer.StartAsync(rig.Arguments(more), environment: null);
             await Until("there is a checkpoint", async () => (await rig.Http.GetAsync("/v1/ledger/checkpoint")).IsSuccessStatusCode);
             Assert.Equal($"{EscrowAddress}", (await rig.RunAsync("deploy", "--trusting-period", period)).GetProperty("escrow").GetString());
@@ -69,7 +70,8 @@ internal sealed class KeeperRig : IAsyncDisposable
         }
     }
 
-    public static BlobId IdOf(byte[] blob) => new BlobEncoder(new RedStuffParameters(Shards)).ComputeMetadata(new MemoryBlobSource(blob)).BlobId;
+    public static BlobId IdOf(byte[] blob) =>
+        new BlobEncoder(new RedStuffParameters(Shards)).ComputeMetadata(new MemoryBlobSource(blob)).BlobId;
 
     public static byte[] ContentsOf(params byte[][] blobs) => new RootContents([.. blobs.Select(IdOf)], IsCollection: false).ToBytes();
 

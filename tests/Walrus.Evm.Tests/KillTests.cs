@@ -41,7 +41,8 @@ public sealed class KillTests
         Assert.Equal(OrderState.Settled, await rig.Escrow.GetStateAsync(order.Id, default));
 
         var rate = BigInteger.Parse(quote.RatePerDay, CultureInfo.InvariantCulture);
-        Endowment terms = new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, rate, quote.Notice, order.Until, 200 * rate);
+        Endowment terms =
+            new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, rate, quote.Notice, order.Until, 200 * rate);
         await rig.SendAsync(rig.Escrow.Endow(terms, KeeperRig.ContentsOf(first, second)));
         await KillAtAsync(rig, "eth_estimateGas", isAfter: false);
         await KillAtAsync(rig, Send, isAfter: true);
@@ -52,7 +53,8 @@ public sealed class KillTests
         Assert.True((await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!.PaidUntil > quote.Until);
         Assert.Equal(
             (3, 2, 3UL),
-            (await rig.CountEventsAsync("BlobRegistered"), await rig.CountEventsAsync("SharedBlobFunded"), await rig.CountTransactionsAsync()));
+            (await rig.CountEventsAsync("BlobRegistered"), await rig.CountEventsAsync("SharedBlobFunded"),
+                await rig.CountTransactionsAsync()));
     }
 
     /// <summary>The chain is out of reach until the process is ready, so that it cannot die before.</summary>

@@ -1,22 +1,25 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Evm.Tests;
 
 /// <summary>Stands between a keeper and its chain, so that a test can see and refuse its requests.</summary>
 internal sealed class RpcProxy : IAsyncDisposable
 {
-    private readonly HttpListener _listener = new();
+    private readonly WebApplication _server;
     private readonly HttpClient _chain;
-    private readonly Task _serving;
 
     public RpcProxy(Uri chain)
     {
         _chain = new HttpClient { BaseAddress = chain };
-        _listener.Prefixes.Add($"http://127.0.0.1:{Port}/");
-        _listener.Start();
-        _serving = ServeAsync();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, Port));
+        _server = builder.Build();
+        _server.Run(AnswerAsync);
     }
 
     public int Port { get; } = FreePorts.Take();
@@ -27,23 +30,17 @@ internal sealed class RpcProxy : IAsyncDisposable
     /// <summary>Runs when the chain has answered, and the keeper does not know it yet.</summary>
     public Func<string, Task> After { get; set; } = static _ => Task.CompletedTask;
 
+    public Task StartAsync() => _server.StartAsync();
+
     public async ValueTask DisposeAsync()
     {
-        _listener.Close();
-        await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _server.DisposeAsync();
         _chain.Dispose();
     }
 
-    private async Task ServeAsync()
+    private async Task AnswerAsync(HttpContext http)
     {
-        while (true)
-            _ = AnswerAsync(await _listener.GetContextAsync());
-    }
-
-    private async Task AnswerAsync(HttpListenerContext http)
-    {
-        using HttpListenerResponse response = http.Response;
-        using StreamReader reader = new(http.Request.InputStream);
+        using StreamReader reader = new(http.Request.Body);
         string text = await reader.ReadToEndAsync();
         var request = JsonElement.Parse(text);
         string method = request.GetProperty("method").GetString()!;
@@ -60,7 +57,7 @@ internal sealed class RpcProxy : IAsyncDisposable
             await After(method);
         }
 
-        response.ContentLength64 = answer.Length;
-        await response.OutputStream.WriteAsync(answer);
+        http.Response.ContentLength = answer.Length;
+        await http.Response.Body.WriteAsync(answer);
     }
 }

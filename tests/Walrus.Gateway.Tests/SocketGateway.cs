@@ -7,6 +7,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Documents;
+using Walrus.Gateway.Evm;
 using Walrus.Gateway.Resuming;
 using Walrus.Gateway.Tests.Documents;
 using Walrus.Gateway.Tests.Publishing;
@@ -42,9 +43,10 @@ internal sealed class SocketGateway : IAsyncDisposable
     /// <param name="change">Options that differ from the network's own gateway.</param>
     /// <param name="look">Sees every request for blobs to the storage nodes; what it returns is answered in the node's place.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>
+    /// <param name="keeper">Answers the keeper's routes.</param>
     public static async Task<SocketGateway> StartAsync(
         WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
-        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null)
+        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperDesk? keeper = null)
     {
         IServiceProvider services = network.Services(0);
         if (change is not null)
@@ -53,6 +55,8 @@ internal sealed class SocketGateway : IAsyncDisposable
             services = new Instead(services, ReaderThatSees(look, network));
         if (find is not null)
             services = new Instead(services, find);
+        if (keeper is not null)
+            services = new Instead(services, keeper);
         GatewayHost gateway = new(services, new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(TestContext.Current.CancellationToken);
         return new SocketGateway(gateway);

@@ -47,7 +47,7 @@ public enum Suite
     /// <summary>Large folders, real web builds, and keeping over many epochs.</summary>
     Publishing,
 
-    /// <summary>The keeper of a local Ethereum chain: killed, cut off, and over many epochs.</summary>
+    /// <summary>Proofs on two EVMs, the keeper under faults, and the NFT sample.</summary>
     Contracts,
 
     /// <summary>Real S3 clients and applications.</summary>

@@ -27,7 +27,8 @@ internal static class DeployCommand
             if (session.Trusted is null)
                 console.Error.WriteLine("Warning: trusting the gateway's genesis. Use --genesis to check against one that you trust.");
             ulong seconds = ChoosePeriod(console, genesis, parsed.SecondsOf(period));
-            return await DeployAsync(session, genesis, new(NetworkId.Of(genesis).Bytes, genesis.EpochDurationMs, seconds, parsed.SecondsOf(age) ?? Hour));
+            LightClientTerms terms = new(NetworkId.Of(genesis).Bytes, genesis.EpochDurationMs, seconds, parsed.SecondsOf(age) ?? Hour);
+            return await DeployAsync(session, genesis, terms);
         });
     }
 
@@ -40,7 +41,7 @@ internal static class DeployCommand
             $"The trusting period is {Words(period)}. A keeper must refresh the light client within it, or it freezes for good. "
             + $"Stake can leave within {Words(leaving)}, and is not slashed.");
         if (period > leaving)
-            console.Error.WriteLine("Warning: the period is longer, so the client may trust the keys of members who have nothing at stake.");
+            console.Error.WriteLine("Warning: the period is longer, so the client may trust members who have nothing at stake.");
         return period;
     }
 

@@ -35,7 +35,7 @@ internal static class EndowCommand
                 : await QuoteAsync(session, blobs, parsed.AddressOf(token) ?? default);
 
             BigInteger amount = (terms.RatePerDay * parsed.SecondsOf(duration)!.Value + Endowment.Day - 1) / Endowment.Day;
-            console.Error.WriteLine($"That costs {EvmSession.Money(amount, terms.Token)}, and comes back only if the light client freezes.");
+            console.Error.WriteLine($"That costs {EvmSession.Money(amount, terms.Token)}, returned only if the light client freezes.");
             ContractCall call = blobs is null
                 ? escrow.Fund(id!.Value, terms.Token, amount)
                 : escrow.Endow(terms with { Balance = amount }, blobs.Contents.ToBytes());
@@ -57,7 +57,8 @@ internal static class EndowCommand
         foreach (ChosenBlob[] some in blobs.Blobs.Chunk(BlobsPerQuery))
         {
             string path = $"/v1/evm/proofs?blobs={string.Join(',', some.Select(static blob => blob.Id))}";
-            stored = Math.Min(stored, (await session.Gateway.Ledger.GetJsonAsync(path, ApiJson.Read<EvmProofBody>, session.Cancellation)).Until);
+            EvmProofBody proof = await session.Gateway.Ledger.GetJsonAsync(path, ApiJson.Read<EvmProofBody>, session.Cancellation);
+            stored = Math.Min(stored, proof.Until);
         }
 
         KeeperQuoteBody quote = await session.Keeper.QuoteAsync(blobs.Sizes, token, seconds: null);

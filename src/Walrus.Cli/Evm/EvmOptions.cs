@@ -28,7 +28,8 @@ internal static class EvmOptions
     { Description = description, HelpName = "ID" }.Accept(static text => Hex.FindWord(text) is not null, "0x and 64 hexadecimal digits");
 
     public static Option<string> Number(string name, string description) => new Option<string>(name)
-    { Description = description, HelpName = "N" }.Accept(static text => text.Length is > 0 and < 70 && text.All(char.IsAsciiDigit), "digits");
+    { Description = description, HelpName = "N" }.Accept(
+        static text => text.Length is > 0 and < 70 && text.All(char.IsAsciiDigit), "digits");
 
     public static Option<string> Duration(string name, string description) => new Option<string>(name)
     { Description = description, HelpName = "DURATION" }.Accept(
@@ -45,11 +46,12 @@ internal static class EvmOptions
         parsed.GetValue(option) is { } text && Quantity.TryParseDuration(text, out TimeSpan time) ? (ulong)time.TotalSeconds : null;
 
     /// <summary>Gives a command --chain, --genesis, --url and, if it signs, --key and --max-gas-price.</summary>
-    public static Command OnChain(this Command command, CommandConsole console, bool signs, Func<EvmSession, ParseResult, Task<IReport>> work)
+    public static Command OnChain(
+        this Command command, CommandConsole console, bool signs, Func<EvmSession, ParseResult, Task<IReport>> work)
     {
         // Its value is checked later, because an error of the parser would show the provider's key.
         Option<string> chain = new("--chain") { Description = "URL of the chain's RPC server.", HelpName = "URL", Required = true };
-        Option<string> key = new("--key") { Description = "File with the private key that pays, in hex.", HelpName = "FILE", Required = true };
+        Option<string> key = new("--key") { Description = "File with the paying key, in hex.", HelpName = "FILE", Required = true };
         Option<string> genesis = new("--genesis") { Description = "The genesis to trust, instead of the gateway's.", HelpName = "FILE" };
         Option<string> maxGas = NumberOption.Create(
             "--max-gas-price", "GWEI", $"The most to offer for a unit of gas; {SenderOptions.DefaultMaxGwei} if not given.", 1, 1_000_000);
@@ -59,7 +61,8 @@ internal static class EvmOptions
         {
             using Chain connection = new(
                 NetworkOptions.Find(parsed.GetValue(chain)!)
-                ?? throw new CommandFailedException($"--chain must be {NetworkOptions.UrlForm}.", "Name the chain's RPC server."), RequestLimit);
+                ?? throw new CommandFailedException($"--chain must be {NetworkOptions.UrlForm}.", "Name the chain's RPC server."),
+                RequestLimit);
             long gwei = signs ? parsed.Number(maxGas, SenderOptions.DefaultMaxGwei) : 0;
             return await work(
                 new EvmSession(connection, gateway, console, cancellationToken)

@@ -23,7 +23,7 @@ internal static class OrderCommand
         Option<string> duration = EvmOptions.Duration("--for", "How long to store them; as long as can be proven if not given.");
         Option<string> limit = EvmOptions.Number("--max-amount", "Refuse a price above so many of the token's smallest units.");
         Option<string> resume = EvmOptions.OrderId("--resume", "Continue this order, which is paid already.");
-        Command command = new("order", "Pays the gateway's keeper to store blobs. It needs no WAL.") { token, duration, limit, resume, yes };
+        Command command = new("order", "Pays the gateway's keeper to store blobs.") { token, duration, limit, resume, yes };
         BlobChoice choice = new(command);
         return command.OnChain(console, signs: true, async (session, parsed) =>
         {
@@ -57,15 +57,18 @@ internal static class OrderCommand
         KeeperQuoteBody quote = await session.Keeper.QuoteAsync(blobs.Sizes, token, seconds);
         var amount = BigInteger.Parse(quote.Amount, CultureInfo.InvariantCulture);
         session.Console.Error.WriteLine(
-            $"Storing {HumanText.Count(blobs.Blobs.Length, "blob")} until {EvmSession.Date(quote.Until)} costs {EvmSession.Money(amount, token)}.");
-        return new Order(session.Account, EvmAddress.Parse(quote.Keeper), token, amount, blobs.Root, quote.Size, quote.Until, quote.Deadline);
+            $"Storing {HumanText.Count(blobs.Blobs.Length, "blob")} until {EvmSession.Date(quote.Until)} "
+            + $"costs {EvmSession.Money(amount, token)}.");
+        return new Order(
+            session.Account, EvmAddress.Parse(quote.Keeper), token, amount, blobs.Root, quote.Size, quote.Until, quote.Deadline);
     }
 
     /// <summary>Only the chain can say that the order is settled.</summary>
     private static async Task CompleteAsync(EvmSession session, WalrusClient walrus, EscrowContract escrow, Order order, ChosenBlobs blobs)
     {
         string id = Hex.Of(order.Id);
-        string next = $"Continue with --resume {id}. After {EvmSession.Date(order.Deadline)}, `walrus evm refund --order {id}` returns the money.";
+        string next = $"Continue with --resume {id}. "
+            + $"After {EvmSession.Date(order.Deadline)}, `walrus evm refund --order {id}` returns the money.";
         session.Console.Error.WriteLine($"Order {id} is paid. The keeper starts when its block is final.");
         try
         {

@@ -58,6 +58,8 @@ internal readonly struct AbiValue
     public static Bytes32 WordOf(BigInteger number)
     {
         byte[] digits = number.ToByteArray(isUnsigned: true, isBigEndian: true);
-        return digits.Length <= WordLength ? new Bytes32([.. new byte[WordLength - digits.Length], .. digits]) : throw new OverflowException();
+        return digits.Length <= WordLength
+            ? new Bytes32([.. new byte[WordLength - digits.Length], .. digits])
+            : throw new OverflowException();
     }
 }

@@ -64,13 +64,14 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
         "eth_getTransactionReceipt", new JsonArray(Hex.Of(hash)),
         static json => json.ValueKind == JsonValueKind.Null ? null : ReadReceipt(json), cancellationToken);
 
-    /// <summary>The events of a range of blocks, both ends included. For each position, <paramref name="topics"/> has the choices.</summary>
+    /// <summary>The events of a range of blocks, both ends included. Each position of the topics has its choices.</summary>
     public Task<ChainLog[]> GetLogsAsync(EvmAddress contract, Bytes32[][] topics, ulong from, ulong to, CancellationToken cancellationToken)
     {
         JsonObject filter = new()
         {
             ["address"] = contract.ToString(),
-            ["topics"] = new JsonArray([.. topics.Select(static any => new JsonArray([.. any.Select(static one => (JsonNode)Hex.Of(one))]))]),
+            ["topics"] =
+                new JsonArray([.. topics.Select(static any => new JsonArray([.. any.Select(static one => (JsonNode)Hex.Of(one))]))]),
             ["fromBlock"] = Hex.OfNumber(from),
             ["toBlock"] = Hex.OfNumber(to),
         };
@@ -97,7 +98,8 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
 
     private static Bytes32 ReadWord(JsonElement json) => Hex.ToWord(json.GetString());
 
-    private static string? FindText(JsonElement json, string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
+    private static string? FindText(JsonElement json, string name) =>
+        json.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 
     private static ChainBlock ReadBlock(JsonElement json) => new(
         (ulong)Hex.ToNumber(FindText(json, "number") ?? "0x0"), Hex.FindWord(FindText(json, "hash")) ?? default,

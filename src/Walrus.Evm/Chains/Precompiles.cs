@@ -20,7 +20,8 @@ internal static class Precompiles
         List<string> missing = [];
         foreach ((string name, int address, int input, int output) in Needed)
         {
-            byte[] answer = await chain.CallAsync(new EvmAddress(AbiValue.WordOf(address)), new byte[input], Chain.Latest, cancellationToken);
+            byte[] answer =
+                await chain.CallAsync(new EvmAddress(AbiValue.WordOf(address)), new byte[input], Chain.Latest, cancellationToken);
             if (answer.Length != output)
                 missing.Add(name);
         }

@@ -8,7 +8,7 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Chains;
 
-/// <summary>JSON-RPC over HTTP, with a deadline for each request. Providers put their API keys into the URL, so only its host is shown.</summary>
+/// <summary>JSON-RPC over HTTP, with deadlines. Providers put their API keys into the URL, so only its host is shown.</summary>
 internal sealed class RpcClient : IDisposable
 {
     private const int MaxAnswerBytes = 32 << 20, MaxMessageLength = 300;
@@ -39,7 +39,7 @@ internal sealed class RpcClient : IDisposable
     public async Task<T> AskAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         JsonObject request = new() { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = parameters };
-        (int status, byte[] body) = await PostAsync(request.ToJsonString(), cancellationToken);
+        (int status, byte[] body) = await PostAsync(request.ToJsonString(), method != "eth_sendRawTransaction", cancellationToken);
         try
         {
             using var answer = JsonDocument.Parse(body);
@@ -56,13 +56,18 @@ internal sealed class RpcClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<(int Status, byte[] Body)> PostAsync(string json, CancellationToken cancellationToken)
+    private async Task<(int Status, byte[] Body)> PostAsync(string json, bool mayRepeat, CancellationToken cancellationToken)
     {
         try
         {
             using StringContent content = new(json, new MediaTypeHeaderValue("application/json"));
             using HttpResponseMessage response = await _http.PostAsync(_url, content, cancellationToken);
             return ((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellationToken));
+        }
+        catch (HttpRequestException broken) when (mayRepeat && broken.InnerException is IOException)
+        {
+            // A server may close an idle connection just as it is used again.
+            return await PostAsync(json, mayRepeat: false, cancellationToken);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
@@ -78,8 +83,11 @@ internal sealed class RpcClient : IDisposable
         string text = (error.GetProperty("message").GetString() ?? "").TrimEnd('.');
         if (_url.PathAndQuery.Length > 1)
             text = text.Replace(_url.PathAndQuery[1..], "…", StringComparison.Ordinal);
-        string? data = error.TryGetProperty("data", out JsonElement found) && found.ValueKind == JsonValueKind.String ? found.GetString() : null;
-        byte[]? revert = !text.Contains("revert", StringComparison.OrdinalIgnoreCase) ? null : data is ['0', 'x', ..] ? Hex.ToBytes(data) : [];
-        return new RpcException($"The chain at {Name} refused {method}: {text[..Math.Min(text.Length, MaxMessageLength)].Visible()}.", revert);
+        string? data =
+            error.TryGetProperty("data", out JsonElement found) && found.ValueKind == JsonValueKind.String ? found.GetString() : null;
+        byte[]? revert =
+            !text.Contains("revert", StringComparison.OrdinalIgnoreCase) ? null : data is ['0', 'x', ..] ? Hex.ToBytes(data) : [];
+        return new RpcException(
+            $"The chain at {Name} refused {method}: {text[..Math.Min(text.Length, MaxMessageLength)].Visible()}.", revert);
     }
 }

@@ -17,7 +17,8 @@ internal sealed record Deployment(ulong ChainId, EscrowContract Escrow, LightCli
 
         LightClientTerms terms = await client.GetTermsAsync(cancellationToken);
         if (terms.Network != NetworkId.Of(genesis).Bytes)
-            throw new ChainException($"The light client {client.Address} is for network {Hex.Of(terms.Network)}, not {NetworkId.Of(genesis)}.");
+            throw new ChainException(
+                $"The light client {client.Address} is for network {Hex.Of(terms.Network)}, not {NetworkId.Of(genesis)}.");
         uint shards = await client.GetShardsAsync(cancellationToken);
         if (terms.EpochDurationMs != genesis.EpochDurationMs || shards != genesis.Shards)
             throw new ChainException(
@@ -26,7 +27,8 @@ internal sealed record Deployment(ulong ChainId, EscrowContract Escrow, LightCli
         return new Deployment(await chain.GetIdAsync(cancellationToken), escrow, client, terms);
     }
 
-    private static async Task RequireCodeAsync(Chain chain, EvmAddress address, CompiledContract expected, CancellationToken cancellationToken)
+    private static async Task RequireCodeAsync(
+        Chain chain, EvmAddress address, CompiledContract expected, CancellationToken cancellationToken)
     {
         byte[] code = await chain.GetCodeAsync(address, cancellationToken);
         if (code.Length == 0)

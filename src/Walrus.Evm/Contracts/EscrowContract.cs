@@ -75,7 +75,8 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
     private static ContractCall Paying(EvmAddress token, BigInteger amount, ContractCall call) =>
         token.IsZero ? call with { Value = amount } : call;
 
-    private ContractCall Call(string name, string types, AbiValue[] arguments) => new(name, address, AbiValue.Call($"{name}({types})", arguments));
+    private ContractCall Call(string name, string types, AbiValue[] arguments) =>
+        new(name, address, AbiValue.Call($"{name}({types})", arguments));
 
     private async Task<AbiReader> ReadAsync(byte[] data, string block, CancellationToken cancellationToken) =>
         new(await chain.CallAsync(address, data, block, cancellationToken));

@@ -27,7 +27,8 @@ internal sealed record Order(
     {
         AbiReader words = new(data);
         return (
-            new Order(words.Address(), words.Address(), words.Address(), words.Number(), words.Word(), words.U64(), words.U64(), words.U64()),
+            new Order(
+                words.Address(), words.Address(), words.Address(), words.Number(), words.Word(), words.U64(), words.U64(), words.U64()),
             words.Bytes());
     }
 

@@ -52,7 +52,8 @@ internal sealed class EvmKey
     /// <summary>Signs a transaction of type 2 (EIP-1559), which only this chain accepts.</summary>
     public byte[] Sign(ulong chainId, ulong nonce, ContractCall call, ulong gas, GasBid bid)
     {
-        Transaction1559 transaction = new(chainId, nonce, bid.Tip, bid.MaxFee, gas, call.To?.ToString(), call.Value, Hex.Of(call.Data), null);
+        Transaction1559 transaction =
+            new(chainId, nonce, bid.Tip, bid.MaxFee, gas, call.To?.ToString(), call.Value, Hex.Of(call.Data), null);
         new Transaction1559Signer().SignTransaction(_key, transaction);
         return transaction.GetRLPEncoded();
     }

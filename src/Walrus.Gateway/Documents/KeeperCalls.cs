@@ -20,7 +20,7 @@ internal static class KeeperCalls
     [
         new("GET", "/v1/evm/keeper", "getKeeper", "Ask for the keeper's chain, contracts and prices")
         {
-            Answers = [new(200, "The keeper.", Content.Json("Keeper")), .. Refusals],
+            Answers = [new(200, "The keeper.", Content.Json("Keeper")), .. Refusals[1..]],
         },
         new("GET", "/v1/evm/quote", "getKeeperQuote", "Ask for terms that the keeper takes now")
         {
@@ -32,7 +32,11 @@ internal static class KeeperCalls
             ],
             Answers = [new(200, "The terms.", Content.Json("KeeperQuote")), .. Refusals],
         },
-        new("GET", "/v1/evm/orders/{id}", "getKeeperOrder", "Ask how far an order is") { Parameters = [Id], Answers = [Progress, .. Refusals] },
+        new("GET", "/v1/evm/orders/{id}", "getKeeperOrder", "Ask how far an order is")
+        {
+            Parameters = [Id],
+            Answers = [Progress, .. Refusals],
+        },
     ];
 
     public static ImmutableArray<Operation> All { get; } =

@@ -10,7 +10,8 @@ internal static class KeeperOptions
     /// <summary>Null if no keeper is asked for.</summary>
     public static KeeperSettings? Read(IConfiguration configuration, ServerRoles roles)
     {
-        var given = (OptionTable.EvmChain.From(configuration), OptionTable.EvmEscrow.From(configuration), OptionTable.EvmKey.From(configuration));
+        var given = (
+            OptionTable.EvmChain.From(configuration), OptionTable.EvmEscrow.From(configuration), OptionTable.EvmKey.From(configuration));
         PriceList? prices = OptionTable.EvmTokens.From(configuration);
         if (given is (null, null, null) && prices is null)
             return null;
@@ -23,7 +24,8 @@ internal static class KeeperOptions
             FirstBlock = OptionTable.EvmFirstBlock.From(configuration),
             Period = OptionTable.EvmPoll.From(configuration),
             Timeout = OptionTable.EvmTimeout.From(configuration),
-            Sending = new SenderOptions(OptionTable.EvmMaxFee.From(configuration) * GasBid.Gwei, OptionTable.EvmPatience.From(configuration)),
+            Sending = new SenderOptions(
+                OptionTable.EvmMaxFee.From(configuration) * GasBid.Gwei, OptionTable.EvmPatience.From(configuration)),
         };
     }
 

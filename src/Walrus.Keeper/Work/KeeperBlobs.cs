@@ -78,7 +78,8 @@ internal sealed class KeeperBlobs(
             }
 
             PaymentFence fence = new(batch[0].Blob.BlobId, position);
-            await submitters.For(gateway.Account).SubmitOnceAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }));
+            await submitters.For(gateway.Account)
+                .SubmitOnceAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }));
         }
     }
 }

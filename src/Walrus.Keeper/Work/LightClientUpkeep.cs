@@ -44,7 +44,8 @@ internal sealed class LightClientUpkeep(LedgerReplica replica, CheckpointKeeper 
         return client.Refresh(checkpoint, await GetRosterAsync(head.Epoch, cancellationToken));
     }
 
-    private static bool IsAhead(BlockHeader header, ChainView view) => header.TimestampMs / 1000 > view.Time + LightClientContract.MaxClockLead;
+    private static bool IsAhead(BlockHeader header, ChainView view) =>
+        header.TimestampMs / 1000 > view.Time + LightClientContract.MaxClockLead;
 
     private async Task<CommitteeHandover> GetHandoverAsync(Epoch epoch, CancellationToken cancellationToken) =>
         await checkpoints.WaitForHandoverAsync(epoch, HandoverLimit, cancellationToken)

@@ -57,6 +57,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await EndEpochAsync();
         await ReadLedgerAsync(blob);
         await SubmitAsync();
+        await AskKeeperAsync();
         await PayAsync([.. reads, .. files], $"{blob.BlobId}");
         await _client.ReadAsync(200, "/v1/tip-config");
         await _client.ReadAsync(200, "/v1/api");
