@@ -80,6 +80,6 @@ internal sealed class SocketGateway : IAsyncDisposable
     /// <summary>The services of a network, one of which is another.</summary>
     private sealed class Instead(IServiceProvider services, object other) : IServiceProvider
     {
-        public object? GetService(Type serviceType) => serviceType == other.GetType() ? other : services.GetService(serviceType);
+        public object? GetService(Type serviceType) => serviceType.IsInstanceOfType(other) ? other : services.GetService(serviceType);
     }
 }
