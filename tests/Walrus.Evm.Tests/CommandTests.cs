@@ -39,7 +39,7 @@ public sealed class CommandTests
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(rig.PathOf("site")).FullName, "index.html"), "hello");
         CommandRun published = await HostedCommand.RunAsync("publish", rig.PathOf("site"), "--url", $"{rig.Http.BaseAddress}", "--json");
-        string id = JsonElement.Parse(published.Out).GetProperty("id").GetString()!;
+        string id = JsonElement.Parse(published.Out).GetProperty("collectionId").GetString()!;
 
         JsonElement order = await rig.RunAsync("order", "--collection", id, "--for", "10d");
         var proof = JsonElement.Parse(await rig.Http.GetStringAsync($"/v1/evm/proofs?collection={id}"));
