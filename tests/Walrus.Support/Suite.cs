@@ -47,6 +47,9 @@ public enum Suite
     /// <summary>Large folders, real web builds, and keeping over many epochs.</summary>
     Publishing,
 
+    /// <summary>Proofs on two EVMs, the keeper under faults, and the NFT sample.</summary>
+    Contracts,
+
     /// <summary>Real S3 clients and applications.</summary>
     S3Clients,
 
