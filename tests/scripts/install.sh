@@ -62,17 +62,26 @@ install_for_gate() {
   from_npm axe axe-core@4.14.1
   from_npm oidc oidc-provider@8.8.1
   command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm
+  install_for_contracts
 }
 
-# The client needs Node 20.19, and Debian 12 has 18.
-install_for_typescript() {
-  local client=clients/typescript
+# from_lock_file FOLDER: what its package-lock.json lists. These packages need Node 20.19, and Debian 12 has 18.
+from_lock_file() {
   if ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
     from_conda_forge node node 'nodejs>=22'
     PATH=$PWD/artifacts/node/bin:$PATH
   fi
-  [ $client/node_modules/.package-lock.json -nt $client/package-lock.json ] ||
-    npm ci --prefix $client --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null
+  [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
+    npm ci --prefix "$1" --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null
+}
+
+install_for_typescript() {
+  from_lock_file clients/typescript
+}
+
+# .NET tests start anvil from here too.
+install_for_contracts() {
+  from_lock_file contracts
 }
 
 # The quick projects need only the SDK.

@@ -1,6 +1,6 @@
 // node scripts/pack.js FOLDER VERSION: builds the package's tarball into the folder. ./pack passes the project's version.
 import { execFileSync, execSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -23,6 +23,9 @@ try {
   writeFileSync(join(staging, 'package.json'), `${JSON.stringify({ ...manifest, version }, null, 2)}\n`);
   copyFileSync(join(source, 'README.md'), join(staging, 'README.md'));
   copyFileSync(join(source, '../../LICENSE'), join(staging, 'LICENSE'));
+  for (const part of ['src', 'compiled', 'README.md']) {
+    cpSync(join(source, '../../contracts', part), join(staging, 'contracts', part), { recursive: true });
+  }
   const tarball = npm('pack', staging).toString().trim();
   mkdirSync(folder, { recursive: true });
   copyFileSync(join(staging, tarball), join(folder, tarball));

@@ -44,23 +44,24 @@ library Blake2b {
     }
 
     /// @dev `hash(prefix ‖ left ‖ right)` for less gas. Merkle paths consist of these.
-    function hashPair(uint8 prefix, bytes32 left, bytes32 right) internal view returns (bytes32) {
-        bytes memory input;
+    function hashPair(uint8 prefix, bytes32 left, bytes32 right) internal view returns (bytes32 digest) {
+        address compress = Precompiles.BLAKE2F;
+        bool answered;
         assembly ("memory-safe") {
-            input := mload(0x40)
-            mstore(0x40, add(input, 256))
-            mstore(add(input, 4), 12)
-            mstore(input, 213)
-            mstore(add(input, 36), STATE_0)
-            mstore(add(input, 68), STATE_1)
-            mstore8(add(input, 100), prefix)
-            mstore(add(input, 101), left)
-            mstore(add(input, 133), right)
-            calldatacopy(add(input, 165), calldatasize(), 79)
-            mstore8(add(input, 228), 65)
-            mstore8(add(input, 244), 1)
+            let input := add(mload(0x40), 28)
+            mstore(sub(input, 28), 12)
+            mstore(add(input, 4), STATE_0)
+            mstore(add(input, 36), STATE_1)
+            mstore8(add(input, 68), prefix)
+            mstore(add(input, 69), left)
+            mstore(add(input, 101), right)
+            calldatacopy(add(input, 133), calldatasize(), 79)
+            mstore8(add(input, 196), 65)
+            mstore8(add(input, 212), 1)
+            answered := staticcall(gas(), compress, input, 213, 0, 32)
+            answered := and(answered, eq(returndatasize(), 64))
+            digest := mload(0)
         }
-        Precompiles.run(Precompiles.BLAKE2F, input, 4, 64);
-        return Bytes.word(input, 4);
+        if (!answered) revert Precompiles.PrecompileFailed(compress);
     }
 }

@@ -87,9 +87,8 @@ library BlobBytes {
     function _climb(bytes32 node, uint256 index, bytes memory proof, uint256 start, uint256 depth) private view returns (bytes32) {
         unchecked {
             for (uint256 level = 0; level < depth; ++level) {
-                bytes32 sibling = Bytes.word(proof, start + 32 * level);
-                if ((index >> level) & 1 == 1) (node, sibling) = (sibling, node);
-                node = Blake2b.hashPair(1, node, sibling);
+                bytes32 sibling = Bytes.word(proof, start + (level << 5));
+                node = (index >> level) & 1 == 0 ? Blake2b.hashPair(1, node, sibling) : Blake2b.hashPair(1, sibling, node);
             }
         }
         return node;

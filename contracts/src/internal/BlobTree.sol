@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.28;
 
-import {keccakPair} from "./Bytes.sol";
-
 /// @dev The Keccak tree over blob ids. A leaf hashes 32 bytes and a parent 64, so neither passes for the other.
 library BlobTree {
     /// @notice An empty list has no root.
@@ -15,8 +13,13 @@ library BlobTree {
         }
     }
 
-    function parent(bytes32 a, bytes32 b) internal pure returns (bytes32) {
-        return a < b ? keccakPair(a, b) : keccakPair(b, a);
+    function parent(bytes32 a, bytes32 b) internal pure returns (bytes32 hash) {
+        if (a > b) (a, b) = (b, a);
+        assembly ("memory-safe") {
+            mstore(0, a)
+            mstore(32, b)
+            hash := keccak256(0, 64)
+        }
     }
 
     /// @dev The root that a path leads to. Every mint from a recorded root pays for this loop, so it is written for gas.

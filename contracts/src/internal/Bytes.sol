@@ -46,12 +46,3 @@ library Bytes {
         }
     }
 }
-
-/// @dev `keccak256(left ‖ right)`, without allocating memory.
-function keccakPair(bytes32 left, bytes32 right) pure returns (bytes32 hash) {
-    assembly ("memory-safe") {
-        mstore(0, left)
-        mstore(32, right)
-        hash := keccak256(0, 64)
-    }
-}

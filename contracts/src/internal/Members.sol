@@ -3,7 +3,7 @@ pragma solidity ^0.8.28;
 
 import {Blake2b} from "./Blake2b.sol";
 import {Bls} from "./Bls.sol";
-import {Bytes, Malformed, keccakPair} from "./Bytes.sol";
+import {Bytes, Malformed} from "./Bytes.sol";
 
 /// @dev Turns the list of a committee's members into the one word that the light client stores.
 library Members {
@@ -41,10 +41,16 @@ library Members {
 
         unchecked {
             for (uint256 from = 0; from < members.length; from += LENGTH) {
-                Bytes.copy(members, from, list, to, 32);
                 Bls.compress(members, from + 32, list, to + 32);
-                list[to + 80] = members[from + 129];
-                list[to + 81] = members[from + 128];
+                assembly ("memory-safe") {
+                    let source := add(add(members, 32), from)
+                    let target := add(add(list, 32), to)
+                    mstore(target, mload(source))
+                    // The ledger writes the shards as little-endian.
+                    let shards := mload(add(source, 98))
+                    mstore8(add(target, 80), shards)
+                    mstore8(add(target, 81), shr(8, shards))
+                }
                 to += LEDGER_LENGTH;
             }
         }
@@ -52,21 +58,21 @@ library Members {
     }
 
     function _tree(bytes memory members, uint256 count) private pure returns (bytes32 root, uint8 depth) {
-        unchecked {
-            uint256 width = 1;
-            for (; width < count; width *= 2) {
-                ++depth;
+        while ((uint256(1) << depth) < count) ++depth;
+        bytes32[] memory nodes = new bytes32[](uint256(1) << depth);
+        assembly ("memory-safe") {
+            let first := add(nodes, 32)
+            // A leaf hashes a member's key and shards.
+            for { let i := 0 } lt(i, count) { i := add(i, 1) } {
+                mstore(add(first, shl(5, i)), keccak256(add(add(members, 64), mul(i, LENGTH)), sub(LENGTH, 32)))
             }
-            bytes32[] memory nodes = new bytes32[](width);
-            for (uint256 i = 0; i < count; ++i) {
-                nodes[i] = Bytes.keccak(members, i * LENGTH + 32, Bls.KEY_LENGTH + 2);
-            }
-            for (width /= 2; width > 0; width /= 2) {
-                for (uint256 i = 0; i < width; ++i) {
-                    nodes[i] = keccakPair(nodes[2 * i], nodes[2 * i + 1]);
+            // Each level overwrites the first half of the one below.
+            for { let size := shl(4, mload(nodes)) } gt(size, 16) { size := shr(1, size) } {
+                for { let offset := 0 } lt(offset, size) { offset := add(offset, 32) } {
+                    mstore(add(first, offset), keccak256(add(first, shl(1, offset)), 64))
                 }
             }
-            root = nodes[0];
+            root := mload(first)
         }
     }
 }

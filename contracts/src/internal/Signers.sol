@@ -2,7 +2,7 @@
 pragma solidity ^0.8.28;
 
 import {Bls} from "./Bls.sol";
-import {Bytes, Malformed, keccakPair} from "./Bytes.sol";
+import {Bytes, Malformed} from "./Bytes.sol";
 
 /// @dev Checks that a quorum of a committee has signed a message. `Signers` names only the members who have not.
 library Signers {
@@ -60,46 +60,54 @@ library Signers {
     function _requireMembers(bytes memory data, uint256 start, uint256 count) private pure returns (uint256 end) {
         end = start + ABSENT + count * ABSENT_LENGTH;
         if (data.length < end) revert Malformed();
-        (uint256[] memory indices, bytes32[] memory nodes) = _leaves(data, start + ABSENT, count);
-
-        unchecked {
-            for (uint256 depth = uint8(data[start + DEPTH]); depth > 0; --depth) {
-                uint256 parents = 0;
-                for (uint256 i = 0; i < count; ++i) {
-                    uint256 index = indices[i];
-                    bytes32 node = nodes[i];
-                    if (index & 1 == 0 && i + 1 < count && indices[i + 1] == index + 1) {
-                        node = keccakPair(node, nodes[++i]);
-                    } else {
-                        if (data.length < end + 32) revert Malformed();
-                        node = index & 1 == 0 ? keccakPair(node, Bytes.word(data, end)) : keccakPair(Bytes.word(data, end), node);
-                        end += 32;
-                    }
-                    indices[parents] = index >> 1;
-                    nodes[parents++] = node;
-                }
-                count = parents;
-            }
+        uint256[] memory nodes = _leaves(data, start + ABSENT, count);
+        for (uint256 depth = uint8(data[start + DEPTH]); depth > 0; --depth) {
+            end = _rise(nodes, data, end);
+            if (data.length < end) revert Malformed();
         }
         // An index beyond the tree leaves a second node, or one that is not the first of its level.
-        if (count != 1 || indices[0] != 0 || nodes[0] != Bytes.word(data, start + MEMBERS_ROOT)) revert WrongAbsentMembers();
+        if (nodes.length != 2 || nodes[0] != 0 || bytes32(nodes[1]) != Bytes.word(data, start + MEMBERS_ROOT)) revert WrongAbsentMembers();
     }
 
-    function _leaves(bytes memory data, uint256 offset, uint256 count)
-        private
-        pure
-        returns (uint256[] memory indices, bytes32[] memory nodes)
-    {
-        indices = new uint256[](count);
-        nodes = new bytes32[](count);
+    /// @dev Replaces the nodes with their parents, and returns where the siblings end that this took. That may be beyond the data.
+    function _rise(uint256[] memory nodes, bytes memory data, uint256 sibling) private pure returns (uint256) {
+        assembly ("memory-safe") {
+            let parent := add(nodes, 32)
+            let end := add(parent, shl(5, mload(nodes)))
+            for { let node := parent } lt(node, end) { parent := add(parent, 64) } {
+                let index := mload(node)
+                let place := shl(5, and(index, 1))
+                mstore(place, mload(add(node, 32)))
+                node := add(node, 64)
+                // Indices ascend, so only a left node can be followed by its sibling.
+                switch and(lt(node, end), eq(mload(node), xor(index, 1)))
+                case 1 {
+                    mstore(32, mload(add(node, 32)))
+                    node := add(node, 64)
+                }
+                default {
+                    mstore(xor(place, 32), mload(add(add(data, 32), sibling)))
+                    sibling := add(sibling, 32)
+                }
+                mstore(parent, shr(1, index))
+                mstore(add(parent, 32), keccak256(0, 64))
+            }
+            mstore(nodes, shr(5, sub(parent, add(nodes, 32))))
+        }
+        return sibling;
+    }
+
+    /// @dev Each node takes two words: its index in its level, and its hash.
+    function _leaves(bytes memory data, uint256 offset, uint256 count) private pure returns (uint256[] memory nodes) {
+        nodes = new uint256[](2 * count);
         unchecked {
             uint256 least = 0;
-            for (uint256 i = 0; i < count; ++i) {
+            for (uint256 i = 0; i < nodes.length; i += 2) {
                 uint256 index = Bytes.bigEndian16(data, offset);
                 if (index < least) revert WrongAbsentMembers();
                 least = index + 1;
-                indices[i] = index;
-                nodes[i] = Bytes.keccak(data, offset + 2, ABSENT_LENGTH - 2);
+                nodes[i] = index;
+                nodes[i + 1] = uint256(Bytes.keccak(data, offset + 2, ABSENT_LENGTH - 2));
                 offset += ABSENT_LENGTH;
             }
         }

@@ -83,10 +83,11 @@ describe('the tarball in an empty project', () => {
   });
   after(() => Promise.all([server.stop(), rm(project, { recursive: true, maxRetries: 5 })]));
 
-  test('it has its code, README and licence, and three dependencies', async () => {
+  test('it has its code, contracts, README and licence, and three dependencies', async () => {
     assert.deepEqual((await readdir(join(project, 'node_modules/@walrus-cloud/client'))).sort(), [
       'LICENSE',
       'README.md',
+      'contracts',
       'dist',
       'package.json',
     ]);

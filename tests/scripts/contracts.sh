@@ -1,0 +1,27 @@
+# shellcheck shell=bash
+# Checks and tests the smart contracts, and those of the NFT sample. All tools come from contracts/node_modules.
+
+run_contracts() {
+  # This compiles the tests too, of which the recorded proofs need one.
+  run_foundry Contracts contracts
+  check compiled-contracts in_contracts node scripts/compiled.js --check
+  check contracts-biome in_contracts node_modules/.bin/biome check --error-on-warnings
+  check contracts-tsc in_contracts node_modules/.bin/tsc --noEmit
+  run_reporting RecordedProofs 1 in_contracts timeout --foreground 15m node --enable-source-maps \
+    --test-reporter spec --test-reporter-destination stdout \
+    --test-reporter ../clients/typescript/scripts/trx.js --test-reporter-destination "$results/RecordedProofs.trx" scripts/test.js
+  run_foundry NftContracts samples/Nft/contracts
+}
+
+# run_foundry REPORT FOLDER: a Foundry project's tests, format and lint.
+run_foundry() {
+  run_reporting "$1" 1 timeout --foreground 30m node contracts/scripts/forge-report.js "$2" "$results/$1.trx"
+  check "$1-format" node contracts/scripts/forge.js fmt --check --root "$2"
+  # Without --disc, solhint looks for updates.
+  check "$1-solhint" contracts/node_modules/.bin/solhint --disc --noPoster --max-warnings 0 \
+    --config contracts/.solhint.json "$2/src/**/*.sol"
+}
+
+in_contracts() (
+  cd contracts && "$@"
+)
