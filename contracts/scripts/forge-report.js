@@ -7,7 +7,9 @@ import trx from '../../clients/typescript/scripts/trx.js';
 const [project, report] = process.argv.slice(2);
 const seed = `0x${BigInt(process.env.WALRUS_TEST_SEED ?? 1).toString(16)}`;
 const words = [fileURLToPath(new URL('forge.js', import.meta.url)), 'test', '--json', '--fuzz-seed', seed];
-const { stdout, status } = spawnSync(process.execPath, words, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'], maxBuffer: 1 << 30 });
+const options = { cwd: project, stdio: ['ignore', 'pipe', 'inherit'], maxBuffer: 1 << 30 };
+const { stdout, status, error: cause } = spawnSync(process.execPath, words, options);
+if (cause) throw new Error(`Forge cannot start in ${project}.`, { cause });
 
 // Forge prints no results if the sources do not compile, or if there are no tests.
 if (!String(stdout).startsWith('{')) {
