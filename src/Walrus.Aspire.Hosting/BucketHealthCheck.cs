@@ -8,8 +8,6 @@ namespace Aspire.Hosting;
 /// <summary>Healthy once the bucket exists. The server creates it when it starts; this creates it again if it was deleted.</summary>
 internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCheck
 {
-    private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false });
-
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         string accessKey = await bucket.AccessKey.GetValueAsync(cancellationToken) ?? "",
@@ -36,7 +34,7 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
         async Task<(HttpStatusCode, string)> SendAsync(HttpMethod method)
         {
             using HttpRequestMessage request = signer.CreateRequest(method, $"/{bucket.BucketName}");
-            using HttpResponseMessage response = await Http.SendAsync(request, cancellationToken);
+            using HttpResponseMessage response = await LocalHttp.Client.SendAsync(request, cancellationToken);
             return (response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
         }
     }

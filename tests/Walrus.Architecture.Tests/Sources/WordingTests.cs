@@ -11,7 +11,7 @@ public sealed partial class WordingTests
     [
         "src/Walrus.Client/Http/HttpHandlers.cs",
         // It references no other project.
-        "src/Walrus.Aspire.Hosting/BucketHealthCheck.cs",
+        "src/Walrus.Aspire.Hosting/LocalHttp.cs",
         // It connects in memory.
         "src/Walrus.Hosting/Process/WarmUp.cs",
     ];

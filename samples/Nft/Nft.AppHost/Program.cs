@@ -1,0 +1,11 @@
+var builder = DistributedApplication.CreateBuilder(args);
+
+var storage = builder.AddWalrus("storage");
+var chain = storage.AddAnvil("chain");
+
+builder.AddExecutable("web", "node", "..", "bin/server.js")
+    .WithReference(storage).WithReference(chain).WaitFor(chain)
+    .WithHttpEndpoint(env: "PORT", isProxied: false).WithHttpHealthCheck("/settings.json")
+    .OnResourceReady((web, _, _) => Console.Out.WriteLineAsync($"Open the collection: {web.GetEndpoint("http").Url}"));
+
+builder.Build().Run();

@@ -1,0 +1,151 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Aspire.Hosting;
+
+/// <summary>Keeps a chain in step with its network: the same time, and contracts that follow it. Either may restart at any moment.</summary>
+internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, string server) : IHealthCheck
+{
+    // A development network may stay off for long, and its clock jumps. Neither should freeze the light client.
+    private const string TrustingPeriod = "3650d";
+
+    // Calls see the time of the latest block, and a proof may be at most 60 seconds ahead of that.
+    private const int MaxBlockAgeSeconds = 15;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500), CallLimit = TimeSpan.FromSeconds(20);
+
+    private volatile string? _problem = "The chain is starting.";
+    private volatile bool _hasOwnTime = true;
+    private volatile bool _hasContracts;
+
+    /// <summary>How many seconds the network's clock is ahead of this machine's.</summary>
+    private long _lead;
+
+    private string ChainUrl => $"http://127.0.0.1:{chain.Endpoint.Port}";
+
+    private string GatewayUrl => chain.Network.PrimaryEndpoint.Url;
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(_problem is { } problem ? HealthCheckResult.Unhealthy(problem) : HealthCheckResult.Healthy());
+
+    /// <summary>anvil loads its blocks, but goes back to the machine's time.</summary>
+    public Task ChainStartsAsync()
+    {
+        (_problem, _hasOwnTime) = ("The chain is starting.", true);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A network in memory is a new one at each start, and the old light client would refuse its proofs.</summary>
+    public async Task NetworkStartsAsync(CancellationToken cancellationToken)
+    {
+        if (files.AreKept || !_hasContracts)
+            return;
+        _problem = "The network is starting.";
+        Volatile.Write(ref _lead, 0);
+        await CallAsync("anvil_reset", [], cancellationToken);
+        _hasContracts = false;
+    }
+
+    public async Task RunAsync(ILogger log, CancellationToken cancellationToken)
+    {
+        using PeriodicTimer timer = new(Pause);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(cancellationToken))
+            {
+                if (chain.Endpoint.IsAllocated && chain.Network.PrimaryEndpoint.IsAllocated)
+                    _problem = await FindProblemAsync(log, cancellationToken);
+            }
+        }
+        finally
+        {
+            files.DeleteTemporary();
+        }
+    }
+
+    private async Task<string?> FindProblemAsync(ILogger log, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await FollowClockAsync(cancellationToken);
+            if ((string?)await CallAsync("eth_getCode", [WalrusChainResource.Escrow, "latest"], cancellationToken) == "0x")
+                return await DeployAsync(log, cancellationToken);
+            _hasContracts = true;
+            if (_problem is not null)
+                await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/evm/keeper", null, cancellationToken);
+            return null;
+        }
+        catch (HttpRequestException failure)
+        {
+            return $"Waiting for '{chain.Name}', '{chain.Network.Name}' and its keeper: {failure.Message}";
+        }
+    }
+
+    private async Task FollowClockAsync(CancellationToken cancellationToken)
+    {
+        JsonNode info = await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/ledger/info", null, cancellationToken);
+        long machine = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+        // The ledger's newest block may be old, but the lead only grows.
+        long lead = Math.Max(Volatile.Read(ref _lead), (long)info["head"]!["time"]! / 1000 - machine);
+        Volatile.Write(ref _lead, lead);
+
+        JsonNode? block = await CallAsync("eth_getBlockByNumber", ["latest", false], cancellationToken);
+        long latest = Convert.ToInt64((string?)block!["timestamp"], 16), now = machine + lead;
+        if (_hasOwnTime || now - latest > MaxBlockAgeSeconds)
+            await CallAsync("evm_mine", [Math.Max(now, latest + 1)], cancellationToken);
+        _hasOwnTime = false;
+    }
+
+    /// <summary>Returns what the chain waits for next.</summary>
+    private async Task<string> DeployAsync(ILogger log, CancellationToken cancellationToken)
+    {
+        if ((string?)await CallAsync("eth_getTransactionCount", [WalrusChainResource.Deployer, "latest"], cancellationToken) != "0x0")
+            return $"The contracts were deployed only in part. Stop the application, and delete '{files.PrepareState()}'.";
+
+        _problem = "The contracts are being deployed.";
+        string[] arguments =
+        [
+            server, "deploy-contracts", "--chain", ChainUrl, "--gateway", GatewayUrl, "--trusting-period", TrustingPeriod,
+            "--key", files.WriteKey("deployer", WalrusChainResource.DeployerKey),
+        ];
+        using Process process = Process.Start(
+            new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using CancellationTokenRegistration stopping = cancellationToken.Register(process.Kill);
+        string[] printed = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
+        await process.WaitForExitAsync(cancellationToken);
+        string text = string.Concat(printed).Trim();
+        LoggerMessage.Define<string>(process.ExitCode == 0 ? LogLevel.Information : LogLevel.Error, default, "{Output}")(log, text, null);
+        return process.ExitCode == 0 ? "Waiting for the keeper." : $"The contracts could not be deployed: {text}";
+    }
+
+    private async Task<JsonNode?> CallAsync(string method, object[] arguments, CancellationToken cancellationToken)
+    {
+        JsonContent call = JsonContent.Create(new { jsonrpc = "2.0", id = 1, method, @params = arguments });
+        JsonNode answer = await SendAsync(HttpMethod.Post, ChainUrl, call, cancellationToken);
+        return answer["error"] is { } error ? throw new HttpRequestException($"{method} failed: {error["message"]}") : answer["result"];
+    }
+
+    private static async Task<JsonNode> SendAsync(HttpMethod method, string url, HttpContent? body, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(CallLimit);
+        using HttpRequestMessage request = new(method, url) { Content = body };
+        try
+        {
+            using HttpResponseMessage response = await LocalHttp.Client.SendAsync(request, limit.Token);
+            string text = await response.Content.ReadAsStringAsync(limit.Token);
+            return response.IsSuccessStatusCode
+                ? JsonNode.Parse(text)!
+                : throw new HttpRequestException($"{url} answered {(int)response.StatusCode}: {text}");
+        }
+        catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new HttpRequestException($"{url} does not answer.", silence);
+        }
+    }
+}
