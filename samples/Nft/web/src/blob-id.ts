@@ -2,7 +2,10 @@
 import { bytesToHex, type Hex, hexToBytes } from 'viem';
 
 export function toText(id: Hex): string {
-  return btoa(String.fromCharCode(...hexToBytes(id))).replaceAll('+', '-').replaceAll('/', '_').replace('=', '');
+  return btoa(String.fromCharCode(...hexToBytes(id)))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_')
+    .replace('=', '');
 }
 
 export function fromText(text: string): Hex {

@@ -14,7 +14,13 @@ export function showCheckout(checkout: Checkout): void {
   const pictures = open?.pictures ?? checkout.shelf.pictures.map(({ blobId, name }) => ({ blobId, name: titleOf(name) }));
   find('#checkout').dataset.stage = open ? 'order' : pictures.length > 0 ? 'draft' : 'empty';
   find('#choose').hidden = open !== undefined && checkout.lost.length === 0;
-  list(find('#pictures'), '#picture', pictures, ({ blobId }) => blobId, (element, item) => showPicture(checkout, element, item));
+  list(
+    find('#pictures'),
+    '#picture',
+    pictures,
+    ({ blobId }) => blobId,
+    (element, item) => showPicture(checkout, element, item),
+  );
   write('#summary', count(pictures.length, 'picture'));
   if (open) showOrder(checkout, open);
   else showPrice(checkout);

@@ -6,7 +6,13 @@ import { count, day, ether, span } from './words.js';
 
 export function showCollection(checkout: Checkout): void {
   const drops = checkout.chain?.minted ?? [];
-  list(find('#drops'), '#drop', drops, ({ id }) => `${id}`, (element, drop) => showDrop(checkout, element, drop));
+  list(
+    find('#drops'),
+    '#drop',
+    drops,
+    ({ id }) => `${id}`,
+    (element, drop) => showDrop(checkout, element, drop),
+  );
 }
 
 function showDrop(checkout: Checkout, element: HTMLElement, drop: MintedDrop): void {

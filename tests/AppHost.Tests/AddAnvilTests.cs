@@ -1,0 +1,122 @@
+using System.Net.Http.Json;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Testing;
+
+namespace Walrus.AppHost.Tests;
+
+/// <summary>The chain beside a network. The test of the NFT sample uses it for orders and proofs.</summary>
+public sealed class AddAnvilTests : IDisposable
+{
+    private const string NetworkSelector = "0x6739afca";
+
+    private readonly DataFolder _folder = new();
+    private readonly HttpClient _http = new();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public void Without_anvil_it_says_how_to_install_it()
+    {
+        IDistributedApplicationBuilder builder = CreateBuilder();
+        builder.Configuration["PATH"] = builder.Configuration["HOME"] = _folder.Path;
+
+        var missing = Assert.Throws<DistributedApplicationException>(() => builder.AddWalrus("storage").AddAnvil("chain"));
+        Assert.Contains("npm install --ignore-scripts @foundry-rs/anvil", missing.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_manifest_asks_for_a_chain_and_starts_no_keeper()
+    {
+        string file = Path.Combine(_folder.Path, "manifest.json");
+        IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(["--publisher", "manifest", "--output-path", file]);
+        IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage");
+        builder.AddContainer("service", "service").WithReference(storage.AddAnvil("chain"));
+        Assert.Throws<InvalidOperationException>(() => storage.AddAnvil("second"));
+        await builder.Build().RunAsync();
+
+        JsonNode resources = JsonNode.Parse(await File.ReadAllTextAsync(file))!["resources"]!;
+        Assert.Equal("parameter.v0", (string?)resources["chain"]!["type"]);
+        Assert.DoesNotContain("Evm", resources["storage"]!.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Suite(Suite.Contracts)]
+    public async Task A_data_folder_keeps_the_chain_and_its_time()
+    {
+        (long before, string block) = (0, "");
+        await RunAsync(storage => storage.WithDataFolder("data"), async (app, chain) =>
+        {
+            Assert.True((await app.ResourceCommands.ExecuteCommandAsync("storage", "next-epoch")).Success);
+            long tomorrow = TimeProvider.System.GetUtcNow().AddHours(23).ToUnixTimeSeconds();
+            await Until("the chain is a day ahead", async () => (before = await TimeAsync(chain)) > tomorrow);
+            block = await SecondBlockAsync(chain);
+        });
+        await RunAsync(storage => storage.WithDataFolder("data"), async (_, chain) =>
+        {
+            Assert.Equal(block, await SecondBlockAsync(chain));
+            Assert.InRange(await TimeAsync(chain), before, before + 3600);
+        });
+    }
+
+    [Fact]
+    [Suite(Suite.Contracts)]
+    public Task A_network_that_starts_anew_gets_a_new_light_client() => RunAsync(static _ => { }, async (app, chain) =>
+    {
+        string first = await NetworkOfClientAsync(chain);
+        Assert.True((await app.ResourceCommands.ExecuteCommandAsync("storage", KnownResourceCommands.RestartCommand)).Success);
+        await Until("the light client is another", async () => await NetworkOfClientAsync(chain) is not "0x" and var id && id != first);
+
+        using HttpClient gateway = app.CreateHttpClient("storage", "http");
+        Assert.Equal($"{(await gateway.GetFromJsonAsync<JsonNode>("/v1/ledger/info"))!["networkId"]}", await NetworkOfClientAsync(chain));
+    });
+
+    private IDistributedApplicationBuilder CreateBuilder() =>
+        DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = _folder.Path });
+
+    private async Task RunAsync(
+        Action<IResourceBuilder<WalrusResource>> configure, Func<DistributedApplication, Dictionary<string, string>, Task> use)
+    {
+        IDistributedApplicationBuilder builder = CreateBuilder();
+        builder.Configuration["PATH"] =
+            Path.Combine(Directory.GetDirectories(Path.Combine(Repository.Root, "contracts/node_modules/@foundry-rs"), "anvil-*")[0], "bin");
+        builder.Configuration["DcpPublisher:CliPath"] = typeof(Projects.AppHost).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(static item => item.Key == "dcpclipath").Value;
+        builder.Configuration["Aspire:Store:Path"] = _folder.Path;
+        IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage").WithNodes(4, shards: 10);
+        configure(storage);
+        WalrusChainResource chain = storage.AddAnvil("chain").Resource;
+
+        await using DistributedApplication app = builder.Build();
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
+        await app.StartAsync(limit.Token);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("chain", limit.Token);
+        string connection = (await chain.ConnectionStringExpression.GetValueAsync(limit.Token))!;
+        await use(app, connection.Split(';').Select(static part => part.Split('=')).ToDictionary(part => part[0], part => part[1]));
+        await app.StopAsync();
+    }
+
+    private async Task<string> NetworkOfClientAsync(Dictionary<string, string> chain) =>
+        $"{await AskAsync(chain, "eth_call", new { to = chain["LightClient"], data = NetworkSelector }, "latest")}";
+
+    private async Task<string> SecondBlockAsync(Dictionary<string, string> chain) =>
+        $"{(await AskAsync(chain, "eth_getBlockByNumber", "0x2", false))!["hash"]}";
+
+    private async Task<long> TimeAsync(Dictionary<string, string> chain) =>
+        Convert.ToInt64($"{(await AskAsync(chain, "eth_getBlockByNumber", "latest", false))!["timestamp"]}", 16);
+
+    private async Task<JsonNode?> AskAsync(Dictionary<string, string> chain, string method, params object[] arguments)
+    {
+        using HttpResponseMessage answer =
+            await _http.PostAsJsonAsync(chain["Endpoint"], new { jsonrpc = "2.0", id = 1, method, @params = arguments });
+        JsonNode body = (await answer.Content.ReadFromJsonAsync<JsonNode>())!;
+        Assert.Null(body["error"]);
+        return body["result"];
+    }
+}
