@@ -10,9 +10,6 @@ namespace Aspire.Hosting;
 /// <summary>Keeps a chain in step with its network: the same time, and contracts that follow it. Either may restart at any moment.</summary>
 internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, string server) : IHealthCheck
 {
-    // A development network may stay off for long, and its clock jumps. Neither should freeze the light client.
-    private const string TrustingPeriod = "3650d";
-
     // Calls see the time of the latest block, and a proof may be at most 60 seconds ahead of that.
     private const int MaxBlockAgeSeconds = 15;
 
@@ -108,10 +105,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
 
         _problem = "The contracts are being deployed.";
         string[] arguments =
-        [
-            server, "deploy-contracts", "--chain", ChainUrl, "--gateway", GatewayUrl, "--trusting-period", TrustingPeriod,
-            "--key", files.WriteKey("deployer", WalrusChainResource.DeployerKey),
-        ];
+            [server, "deploy-for-development", GatewayUrl, ChainUrl, files.WriteKey("deployer", WalrusChainResource.DeployerKey)];
         using Process process = Process.Start(
             new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         using CancellationTokenRegistration stopping = cancellationToken.Register(process.Kill);

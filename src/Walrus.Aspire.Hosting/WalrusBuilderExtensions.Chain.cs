@@ -28,7 +28,7 @@ public static partial class WalrusBuilderExtensions
         ArgumentException.ThrowIfNullOrEmpty(name);
         IDistributedApplicationBuilder application = builder.ApplicationBuilder;
         if (application.Resources.OfType<WalrusChainResource>().FirstOrDefault(other => other.Network == builder.Resource) is { } first)
-            throw new InvalidOperationException($"'{builder.Resource.Name}' already has the chain '{first.Name}', and has only one keeper.");
+            throw new InvalidOperationException($"A network has one chain, and '{builder.Resource.Name}' has '{first.Name}' already.");
 
         bool isPublished = application.ExecutionContext.IsPublishMode;
         string anvil = isPublished ? "anvil" : AnvilProgram.Find(application.AppHostDirectory, application.Configuration);
@@ -65,6 +65,7 @@ public static partial class WalrusBuilderExtensions
         network.WithEnvironment("Walrus__EvmChain", chain.Resource.Url)
             .WithEnvironment("Walrus__EvmEscrow", WalrusChainResource.Escrow)
             .WithEnvironment("Walrus__EvmTokens", KeeperPrices)
+            .WithEnvironment("Walrus__EvmPoll", "500ms")
             .WithEnvironment("Walrus__EvmKey", () => files.WriteKey("keeper", WalrusChainResource.KeeperKey))
             .OnBeforeResourceStarted((_, _, cancellationToken) => driver.NetworkStartsAsync(cancellationToken));
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Walrus.Client.Text;
 using Walrus.Hosting.Documents;
+using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Options;
 
@@ -16,6 +17,7 @@ internal sealed class ServerCommand
     {
         _root.Subcommands.Add(OpenApiCommand.Create());
         _root.Subcommands.Add(OptionsPage.CreateCommand());
+        _root.Subcommands.Add(DevelopmentDeployment.CreateCommand());
         _arguments = new ServerArguments(_root, isShown: static _ => true);
     }
 
