@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Aspire.Hosting;
 
-/// <summary>Keeps a chain in step with its network: the same time, and contracts that follow it. Either may restart at any moment.</summary>
+/// <summary>Keeps a chain in step with its network: the same time, and contracts that follow it. Either may restart.</summary>
 internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, string server) : IHealthCheck
 {
     // Calls see the time of the latest block, and a proof may be at most 60 seconds ahead of that.

@@ -77,15 +77,15 @@ public sealed class AddAnvilTests : IDisposable
         Assert.Equal($"{(await gateway.GetFromJsonAsync<JsonNode>("/v1/ledger/info"))!["networkId"]}", await NetworkOfClientAsync(chain));
     });
 
-    private IDistributedApplicationBuilder CreateBuilder() =>
-        DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = _folder.Path });
+    private IDistributedApplicationBuilder CreateBuilder() => DistributedApplication.CreateBuilder(
+        new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = _folder.Path });
 
     private async Task RunAsync(
         Action<IResourceBuilder<WalrusResource>> configure, Func<DistributedApplication, Dictionary<string, string>, Task> use)
     {
         IDistributedApplicationBuilder builder = CreateBuilder();
-        builder.Configuration["PATH"] =
-            Path.Combine(Directory.GetDirectories(Path.Combine(Repository.Root, "contracts/node_modules/@foundry-rs"), "anvil-*")[0], "bin");
+        string tools = Path.Combine(Repository.Root, "contracts", "node_modules", "@foundry-rs");
+        builder.Configuration["PATH"] = Path.Combine(Directory.GetDirectories(tools, "anvil-*")[0], "bin");
         builder.Configuration["DcpPublisher:CliPath"] = typeof(Projects.AppHost).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
             .Single(static item => item.Key == "dcpclipath").Value;
         builder.Configuration["Aspire:Store:Path"] = _folder.Path;

@@ -64,8 +64,8 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
         return (string?)(await CallAsync(settings["collection"], data))["error"]?["data"];
     }
 
-    private async Task<JsonNode> AskAsync(string method, params object[] arguments) =>
-        await ReadAsync(await Gateway.PostAsJsonAsync($"{settings["chain"]}", new { jsonrpc = "2.0", id = 1, method, @params = arguments }));
+    private async Task<JsonNode> AskAsync(string method, params object[] arguments) => await ReadAsync(
+        await Gateway.PostAsJsonAsync($"{settings["chain"]}", new { jsonrpc = "2.0", id = 1, method, @params = arguments }));
 
     private Task<JsonNode> CallAsync(JsonNode? contract, string data) => AskAsync("eth_call", new { to = $"{contract}", data }, "latest");
 

@@ -34,11 +34,11 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         IPage page = window.Page;
         List<string> sent = [];
         page.Request += (_, request) => sent.AddRange(request.PostData?.Split("eth_sendTransaction").Skip(1) ?? []);
-        await InspectAsync(window, "empty");
+        await InspectAsync(window, "nft-empty");
         await DropAsync(page, "image/webp", Pictures);
         await Expect(page.Locator("#pictures li")).ToHaveCountAsync(20);
         await Expect(page.Locator("#pay")).ToBeEnabledAsync();
-        await InspectAsync(window, "draft");
+        await InspectAsync(window, "nft-draft");
 
         // The connection fails after seven uploads.
         int uploads = 0;
@@ -46,7 +46,7 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         await page.ClickAsync("#pay");
         await Expect(page.Locator("#uploaded")).ToHaveTextAsync("7 of 20");
         await Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("does not answer. The page keeps trying.");
-        await InspectAsync(window, "order");
+        await InspectAsync(window, "nft-order");
         Assert.Equal(NotCovered, await Network.TryMintAsync($"{(await Network.GetAsync($"/v1/evm/proofs?blobs={unendowed}"))["proof"]}"));
 
         await page.ReloadAsync();
@@ -56,7 +56,7 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         Assert.Equal([true, false], sent.Select(static transaction => transaction.Contains("\"value\"", StringComparison.Ordinal)));
         await page.ReloadAsync();
         await AssertPicturesLoadAsync(page);
-        await InspectAsync(window, "minted");
+        await InspectAsync(window, "nft-minted");
 
         decimal endowed = await EtherAsync(page.Locator(".balance"));
         await PassEpochsAsync(await page.Locator(".tokens img").EvaluateAllAsync<string[]>("all => all.map(image => image.src)"));
@@ -137,7 +137,8 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         ILocator images = page.Locator(".tokens img");
         await Expect(images).ToHaveCountAsync(20);
         await Expect(page.Locator(".tokens .name").First).ToHaveTextAsync("Morning mist");
-        string[] loaded = await images.EvaluateAllAsync<string[]>("all => Promise.all(all.map(image => image.decode().then(() => image.src)))");
+        string[] loaded =
+            await images.EvaluateAllAsync<string[]>("all => Promise.all(all.map(image => image.decode().then(() => image.src)))");
         foreach ((string url, string file) in loaded.Zip(Pictures))
             Assert.Equal(await File.ReadAllBytesAsync(file), await Network.Gateway.GetByteArrayAsync(new Uri(url)));
     }
@@ -149,7 +150,7 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
             await window.Page.SetViewportSizeAsync(width, 900);
             await window.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
             if (Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS") is { } folder)
-                await window.Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"nft-{name}-{scheme}-{width}.png"), FullPage = true });
+                await window.Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{scheme}-{width}.png"), FullPage = true });
             Assert.Empty(await window.FindBarriersAsync());
             Assert.Equal(0, await window.OverflowAsync());
         }
