@@ -48,16 +48,14 @@ public static partial class WalrusBuilderExtensions
         ChainDriver driver = new(chain.Resource, files, FindServer(network.ApplicationBuilder));
         string check = $"{chain.Resource.Name}_contracts";
         network.ApplicationBuilder.Services.AddHealthChecks().AddCheck(check, driver);
-        chain.WithArgs(context => context.Args.AddRange(
-            [
-                "--host", "127.0.0.1", "--port", chain.Resource.Endpoint.Property(EndpointProperty.Port),
-                "--chain-id", WalrusChainResource.ChainId, "--hardfork", "osaka", "--enable-tx-gas-limit",
-                // Every block is final at once.
-                "--slots-in-an-epoch", "0",
-                "--state", files.PrepareState(), "--state-interval", "10",
-                // It would log each of the keeper's polls.
-                "--quiet",
-            ]))
+        chain.WithArgs("--host", "127.0.0.1", "--port", chain.Resource.Endpoint.Property(EndpointProperty.Port))
+            .WithArgs("--chain-id", WalrusChainResource.ChainId, "--hardfork", "osaka", "--enable-tx-gas-limit")
+            // Every block is final at once.
+            .WithArgs("--slots-in-an-epoch", "0")
+            // It would log each of the keeper's polls.
+            .WithArgs("--quiet")
+            .WithArgs("--state-interval", "10", "--state")
+            .WithArgs(context => context.Args.Add(files.PrepareState()))
             .WithHealthCheck(check)
             .WithParentRelationship(network)
             .OnBeforeResourceStarted((_, _, _) => driver.ChainStartsAsync())
