@@ -84,7 +84,9 @@ contract WalrusLightClient is StorageChecks {
     ) {
         // The upper limits keep every date within its type.
         if (epochDurationMs_ == 0 || epochDurationMs_ > type(uint40).max) revert InvalidDuration();
-        if (trustingPeriod_ == 0 || trustingPeriod_ > type(uint32).max || maxProofAge_ == 0) revert InvalidDuration();
+        if (trustingPeriod_ > type(uint32).max || maxProofAge_ == 0) revert InvalidDuration();
+        // After an early hand-over, the client must last until the next committee can sign.
+        if (trustingPeriod_ * 1000 <= epochDurationMs_) revert InvalidDuration();
         (bytes32 commitment,, uint256 allShards) = Members.commit(members);
         if (allShards > type(uint16).max) revert WrongMembers();
 
@@ -184,6 +186,9 @@ contract WalrusLightClient is StorageChecks {
         _trust.until = until;
         _trust.height = header.height;
         _trust.epoch = header.epoch;
+        // Once its successor signs, the previous committee is needed only for the proofs that it has made already.
+        uint256 lastProofEnds = uint256(header.time) + CLOCK_TOLERANCE + maxProofAge;
+        if (header.epoch >= _trust.since && lastProofEnds < _trust.previousUntil) _trust.previousUntil = uint40(lastProofEnds);
         emit Refreshed(header.height, header.epoch, until);
     }
 

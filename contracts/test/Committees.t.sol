@@ -6,7 +6,7 @@ import {Bytes} from "../src/internal/Bytes.sol";
 import {Signers} from "../src/internal/Signers.sol";
 import {ClientTest} from "./support/ClientTest.sol";
 import {Committee} from "./support/Committee.sol";
-import {ROOT, SHARDS, START, TRUSTING_PERIOD} from "./support/Network.sol";
+import {MAX_AGE, ROOT, SHARDS, START, TRUSTING_PERIOD} from "./support/Network.sol";
 import {expectError, skip, vm} from "./support/Vm.sol";
 
 contract CommitteesTest is ClientTest {
@@ -97,6 +97,17 @@ contract CommitteesTest is ClientTest {
         bytes memory other = network.handOverTo(b);
         expectError(WalrusLightClient.EpochTooOld.selector);
         client.reportConflict(one, other);
+    }
+
+    function test_retired_keys_end_with_their_last_proofs_once_the_successor_has_signed() public {
+        _handOver(b);
+        network.enter(6, b);
+        client.refresh(network.checkpoint());
+        network.enter(5, a);
+        skip(MAX_AGE + 60);
+        _expectProofAccepted();
+        skip(1);
+        _expectRefused(network.prove(ROOT), WalrusLightClient.EpochTooOld.selector);
     }
 
     function test_retired_keys_cannot_prolong_their_own_trust() public {

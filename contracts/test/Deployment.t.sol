@@ -38,7 +38,7 @@ contract DeploymentTest is ClientTest {
 
     function test_durations_must_be_in_range() public {
         uint64[3][5] memory cases =
-            [[uint64(0), 1, 1], [uint64(1), 0, 1], [uint64(1), 1, 0], [uint64(1 << 40), 1, 1], [uint64(1), 1 << 32, 1]];
+            [[uint64(0), 1, 1], [uint64(1000), 1, 1], [uint64(1), 1, 0], [uint64(1 << 40), 1, 1], [uint64(1), 1 << 32, 1]];
         for (uint256 i = 0; i < cases.length; ++i) {
             expectError(WalrusLightClient.InvalidDuration.selector);
             this.deploy(cases[i][0], cases[i][1], cases[i][2]);

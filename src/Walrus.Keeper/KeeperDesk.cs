@@ -119,13 +119,17 @@ internal sealed class KeeperDesk(
             order.Decline(Planner.TooSmall(order.Terms.Size, size));
         else if (order.Tree is null)
             ListManifest(order, id, blob);
-        if (order.Flaw is null)
-            staged.Add(order, id, blob);
+        if (order.Flaw is not null)
+            return;
+        staged.MakeRoom(blob.Length, book.Orders.Where(other => other != order && !other.Staged.IsEmpty));
+        staged.Add(order, id, blob);
     }
 
     private OrderEntry Find(string id) =>
         book.Find(Hex.FindWord(id) ?? throw RefusalException.Malformed("an order's id is 0x and 64 hexadecimal digits"))
-        ?? throw new RefusalException(ErrorStatus.NotFound, "ORDER_NOT_FOUND", "no final block has this order for this keeper");
+        ?? throw (watch is { View: not null, Failure: null }
+            ? new RefusalException(ErrorStatus.NotFound, "ORDER_NOT_FOUND", "no final block has this order for this keeper")
+            : Unavailable("the keeper cannot read its chain"));
 
     private KeeperOrderBody Describe(OrderEntry order)
     {

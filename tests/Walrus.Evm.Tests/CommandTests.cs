@@ -13,6 +13,8 @@ public sealed class CommandTests
         await File.WriteAllTextAsync(rig.PathOf("b"), "second");
         BigInteger before = await rig.Chain.GetBalanceAsync(KeeperRig.Keeper, default);
 
+        Assert.Contains("no shared", (await rig.TryAsync("endow", rig.PathOf("a"), "--for", "1y")).Error, StringComparison.Ordinal);
+        Assert.Contains("longer than an epoch", (await rig.TryAsync("deploy", "--trusting-period", "1d")).Error, StringComparison.Ordinal);
         JsonElement order = await rig.RunAsync("order", rig.PathOf("a"), rig.PathOf("b"));
         Assert.Equal("second", await rig.Http.GetStringAsync($"/v1/blobs/{order.GetProperty("blobs")[1]}"));
         Assert.True(await rig.Chain.GetBalanceAsync(KeeperRig.Keeper, default) > before);

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Evm.Abi;
 using Walrus.Gateway;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
@@ -47,6 +49,26 @@ public sealed class EndowmentTests
         await rig.AdvanceAsync(11);
         Assert.Equal("live", (await rig.RunAsync("status")).GetProperty("state").GetString());
         Assert.InRange(await rig.CountTransactionsAsync(), 4UL, 6UL);
+    }
+
+    [Fact]
+    public async Task The_keeper_follows_a_strangers_claim_but_not_a_date_that_nobody_paid_for()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync();
+        byte[] claimed = [1], unpaid = [2];
+        await EndowAsync(rig, claimed, static terms => terms);
+        await EndowAsync(rig, unpaid, static terms => terms with { PaidUntil = terms.PaidUntil + 20 * Endowment.Day });
+        await rig.AdvanceAsync(20);
+        using ByteArrayContent copy = new(claimed);
+        (await rig.Http.PutAsync("/v1/blobs?epochs=53&permanent=true&force=true", copy)).EnsureSuccessStatusCode();
+        var proof = JsonElement.Parse(await rig.Http.GetStringAsync($"/v1/evm/proofs?blobs={KeeperRig.IdOf(claimed)}"));
+        await rig.SendAsync(rig.Escrow.Claim(1, Hex.ToBytes(proof.GetProperty("proof").GetString()!)));
+
+        await Until("the shared copy lasts as long as is paid for", () => Task.FromResult(SharedEndOf(claimed) == 74));
+        Assert.Equal(54u, SharedEndOf(unpaid));
+
+        uint SharedEndOf(byte[] blob) => rig.Server!.Services.GetRequiredService<LedgerReplica>()
+            .Read(machine => machine.FindSharedCopy(KeeperRig.IdOf(blob))!.Blob.End.Value);
     }
 
     /// <summary>Orders a blob, and endows it for 200 days from the end of the order.</summary>

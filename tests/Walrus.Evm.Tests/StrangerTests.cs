@@ -34,4 +34,16 @@ public sealed class StrangerTests
         Assert.Equal([KeeperRig.IdOf(other)], (await rig.FindAsync(half))!.Missing);
         Assert.Equal((1, 1UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));
     }
+
+    [Fact, Suite(Suite.Contracts)]
+    public async Task An_order_that_is_never_completed_makes_way_for_others()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--spool-size", "1MiB"]);
+        byte[] hoarded = new byte[600_000], wanted = new byte[600_001];
+        Order hoard = await rig.OrderAsync([hoarded, [1]]);
+        (await rig.UploadAsync(hoard, hoarded)).EnsureSuccessStatusCode();
+
+        await rig.UntilAsync(await rig.StoreAsync(wanted), "settled");
+        Assert.Contains(KeeperRig.IdOf(hoarded), (await rig.FindAsync(hoard))!.Missing);
+    }
 }

@@ -37,6 +37,10 @@ internal static class DeployCommand
     private static ulong ChoosePeriod(CommandConsole console, Genesis genesis, ulong? given)
     {
         ulong leaving = 2 * genesis.EpochDurationMs / 1000, period = given ?? Math.Max(leaving, Hour);
+        if (period * 1000 <= genesis.EpochDurationMs)
+            throw new CommandFailedException(
+                "The trusting period must be longer than an epoch, or anyone could freeze the client with an early hand-over.",
+                $"Nothing was spent. Try --trusting-period {Math.Max(leaving, 1)}s.");
         console.Error.WriteLine(
             $"The trusting period is {Words(period)}. A keeper must refresh the light client within it, or it freezes for good. "
             + $"Stake can leave within {Words(leaving)}, and is not slashed.");

@@ -13,9 +13,6 @@ namespace Walrus.Cli.Evm;
 /// <summary><c>walrus evm endow</c>: puts money aside from which a keeper renews blobs, or adds to it.</summary>
 internal static class EndowCommand
 {
-    // As many as fit into a URL.
-    private const int BlobsPerQuery = 150;
-
     public static Command Create(CommandConsole console)
     {
         Option<string> token = EvmOptions.Token(), yes = SharedOptions.Yes();
@@ -53,16 +50,29 @@ internal static class EndowCommand
     /// <summary>It pays only for time after that which is stored already.</summary>
     private static async Task<Endowment> QuoteAsync(EvmSession session, ChosenBlobs blobs, EvmAddress token)
     {
-        ulong stored = ulong.MaxValue;
-        foreach (ChosenBlob[] some in blobs.Blobs.Chunk(BlobsPerQuery))
-        {
-            string path = $"/v1/evm/proofs?blobs={string.Join(',', some.Select(static blob => blob.Id))}";
-            EvmProofBody proof = await session.Gateway.Ledger.GetJsonAsync(path, ApiJson.Read<EvmProofBody>, session.Cancellation);
-            stored = Math.Min(stored, proof.Until);
-        }
-
+        ulong stored = await FindStoredUntilAsync(session, blobs);
         KeeperQuoteBody quote = await session.Keeper.QuoteAsync(blobs.Sizes, token, seconds: null);
         var rate = BigInteger.Parse(quote.RatePerDay, CultureInfo.InvariantCulture);
         return new Endowment(session.Account, EvmAddress.Parse(quote.Keeper), token, blobs.Root, quote.Size, rate, quote.Notice, stored, 0);
+    }
+
+    /// <summary>A keeper can extend only shared copies, and the money of an endowment does not come back.</summary>
+    private static async Task<ulong> FindStoredUntilAsync(EvmSession session, ChosenBlobs blobs)
+    {
+        uint epochs = uint.MaxValue;
+        foreach (ChosenBlob[] some in blobs.Blobs.Chunk(HoldingsBody.MaxBlobs))
+        {
+            string path = $"/v1/holdings?blobs={string.Join(',', some.Select(static blob => blob.Id))}";
+            HoldingsBody found = await session.Gateway.Ledger.GetJsonAsync(path, ApiJson.Read<HoldingsBody>, session.Cancellation);
+            foreach (HoldingBody blob in found.Blobs)
+            {
+                uint end = blob.SharedEndEpoch ?? throw new CommandFailedException(
+                    $"The blob {blob.BlobId} has no shared permanent copy.", "Nothing was spent. Run `walrus evm order` for it first.");
+                epochs = Math.Min(epochs, end - found.Epoch - 1);
+            }
+        }
+
+        ulong now = (await session.Chain.GetNextBlockAsync(session.Cancellation)).Time;
+        return now + epochs * (await session.GetGenesisAsync()).EpochDurationMs / 1000;
     }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Numerics;
 using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Client.Json;
@@ -10,19 +12,36 @@ namespace Walrus.Cli.Evm;
 /// <summary>The routes of a gateway's keeper (contracts 6).</summary>
 internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellationToken)
 {
+    private const int SizesPerUrl = 600;
+
     public Task<KeeperBody> DescribeAsync() => GetAsync<KeeperBody>("keeper");
 
-    public Task<KeeperQuoteBody> QuoteAsync(IEnumerable<long> sizes, EvmAddress token, ulong? seconds) =>
-        GetAsync<KeeperQuoteBody>($"quote?sizes={string.Join(',', sizes)}&token={token}{(seconds is null ? "" : $"&seconds={seconds}")}");
+    /// <summary>Many blobs are quoted in parts. Their sum has gas for each part, so it is never too low.</summary>
+    public async Task<KeeperQuoteBody> QuoteAsync(IEnumerable<long> sizes, EvmAddress token, ulong? seconds)
+    {
+        string terms = $"token={token}{(seconds is null ? "" : $"&seconds={seconds}")}";
+        List<KeeperQuoteBody> parts = [];
+        foreach (long[] some in sizes.Chunk(SizesPerUrl))
+            parts.Add(await GetAsync<KeeperQuoteBody>($"quote?sizes={string.Join(',', some)}&{terms}"));
+        return parts.Aggregate(static (sum, part) => sum with
+        {
+            Size = sum.Size + part.Size,
+            Amount = Add(sum.Amount, part.Amount),
+            RatePerDay = Add(sum.RatePerDay, part.RatePerDay),
+        });
 
-    /// <summary>Null until the order is final.</summary>
+        static string Add(string left, string right) =>
+            $"{BigInteger.Parse(left, CultureInfo.InvariantCulture) + BigInteger.Parse(right, CultureInfo.InvariantCulture)}";
+    }
+
+    /// <summary>Null until the keeper has seen the order in a final block.</summary>
     public async Task<KeeperOrderBody?> FindOrderAsync(Bytes32 id)
     {
         try
         {
             return await GetAsync<KeeperOrderBody>($"orders/{Hex.Of(id)}");
         }
-        catch (LedgerApiException unknown) when (unknown.Reason == "ORDER_NOT_FOUND")
+        catch (LedgerApiException unknown) when (unknown.Reason is "ORDER_NOT_FOUND" or "KEEPER_UNAVAILABLE")
         {
             return null;
         }

@@ -11,7 +11,9 @@ namespace Walrus.Evm.Chains;
 /// <summary>JSON-RPC over HTTP, with deadlines. Providers put their API keys into the URL, so only its host is shown.</summary>
 internal sealed class RpcClient : IDisposable
 {
-    private const int MaxAnswerBytes = 32 << 20, MaxMessageLength = 300;
+    private const int MaxAnswerBytes = 32 << 20, MaxMessageLength = 300, MinSecret = 6;
+
+    private static readonly char[] UrlSeparators = ['/', '?', '&', '=', ':'];
 
     private readonly HttpClient _http;
     private readonly Uri _url;
@@ -81,8 +83,8 @@ internal sealed class RpcClient : IDisposable
     private RpcException ToException(string method, JsonElement error)
     {
         string text = (error.GetProperty("message").GetString() ?? "").TrimEnd('.');
-        if (_url.PathAndQuery.Length > 1)
-            text = text.Replace(_url.PathAndQuery[1..], "…", StringComparison.Ordinal);
+        foreach (string secret in $"{_url.UserInfo}{_url.PathAndQuery}".Split(UrlSeparators).Where(static part => part.Length >= MinSecret))
+            text = text.Replace(secret, "…", StringComparison.Ordinal);
         string? data =
             error.TryGetProperty("data", out JsonElement found) && found.ValueKind == JsonValueKind.String ? found.GetString() : null;
         byte[]? revert =

@@ -105,6 +105,18 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
     public async Task<Receipt> TransactAsync(ContractCall call, Action<Bytes32> sent, CancellationToken cancellationToken)
     {
         Turn turn = new(await chain.GetNonceAsync(key.Address, Chain.Pending, cancellationToken), Replaces: false);
+        try
+        {
+            return await TransactAsync(turn, call, sent, cancellationToken);
+        }
+        catch (ChainUnreachableException lost)
+        {
+            throw new ChainException($"The transaction may still be carried out, so check before you pay again. {lost.Message}", lost);
+        }
+    }
+
+    private async Task<Receipt> TransactAsync(Turn turn, ContractCall call, Action<Bytes32> sent, CancellationToken cancellationToken)
+    {
         sent(await SendAsync(turn, call, budget: null, cancellationToken));
         Receipt? receipt;
         while ((receipt = await WaitAsync(options.Patience, cancellationToken)) is null)

@@ -81,9 +81,11 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         {
             var keeping = Keeping.Of(machine);
             // A blob with many copies is looked up once, however often the query repeats it.
-            Dictionary<BlobId, HoldingBody> found =
-                blobs.Distinct().ToDictionary(static blob => blob, blob => ToBody(machine.FindHolding(blob, owner), keeping));
+            Dictionary<BlobId, HoldingBody> found = blobs.Distinct().ToDictionary(static blob => blob, Describe);
             return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, Array.ConvertAll(blobs, blob => found[blob]));
+
+            HoldingBody Describe(BlobId blob) =>
+                ToBody(machine.FindHolding(blob, owner), keeping) with { SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value };
         });
     }
 }

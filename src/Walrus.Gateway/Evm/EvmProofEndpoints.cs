@@ -80,9 +80,7 @@ internal sealed class EvmProofEndpoints(
     {
         if (blobs.Length is 0 or > BlobTree.MaxBlobs)
             throw RefusalException.Malformed($"a proof covers 1 to {BlobTree.MaxBlobs} blobs, not {blobs.Length}");
-        int cost = StatementEndpoint.CostOf(blobs.Length);
-        if (!await _eachClient.TryPayAsync(http.Connection.RemoteIpAddress, cost, http.RequestAborted)
-            || !await _allClients.TryPayAsync(client: null, cost, http.RequestAborted))
+        if (!await _eachClient.TryPayAsync(http.Connection.RemoteIpAddress, StatementEndpoint.CostOf(blobs.Length), http.RequestAborted))
             throw TooMany();
 
         BlobTree tree = new(blobs);
@@ -104,7 +102,7 @@ internal sealed class EvmProofEndpoints(
     {
         try
         {
-            return await prover.ProveAsync(tree, cancellationToken);
+            return await prover.ProveAsync(tree, AdmitAsync, cancellationToken);
         }
         catch (BlobNotPermanentException missing)
         {
@@ -113,6 +111,13 @@ internal sealed class EvmProofEndpoints(
         catch (ProofUnavailableException unavailable)
         {
             throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
+        }
+
+        // Others may come to share this proof, so it outlives the request.
+        async Task AdmitAsync()
+        {
+            if (!await _allClients.TryPayAsync(client: null, StatementEndpoint.CostOf(tree.Blobs.Length), CancellationToken.None))
+                throw TooMany();
         }
     }
 }

@@ -41,7 +41,11 @@ internal sealed partial class StorageProver(
     /// <exception cref="BlobNotPermanentException">One of them is not permanent.</exception>
     /// <exception cref="ProofUnavailableException">Too few nodes signed.</exception>
     /// <exception cref="LedgerBehindException">This process cannot know.</exception>
-    public async Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken)
+    public Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken) =>
+        ProveAsync(tree, admit: static () => Task.CompletedTask, cancellationToken);
+
+    /// <summary>The same, but calls <paramref name="admit"/> before the nodes are asked. That may wait, or throw.</summary>
+    public async Task<StorageProof> ProveAsync(BlobTree tree, Func<Task> admit, CancellationToken cancellationToken)
     {
         await replica.RequireCaughtUpAsync(cancellationToken);
         while (true)
@@ -49,7 +53,7 @@ internal sealed partial class StorageProver(
             (StatementRequest request, CommitteeRoster roster) = replica.Read(machine => Draft(machine, tree));
             try
             {
-                return await ShareAsync(request, roster, tree.Root).WaitAsync(cancellationToken);
+                return await ShareAsync(request, roster, tree.Root, admit).WaitAsync(cancellationToken);
             }
             catch (ProofUnavailableException)
             {
@@ -75,7 +79,7 @@ internal sealed partial class StorageProver(
         return (request, CommitteeRoster.Of(machine.CurrentCommittee));
     }
 
-    private Task<StorageProof> ShareAsync(StatementRequest request, CommitteeRoster roster, Bytes32 root)
+    private Task<StorageProof> ShareAsync(StatementRequest request, CommitteeRoster roster, Bytes32 root, Func<Task> admit)
     {
         Recent recent = _recent.GetOrAdd(root, new Recent(), 1);
         lock (recent)
@@ -83,7 +87,11 @@ internal sealed partial class StorageProver(
             if (recent.Last is ({ } last, { IsFaulted: false } shared)
                 && (last.Epoch, last.End) == (request.Epoch, request.End) && request.TimeMs < last.TimeMs + ReuseMs)
                 return shared;
-            Task<StorageProof> proof = Task.Run(() => GatherAsync(request, roster, root));
+            Task<StorageProof> proof = Task.Run(async () =>
+            {
+                await admit();
+                return await GatherAsync(request, roster, root);
+            });
             recent.Last = (request with { Blobs = [] }, proof);
             return proof;
         }

@@ -47,7 +47,7 @@ internal sealed class ChainWatch(Chain chain, KeeperSettings settings, EscrowBoo
         ChainBlock final = await chain.GetBlockAsync(Chain.Finalized, cancellationToken);
         await book.UpdateAsync(final, cancellationToken);
         foreach (OrderEntry order in book.Orders
-            .Where(order => order is { IsClosed: false, Flaw: null } && order.Terms.Deadline >= final.Time))
+            .Where(order => order is { IsWatched: true, IsClosed: false } && order.Terms.Deadline >= final.Time))
             order.State = await deployment.Escrow.GetStateAsync(order.Id, cancellationToken);
 
         ChainBlock next = await chain.GetNextBlockAsync(cancellationToken);

@@ -67,6 +67,12 @@ internal sealed class OrderEntry(Order terms, string folder, byte[] contents) : 
     /// <summary>Its state in the latest block, as far as it was asked for. A reorganisation can open it again.</summary>
     public OrderState State { get; set; } = OrderState.Open;
 
+    /// <summary>Whether its state is read. Worthless orders cost only gas, so that begins once it is complete and pays.</summary>
+    public bool IsWatched { get; set; }
+
+    /// <summary>Orders the uploads of this process in time.</summary>
+    public long LastUpload { get; set; }
+
     /// <summary>The lengths of the uploads that wait in its folder.</summary>
     public ConcurrentDictionary<BlobId, long> Staged { get; } = new();
 
@@ -83,4 +89,24 @@ internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents)
     public Endowment? Terms { get; set; }
 
     public bool HasChanged { get; set; } = true;
+
+    /// <summary>The event of the first claim that paid this keeper. The time before that was never paid for.</summary>
+    private byte[]? FirstClaim { get; set; } = BookFolder.FindNote(folder, BookFolder.Claimed);
+
+    public void NoteClaim(byte[] data)
+    {
+        if (FirstClaim is null)
+            BookFolder.Note(Folder, BookFolder.Claimed, data);
+        FirstClaim ??= data;
+    }
+
+    /// <summary>The date from which this keeper has been paid; null if it has not.</summary>
+    public ulong? FindPaidFrom()
+    {
+        if (FirstClaim is null || Terms is not { RatePerDay.Sign: > 0 } terms)
+            return null;
+        AbiReader claim = new(FirstClaim);
+        BigInteger seconds = claim.Number() * Endowment.Day / terms.RatePerDay;
+        return claim.U64() - (ulong)seconds;
+    }
 }

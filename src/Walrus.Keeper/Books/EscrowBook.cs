@@ -74,7 +74,7 @@ internal sealed class EscrowBook(Chain chain, KeeperSettings settings, BookFolde
         _isRecalled = true;
     }
 
-    /// <summary>A block that was final is gone, as when a development chain has restarted.</summary>
+    /// <summary>A final block is gone: the provider lags, or a development chain has restarted. Uploads stay on disk.</summary>
     private void StartOver()
     {
         folder.ForgetEvents();
@@ -82,7 +82,7 @@ internal sealed class EscrowBook(Chain chain, KeeperSettings settings, BookFolde
             staged.Forget(order);
         _orders.Clear();
         _endowments.Clear();
-        (_cursor, _isSwept) = (null, false);
+        _cursor = null;
     }
 
     private void Take(ChainLog log)
@@ -108,6 +108,8 @@ internal sealed class EscrowBook(Chain chain, KeeperSettings settings, BookFolde
         else if (_endowments.TryGetValue(id, out EndowmentEntry? endowment))
         {
             endowment.HasChanged = true;
+            if (kind == EscrowContract.Claimed && namesUs)
+                endowment.NoteClaim(log.Data);
         }
     }
 

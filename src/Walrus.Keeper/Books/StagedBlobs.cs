@@ -13,7 +13,7 @@ internal sealed class StagedBlobs(GatewayOptions options)
     private const string Extension = ".blob", Unfinished = "upload.part";
     private const int BufferBytes = 64 << 10;
 
-    private long _bytes;
+    private long _bytes, _uploads;
 
     public static SafeFileHandle Open(OrderEntry order, BlobId blob) => File.OpenHandle(FileOf(order, blob));
 
@@ -41,12 +41,35 @@ internal sealed class StagedBlobs(GatewayOptions options)
             File.Move(unfinished, FileOf(order, blob), overwrite: true);
             DurableFile.SyncFolder(order.Folder);
             order.Staged[blob] = source.Length;
+            order.LastUpload = Interlocked.Increment(ref _uploads);
         }
         catch
         {
             Interlocked.Add(ref _bytes, -source.Length);
             File.Delete(unfinished);
             throw;
+        }
+    }
+
+    /// <summary>
+    /// Drops the uploads of the incomplete orders that have been idle longest. Their deposits come back, so they must not block others.
+    /// </summary>
+    public void MakeRoom(long bytes, IEnumerable<OrderEntry> others)
+    {
+        foreach (OrderEntry idle in others.Where(static order => !order.IsWatched).OrderBy(static order => order.LastUpload))
+        {
+            if (Volatile.Read(ref _bytes) + bytes <= options.Limits.SpoolBytes || bytes > options.Limits.SpoolBytes)
+                return;
+            if (!idle.Turn.Wait(0))
+                continue;
+            try
+            {
+                Delete(idle);
+            }
+            finally
+            {
+                idle.Turn.Release();
+            }
         }
     }
 

@@ -29,6 +29,8 @@ internal sealed class KeeperBlobs(
 
     private OpenCollections Collections => field ??= new OpenCollections(Reader, new BlobPieces(Reader));
 
+    public static IdempotencyKey KeyOf(Bytes32 order) => new(order.ToString());
+
     /// <summary>The longest-lived shared permanent copy of each blob that has one.</summary>
     public SharedBlob[] FindCopies(IEnumerable<BlobId> blobs) =>
         replica.Read(machine => blobs.Select(machine.FindSharedCopy).OfType<SharedBlob>().ToArray());
@@ -45,7 +47,7 @@ internal sealed class KeeperBlobs(
     /// <summary>The order's id is the store's key, so a registration from before a crash is used again.</summary>
     public async Task StoreAsync(IBlobSource source, Bytes32 order, Epoch end, CancellationToken cancellationToken)
     {
-        IdempotencyKey key = new(order.ToString());
+        IdempotencyKey key = KeyOf(order);
         StoreRequest request = new()
         {
             Epochs = end.Value - replica.Read(static machine => machine.Epoch).Value,

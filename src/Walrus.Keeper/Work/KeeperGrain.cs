@@ -106,6 +106,17 @@ internal sealed class KeeperGrain(
 
         foreach (EndowmentEntry entry in book.Endowments.Where(entry => planner.Plan(entry, entry.Terms!, market).Job is not null))
             yield return ($"Endowment {entry.Id}", () => ClaimAsync(entry, market));
+        foreach (EndowmentEntry entry in book.Endowments)
+        {
+            if (planner.FindOwedEnd(entry, market) is { } end)
+                yield return ($"Endowment {entry.Id}", () => ExtendOnlyAsync(entry, end));
+        }
+    }
+
+    private async Task<(ContractCall, BigInteger?)?> ExtendOnlyAsync(EndowmentEntry entry, Epoch end)
+    {
+        await blobs.ExtendAsync(entry.Blobs, end, Stopping);
+        return null;
     }
 
     private async Task<(ContractCall, BigInteger?)?> SettleAsync(OrderEntry order, Job job, Market market) =>

@@ -34,11 +34,12 @@ internal sealed class LightClientUpkeep(LedgerReplica replica, CheckpointKeeper 
         }
 
         ulong period = view.Deployment.Terms.TrustingPeriod;
-        bool isDue = view.Client.TrustedUntil - view.Time <= period - period / 3;
-        if (!isDue || head.Height <= view.Client.Height || head.Epoch < first || IsAhead(head, view))
+        // The first checkpoint of a new committee ends the power of the old one's keys.
+        bool isDue = view.Client.TrustedUntil - view.Time <= period - period / 3, isFirst = view.Client.Epoch < view.Committees.Since;
+        if (!(isDue || isFirst) || head.Height <= view.Client.Height || head.Epoch < first || IsAhead(head, view))
             return null;
         // A ledger that stands still, or whose clock is far behind, must not cost a refresh for each of its blocks.
-        if (head.TimestampMs / 1000 + period < view.Client.TrustedUntil + period / 6)
+        if (!isFirst && head.TimestampMs / 1000 + period < view.Client.TrustedUntil + period / 6)
             return null;
         Checkpoint checkpoint = await checkpoints.CertifyAsync(head) ?? throw new ChainException("Too few nodes sign checkpoints.");
         return client.Refresh(checkpoint, await GetRosterAsync(head.Epoch, cancellationToken));

@@ -9,9 +9,13 @@ namespace Walrus.Keeper.Work;
 
 /// <summary>The work with bytes, which stays in the process that has them: it reads manifests, and stores complete orders.</summary>
 internal sealed class OrderStorer(
-    EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged, LedgerReplica replica, NetworkClock clock)
+    KeeperSettings settings, EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged,
+    LedgerReplica replica, NetworkClock clock)
 {
     private const int AtOnce = 4;
+
+    // Each block settles one order at most, so a longer queue could outlast their deadlines.
+    private const int MaxUnsettled = 16;
 
     // Reads pause during a storage challenge.
     private static readonly TimeSpan ManifestLimit = TimeSpan.FromSeconds(10);
@@ -65,7 +69,7 @@ internal sealed class OrderStorer(
             // A price or a deadline that fails now may pass later, so those orders keep their uploads.
             if (order.Flaw is not null || report.Progress is OrderProgress.Settled or OrderProgress.Expired || job?.Unstored is [])
                 staged.Delete(order);
-            else if (job is not null && market.Obstacle is null && job.Cost <= market.Funds)
+            else if (job is not null && job.Cost <= market.Funds && CanSettle(market))
                 await StoreAllAsync(order, job, cancellationToken);
         }
         finally
@@ -74,10 +78,19 @@ internal sealed class OrderStorer(
         }
     }
 
-    private Task StoreAllAsync(OrderEntry order, Job job, CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        job.Unstored, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken }, async (blob, stop) =>
+    private bool CanSettle(Market market) =>
+        market.Obstacle is null && market.Chain.GasPrice <= settings.Sending.MaxFee
+        && book.Orders.Count(order => order.IsWatched && planner.Plan(order, market).Job is { Unstored: [] }) < MaxUnsettled;
+
+    /// <summary>Existing copies come first. If one ended meanwhile, the payer could withhold it, and get the rest for nothing.</summary>
+    private async Task StoreAllAsync(OrderEntry order, Job job, CancellationToken cancellationToken)
+    {
+        await blobs.ExtendAsync(order.Blobs, job.End, cancellationToken);
+        ParallelOptions turns = new() { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(job.Unstored, turns, async (blob, stop) =>
         {
             using SafeFileHandle file = StagedBlobs.Open(order, blob);
             await blobs.StoreAsync(new FileBlobSource(file), order.Id, job.End, stop);
         });
+    }
 }

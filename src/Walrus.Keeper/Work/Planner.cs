@@ -20,6 +20,9 @@ internal sealed record Job(Epoch End, BlobId[] Unstored, BigInteger Cost, BigInt
 /// </summary>
 internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs)
 {
+    // The encoded bytes that even a slow network stores.
+    private const ulong StoredPerSecond = 8 << 20;
+
     public Market ReadMarket(ChainView view) =>
         replica.Read(machine => Market.Of(machine, view, clock.GetUnixMilliseconds() / 1000, gateway.Account.Address));
 
@@ -48,10 +51,13 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
         TokenPrice price = settings.Prices.Find(terms.Token)!;
         if (price.Of(cost, market.GasCost) is var least && terms.Amount < least)
             return Without(OrderProgress.Declined, $"it pays {terms.Amount}, but storage and gas cost {least}");
-        if ((unstored.Length > 0 || cost > 0) && terms.Deadline < market.Chain.Time + market.Margin)
-            return Without(OrderProgress.Declined, $"less than {market.Margin} s are left until its deadline");
+        ulong margin = market.Margin + (unstored.Length > 0 ? (terms.Size - stored) / StoredPerSecond : 0);
+        bool hasBegun = copies.Any(copy => KeeperBlobs.KeyOf(order.Id).IsOn(copy.Blob));
+        if ((unstored.Length > 0 || cost > 0) && !hasBegun && terms.Deadline < market.Chain.Time + margin)
+            return Without(OrderProgress.Declined, $"less than {margin} s are left until its deadline");
 
         BlobId[] missing = order.Tree is null ? [.. order.Blobs] : [.. unstored.Where(blob => !order.Staged.ContainsKey(blob))];
+        order.IsWatched |= missing.Length == 0;
         return missing.Length > 0
             ? (new OrderReport(order.Id, terms, OrderProgress.AwaitingUpload, missing), null)
             : (new OrderReport(order.Id, terms, OrderProgress.Storing, []), new Job(end, unstored, cost, price.ToWei(terms.Amount)));
@@ -84,6 +90,22 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
         }
 
         return (report with { Obstacle = "it does not pay for more storage and the gas" }, null);
+    }
+
+    /// <summary>
+    /// Anyone can claim for the keeper with a longer copy of their own. The keeper's copies must then follow, or they would end before
+    /// the next renewal. Returns the end that is paid for but not bought; null if there is none.
+    /// </summary>
+    public Epoch? FindOwedEnd(EndowmentEntry entry, Market market)
+    {
+        if (entry.FindPaidFrom() is not { } paidFrom || entry.Terms is not { } terms
+            || Plan(entry, terms, market).Report is not { Obstacle: null, StoredUntil: { } present })
+            return null;
+        ulong from = Math.Max(paidFrom, market.SafeDate(present)), to = Math.Min(terms.PaidUntil, market.Now + market.Lifetime);
+        if (to < from + market.SecondsOf(2) || market.EndFor(to) is not { } end)
+            return null;
+        BigInteger cost = market.CostOfExtending(blobs.FindCopies(entry.Blobs), end), pay = terms.RatePerDay * (to - from) / Endowment.Day;
+        return pay >= settings.Prices.Find(terms.Token)!.Of(cost, 0) ? end : null;
     }
 
     public static string TooSmall(ulong declared, ulong actual) => $"it declares {declared} encoded bytes, but has at least {actual}";

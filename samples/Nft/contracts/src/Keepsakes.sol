@@ -53,6 +53,8 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
     uint256 public constant MAX_PICTURES = 50;
     uint256 public constant MAX_NAME_BYTES = 64;
     uint256 public constant MIN_ENDOWED_DAYS = 365;
+    /// @notice A longer notice period would protect a keeper that has stopped working.
+    uint256 public constant MAX_NOTICE = 60 days;
     /// @notice A mint needs storage for this long, which gives the keeper time to take the endowment on.
     uint256 public constant MIN_STORAGE = 1 days;
 
@@ -76,6 +78,7 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
     error WrongStage(Stage stage);
     error NotBuyer();
     error TooEarly(uint64 deadline);
+    error OwnerIsNeeded();
 
     constructor(address owner_, StorageEscrow escrow_, address keeper_, string memory gateway_)
         ERC721("Keepsakes", "KEEP")
@@ -88,7 +91,7 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
     function pay(Picture[] calldata pictures, Quote calldata quote) external payable nonReentrant returns (uint256 id) {
         if (pictures.length == 0 || pictures.length > MAX_PICTURES) revert InvalidPictures();
         // The escrow would refuse a rate of zero, but only at the mint.
-        if (quote.ratePerDay == 0) revert StorageEscrow.InvalidEndowment();
+        if (quote.ratePerDay == 0 || quote.notice > MAX_NOTICE) revert StorageEscrow.InvalidEndowment();
         uint256 least = quote.amount + quote.ratePerDay * MIN_ENDOWED_DAYS;
         if (msg.value < least) revert PriceTooLow(least);
 
@@ -114,16 +117,19 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
         drop.orderId = escrow.order{value: quote.amount}(drop.order, _contents(drop));
     }
 
-    /// @notice Mints the drop for its buyer and endows it, if the proof shows that every picture is stored. Anyone may send it.
+    /// @notice Mints the drop for its buyer and endows it, if the proof shows that every picture is stored.
+    /// Once the order is settled, anyone may send it. Before that, it would take the buyer's right to a refund.
     function mint(uint256 id, bytes calldata proof) external nonReentrant {
         Drop storage drop = _at(id, Stage.Paid);
         Walrus.requireAllStored(escrow.client(), drop.order.root, uint64(block.timestamp + MIN_STORAGE), proof);
+        StorageEscrow.OrderState state = drop.escrow.stateOf(drop.orderId);
+        if (state != StorageEscrow.OrderState.Settled && msg.sender != drop.order.payer) revert NotBuyer();
 
         StorageEscrow.Endowment memory terms;
         (terms.owner, terms.keeper, terms.root, terms.size) = (address(this), keeper, drop.order.root, drop.order.size);
         (terms.ratePerDay, terms.notice, terms.balance) = (drop.ratePerDay, drop.notice, drop.held);
-        // The order has paid for its time only if it was settled.
-        if (drop.escrow.stateOf(drop.orderId) == StorageEscrow.OrderState.Settled) terms.paidUntil = drop.order.until;
+        // The order pays for its own time, unless it can no longer be settled.
+        if (state == StorageEscrow.OrderState.Settled || block.timestamp <= drop.order.deadline) terms.paidUntil = drop.order.until;
         (drop.stage, drop.escrow, drop.held) = (Stage.Minted, escrow, 0);
         emit DropChanged(id, Stage.Minted);
         drop.endowment = escrow.endow{value: terms.balance}(terms, _contents(drop));
@@ -150,8 +156,9 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
         emit BatchMetadataUpdate(1, type(uint256).max);
     }
 
-    /// @notice Replaces the escrow, and with it the light client, or the keeper. `migrate` brings older drops along.
+    /// @notice Replaces the keeper, or an escrow whose light client is frozen. `migrate` brings older drops along.
     function setStorage(StorageEscrow escrow_, address keeper_) external onlyOwner {
+        if (address(escrow_) != address(escrow) && !escrow.client().isFrozen()) revert StorageEscrow.NotFrozen();
         (escrow, keeper) = (escrow_, keeper_);
         emit StorageChanged(escrow_, keeper_);
     }
@@ -162,7 +169,14 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
         if (address(drop.escrow) != address(escrow)) {
             (drop.endowment, drop.escrow) = (drop.escrow.moveTo(drop.endowment, escrow, _contents(drop)), escrow);
         }
-        if (escrow.endowmentOf(drop.endowment).keeper != keeper) escrow.replaceKeeper(drop.endowment, keeper, _contents(drop));
+        StorageEscrow.Endowment memory endowment = escrow.endowmentOf(drop.endowment);
+        address named = endowment.nextKeeper == address(0) ? endowment.keeper : endowment.nextKeeper;
+        if (named != keeper) escrow.replaceKeeper(drop.endowment, keeper, _contents(drop));
+    }
+
+    /// @dev Only the owner can take the endowments away from a frozen light client.
+    function renounceOwnership() public pure override {
+        revert OwnerIsNeeded();
     }
 
     function dropOf(uint256 id) external view returns (Drop memory) {

@@ -59,10 +59,31 @@ contract KeepsakesTest {
         vm.assertEq(address(escrow).balance, 370 * RATE);
     }
 
-    function test_an_order_that_was_not_settled_has_paid_for_no_time() public {
+    function test_an_expired_order_has_paid_for_no_time_and_only_its_buyer_mints() public {
         client.storeAll(blobIds, until);
+        skip(1 days);
+        expectError(Keepsakes.NotBuyer.selector);
         nft.mint(1, "");
-        vm.assertEq(escrow.claim(1, ""), 50 * RATE);
+        _mintAsBuyer();
+        vm.assertEq(escrow.claim(1, ""), 49 * RATE);
+    }
+
+    function test_a_mint_before_the_settlement_pays_for_no_time_twice() public {
+        client.storeAll(blobIds, until);
+        _mintAsBuyer();
+        escrow.settle(nft.dropOf(1).order, "");
+        expectError(StorageEscrow.NothingToClaim.selector);
+        escrow.claim(1, "");
+    }
+
+    function test_a_keeper_that_is_named_again_stays() public {
+        _settleAndMint();
+        nft.setStorage(escrow, address(0xbee));
+        nft.migrate(1);
+        nft.setStorage(escrow, KEEPER);
+        nft.migrate(1);
+        skip(7 days);
+        vm.assertEq(escrow.endowmentOf(1).keeper, KEEPER);
     }
 
     function test_a_payment_needs_pictures_short_names_and_a_year_of_endowment() public {
@@ -121,10 +142,10 @@ contract KeepsakesTest {
     function test_an_endowment_leaves_only_a_frozen_light_client() public {
         _settleAndMint();
         StorageEscrow successor = new StorageEscrow(new MockWalrusLightClient());
-        nft.setStorage(successor, address(0xbee));
         expectError(StorageEscrow.NotFrozen.selector);
-        nft.migrate(1);
+        nft.setStorage(successor, address(0xbee));
         client.freeze();
+        nft.setStorage(successor, address(0xbee));
         nft.migrate(1);
         skip(7 days);
         StorageEscrow.Endowment memory moved = successor.endowmentOf(nft.dropOf(1).endowment);
@@ -137,11 +158,13 @@ contract KeepsakesTest {
         MockWalrusLightClient next = new MockWalrusLightClient();
         next.storeAll(blobIds, until);
         nft.setStorage(new StorageEscrow(next), KEEPER);
-        nft.mint(1, "");
+        _mintAsBuyer();
         vm.assertEq(address(nft.escrow()).balance, PRICE - ORDER);
     }
 
     function test_only_the_owner_replaces_anything() public {
+        expectError(Keepsakes.OwnerIsNeeded.selector);
+        nft.renounceOwnership();
         nft.transferOwnership(BUYER);
         expectError(Ownable.OwnableUnauthorizedAccount.selector);
         nft.setGateway("");
@@ -154,6 +177,11 @@ contract KeepsakesTest {
     function _settleAndMint() private {
         client.storeAll(blobIds, until);
         escrow.settle(nft.dropOf(1).order, "");
+        nft.mint(1, "");
+    }
+
+    function _mintAsBuyer() private {
+        vm.prank(BUYER);
         nft.mint(1, "");
     }
 
