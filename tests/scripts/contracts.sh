@@ -7,10 +7,22 @@ run_contracts() {
   check compiled-contracts in_contracts node scripts/compiled.js --check
   check contracts-biome in_contracts node_modules/.bin/biome check --error-on-warnings
   check contracts-tsc in_contracts node_modules/.bin/tsc --noEmit
+  run_recorded_proofs
+  run_foundry NftContracts samples/Nft/contracts
+  check_nft_sample
+}
+
+# The proofs of tests/vectors/evm.json, or of WALRUS_EVM_VECTORS, on two EVMs.
+run_recorded_proofs() {
   run_reporting RecordedProofs 1 in_contracts timeout --foreground 15m node --enable-source-maps \
     --test-reporter spec --test-reporter-destination stdout \
     --test-reporter ../clients/typescript/scripts/trx.js --test-reporter-destination "$results/RecordedProofs.trx" scripts/test.js
-  run_foundry NftContracts samples/Nft/contracts
+}
+
+# The same with those that the suite has just recorded from running networks.
+run_new_proofs() {
+  check contracts-build in_contracts node scripts/forge.js build
+  WALRUS_EVM_VECTORS=$PWD/artifacts/evm.json run_recorded_proofs
 }
 
 # run_foundry REPORT FOLDER: a Foundry project's tests, format and lint.

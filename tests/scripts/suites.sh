@@ -88,6 +88,7 @@ run_suite() {
     run_side_by_side "${projects[@]}" -- --filter-trait "Suite=$suite"
   fi
   [ "$suite" != packages ] || run_node npm-package test/package
+  [ "$suite" != contracts ] || run_new_proofs
   report || result=failed
   [ "$commit" = "$(this_commit)" ] || commit=${commit%-dirty}-dirty
   add_result "$suite" $result "$commit" $((SECONDS - started))
