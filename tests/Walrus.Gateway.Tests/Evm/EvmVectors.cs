@@ -24,12 +24,18 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(5));
     }
 
-    /// <summary>Retires a node, and lets epochs pass until the committee has changed.</summary>
+    /// <summary>Triples a node's stake, and lets epochs pass until the committee has changed.</summary>
     public async Task ChangeCommitteeAsync()
     {
         CommitteeRoster outgoing = network.Roster();
-        await network.Nodes[^1].RetireAsync();
-        await network.Clock.AdvanceEpochsAsync(1);
+        ObjectId last = network.Nodes[^1].Id;
+        await network.Holder.StakeAsync(network.Nodes[^1], 2 * network.Ledger.Read(machine => machine.StakeOf(last)));
+        for (int epochs = 0; epochs < 3 && network.Roster().Hash == outgoing.Hash; epochs++)
+        {
+            outgoing = network.Roster();
+            await network.Clock.AdvanceEpochsAsync(1);
+        }
+
         CommitteeHandover handover = await _ledger.GetHandoverAsync(outgoing.Epoch);
         Assert.NotEqual(outgoing.Hash, handover.Next.Hash);
         _handovers.Add(new
