@@ -38,12 +38,14 @@ public sealed class StrangerTests
     [Fact, Suite(Suite.Contracts)]
     public async Task An_order_that_is_never_completed_makes_way_for_others()
     {
-        await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--spool-size", "1MiB"]);
-        byte[] hoarded = new byte[600_000], wanted = new byte[600_001];
-        Order hoard = await rig.OrderAsync([hoarded, [1]]);
-        (await rig.UploadAsync(hoard, hoarded)).EnsureSuccessStatusCode();
+        await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--spool-size", "64MiB"]);
+        byte[][] hoarded = [.. Enumerable.Range(0, 37).Select(static index => new byte[1_800_000 + index])];
+        Order hoard = await rig.OrderAsync([.. hoarded, [1]]);
+        foreach (byte[] blob in hoarded)
+            (await rig.UploadAsync(hoard, blob)).EnsureSuccessStatusCode();
+        Assert.Single((await rig.FindAsync(hoard))!.Missing);
 
-        await rig.UntilAsync(await rig.StoreAsync(wanted), "settled");
-        Assert.Contains(KeeperRig.IdOf(hoarded), (await rig.FindAsync(hoard))!.Missing);
+        await rig.UntilAsync(await rig.StoreAsync(new byte[1_700_000]), "settled");
+        Assert.Equal(hoarded.Length + 1, (await rig.FindAsync(hoard))!.Missing.Length);
     }
 }

@@ -6,6 +6,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Evm;
 using Walrus.Testing;
 
@@ -108,6 +109,11 @@ public sealed class EvmProofTests
             LedgerApiException refused = await Assert.ThrowsAsync<LedgerApiException>(() => SignAsync(request));
             Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
         }
+
+        await network.Nodes[0].SubmitAsync(new InvalidateBlobId(TestCertificate.Of(network, new InvalidBlobIdMessage(blob))));
+        LedgerApiException invalid = await Assert.ThrowsAsync<LedgerApiException>(() => SignAsync(truth));
+        Assert.Contains("is not permanent", invalid.Message, StringComparison.Ordinal);
+        await network.GetEvmAsync($"proofs?blobs={blob}", status: 404);
 
         Task<SignedMessage> SignAsync(StatementRequest request) =>
             node.SignStatementAsync(BcsFormat.ToBytes(request), TestContext.Current.CancellationToken);
