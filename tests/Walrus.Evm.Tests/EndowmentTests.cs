@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Evm.Abi;
 using Walrus.Gateway;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;

@@ -1,8 +1,8 @@
+using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
-using Walrus.Ledger.Founding;
 
 namespace Walrus.Grains.Tests.Nodes;
 
