@@ -87,7 +87,7 @@ public sealed class CommandLineTests
         string[] expected =
         [
             "up", "store", "read", "list-blobs", "blob-status", "extend", "delete", "s3",
-            "publish", "download", "keep", "collection", "site",
+            "publish", "download", "keep", "collection", "site", "evm",
             "store-quilt", "read-quilt", "list-patches-in-quilt",
             "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute",
             "remove-blob-attribute-fields", "remove-blob-attribute",
