@@ -76,7 +76,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
                 await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/evm/keeper", null, cancellationToken);
             return null;
         }
-        catch (HttpRequestException failure)
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             return $"Waiting for '{chain.Name}', '{chain.Network.Name}' and its keeper: {failure.Message}";
         }
@@ -87,7 +87,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
         JsonNode info = await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/ledger/info", null, cancellationToken);
         long machine = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         // The ledger's newest block may be old, but the lead only grows.
-        long lead = Math.Max(Volatile.Read(ref _lead), (long)info["head"]!["time"]! / 1000 - machine);
+        long lead = Math.Max(Volatile.Read(ref _lead), ((DateTimeOffset)info["head"]!["time"]!).ToUnixTimeSeconds() - machine);
         Volatile.Write(ref _lead, lead);
 
         JsonNode? block = await CallAsync("eth_getBlockByNumber", ["latest", false], cancellationToken);

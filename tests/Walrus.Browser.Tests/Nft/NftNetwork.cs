@@ -34,7 +34,7 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
     public async Task AdvanceAsync(int epochs)
     {
         await ReadAsync(await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { epochs }));
-        long now = (long)(await GetAsync("/v1/ledger/info"))["head"]!["time"]! / 1000;
+        long now = ((DateTimeOffset)(await GetAsync("/v1/ledger/info"))["head"]!["time"]!).ToUnixTimeSeconds();
         await Until("the chain's clock has followed", async () => await ChainTimeAsync() > now - 60);
     }
 

@@ -39,7 +39,7 @@ public sealed class NftSample : IAsyncLifetime
         Process appHost = _appHost = Start("run", "--project", "samples/Nft/Nft.AppHost", "--no-launch-profile");
         await Until(
             "the sample has started", () => appHost.HasExited || Output.Contains(Banner, StringComparison.Ordinal), () => Output,
-            TimeSpan.FromMinutes(6));
+            TimeSpan.FromMinutes(3));
         Assert.False(appHost.HasExited, Output);
 
         Page = new Uri(_output.First(static line => line.StartsWith(Banner, StringComparison.Ordinal))[Banner.Length..]);
