@@ -274,3 +274,24 @@ tests:
         exp_alerts:
           - exp_labels: {instance: 'a:1', severity: warning}
             exp_annotations: {summary: 'One node alone can halt the ledger, because it holds a third of the shards or more.'}
+
+  - name: A keeper runs out of gas, and then its light client is about to freeze
+    interval: 1m
+    input_series:
+      - {series: 'walrus_health_problem{instance="a:1", problem="keeper_gas_low"}', values: 0x9 1x30}
+      - {series: 'walrus_health_problem{instance="a:1", problem="light_client_expiring"}', values: 0x19 1x20}
+    alert_rule_test:
+      - alertname: WalrusKeeperFundsLow
+        eval_time: 14m
+      - alertname: WalrusKeeperFundsLow
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', problem: keeper_gas_low, severity: warning}
+            exp_annotations: {summary: 'The keeper on a:1 is running out of gas or WAL.'}
+      - alertname: WalrusLightClientFreezes
+        eval_time: 20m
+      - alertname: WalrusLightClientFreezes
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', problem: light_client_expiring, severity: critical}
+            exp_annotations: {summary: 'The light client of the keeper on a:1 is about to freeze, or has frozen.'}
