@@ -7,6 +7,7 @@ using Walrus.Grains.Challenges;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
@@ -144,7 +145,7 @@ public sealed class OperatorsTests
         Task<TransactionEffects> SubmitAsync(ObjectId node, Command command)
         {
             IServiceProvider process = network.Services(nodes.IndexOf(node));
-            return process.GetRequiredService<AccountSubmitters>().For(process.GetRequiredService<Nodes.LocalNodes>().All[0].Account)
+            return process.GetRequiredService<AccountSubmitters>().For(process.GetRequiredService<LocalNodes>().All[0].Account)
                 .SubmitAsync(new TransactionBuilder().Add(command), Cancellation);
         }
     }
