@@ -53,10 +53,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
         try
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
-            {
-                if (chain.Endpoint.IsAllocated && chain.Network.PrimaryEndpoint.IsAllocated)
-                    _problem = await FindProblemAsync(log, cancellationToken);
-            }
+                _problem = await FindProblemAsync(log, cancellationToken);
         }
         finally
         {
