@@ -1,4 +1,4 @@
-import { type Address, createWalletClient, getContract, type Hash, type Hex, http, publicActions } from 'viem';
+import { type Address, createWalletClient, type EstimateContractGasParameters, getContract, type Hex, http, publicActions } from 'viem';
 import { foundry } from 'viem/chains';
 import { escrowAbi, keepsakesAbi } from './artifacts.js';
 import type { Quote } from './gateway.js';
@@ -126,8 +126,10 @@ export class Collection {
 
   /** A simulation comes first, because it names the contract's error. */
   async #confirm(simulating: Promise<{ request: object }>): Promise<void> {
-    const { request } = await simulating;
-    const hash: Hash = await this.#client.writeContract(request as Parameters<ReturnType<typeof connect>['writeContract']>[0]);
+    const request = (await simulating).request as Parameters<ReturnType<typeof connect>['writeContract']>[0];
+    // An estimate is exact for its own block, and checking a proof costs a little more in some others.
+    const gas = ((await this.#client.estimateContractGas(request as EstimateContractGasParameters)) * 12n) / 10n;
+    const hash = await this.#client.writeContract({ ...request, gas });
     const { status } = await this.#client.waitForTransactionReceipt({ hash });
     if (status !== 'success') throw new Error(`Transaction ${hash} has reverted.`);
   }
