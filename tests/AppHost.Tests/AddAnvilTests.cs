@@ -77,6 +77,9 @@ public sealed class AddAnvilTests : IDisposable
         Assert.Equal($"{(await gateway.GetFromJsonAsync<JsonNode>("/v1/ledger/info"))!["networkId"]}", await NetworkOfClientAsync(chain));
     });
 
+    private static string? ToolOfAppHost(string key) =>
+        typeof(Projects.AppHost).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == key).Value;
+
     private IDistributedApplicationBuilder CreateBuilder() => DistributedApplication.CreateBuilder(
         new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = _folder.Path });
 
@@ -86,8 +89,8 @@ public sealed class AddAnvilTests : IDisposable
         IDistributedApplicationBuilder builder = CreateBuilder();
         string tools = Path.Combine(Repository.Root, "contracts", "node_modules", "@foundry-rs");
         builder.Configuration["PATH"] = Path.Combine(Directory.GetDirectories(tools, "anvil-*")[0], "bin");
-        builder.Configuration["DcpPublisher:CliPath"] = typeof(Projects.AppHost).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(static item => item.Key == "dcpclipath").Value;
+        builder.Configuration["DcpPublisher:CliPath"] = ToolOfAppHost("dcpclipath");
+        builder.Configuration["DcpPublisher:DashboardPath"] = ToolOfAppHost("aspiredashboardpath");
         builder.Configuration["Aspire:Store:Path"] = _folder.Path;
         IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage").WithNodes(4, shards: 10);
         configure(storage);
