@@ -17,7 +17,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
 
     private volatile string? _problem = "The chain is starting.";
     private volatile bool _hasOwnTime = true;
-    private volatile bool _hasContracts;
+    private volatile bool _hasSeenNetwork, _needsReset;
 
     /// <summary>How many seconds the network's clock is ahead of this machine's.</summary>
     private long _lead;
@@ -37,14 +37,12 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     }
 
     /// <summary>A network in memory is a new one at each start, and the old light client would refuse its proofs.</summary>
-    public async Task NetworkStartsAsync(CancellationToken cancellationToken)
+    public Task NetworkStartsAsync()
     {
-        if (files.AreKept || !_hasContracts)
-            return;
-        _problem = "The network is starting.";
-        Volatile.Write(ref _lead, 0);
-        await CallAsync("anvil_reset", [], cancellationToken);
-        _hasContracts = false;
+        if (_hasSeenNetwork && !files.AreKept)
+            (_problem, _needsReset) = ("The network is starting.", true);
+        _hasSeenNetwork = true;
+        return Task.CompletedTask;
     }
 
     public async Task RunAsync(ILogger log, CancellationToken cancellationToken)
@@ -65,18 +63,26 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     {
         try
         {
+            if (_needsReset)
+                await ResetAsync(cancellationToken);
             await FollowClockAsync(cancellationToken);
             if ((string?)await CallAsync("eth_getCode", [WalrusChainResource.Escrow, "latest"], cancellationToken) == "0x")
                 return await DeployAsync(log, cancellationToken);
-            _hasContracts = true;
             if (_problem is not null)
                 await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/evm/keeper", null, cancellationToken);
-            return null;
+            return _needsReset ? "The network is starting." : null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             return $"Waiting for '{chain.Name}', '{chain.Network.Name}' and its keeper: {failure.Message}";
         }
+    }
+
+    private async Task ResetAsync(CancellationToken cancellationToken)
+    {
+        await CallAsync("anvil_reset", [], cancellationToken);
+        Volatile.Write(ref _lead, 0);
+        _needsReset = false;
     }
 
     private async Task FollowClockAsync(CancellationToken cancellationToken)

@@ -65,6 +65,6 @@ public static partial class WalrusBuilderExtensions
             .WithEnvironment("Walrus__EvmTokens", KeeperPrices)
             .WithEnvironment("Walrus__EvmPoll", "500ms")
             .WithEnvironment("Walrus__EvmKey", () => files.WriteKey("keeper", WalrusChainResource.KeeperKey))
-            .OnBeforeResourceStarted((_, _, cancellationToken) => driver.NetworkStartsAsync(cancellationToken));
+            .OnBeforeResourceStarted((_, _, _) => driver.NetworkStartsAsync());
     }
 }

@@ -141,15 +141,18 @@ internal sealed class KeeperRig : IAsyncDisposable
         return order;
     }
 
-    /// <summary>Moves the network's clock, and then the chain's.</summary>
     public async Task AdvanceAsync(int epochs)
     {
         for (int moved = 0; moved < epochs; moved++)
-        {
-            using StringContent body = new("""{"epochs":1}""", System.Text.Encoding.UTF8, "application/json");
-            using HttpResponseMessage answer = (await Http.PostAsync("/dev/v1/clock/advance", body)).EnsureSuccessStatusCode();
-            await Anvil.MoveToAsync((await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("now").GetDateTimeOffset());
-        }
+            await AdvanceAsync("""{"epochs":1}""");
+    }
+
+    /// <summary>Moves the network's clock, and then the chain's.</summary>
+    public async Task AdvanceAsync(string step)
+    {
+        using StringContent body = new(step, System.Text.Encoding.UTF8, "application/json");
+        using HttpResponseMessage answer = (await Http.PostAsync("/dev/v1/clock/advance", body)).EnsureSuccessStatusCode();
+        await Anvil.MoveToAsync((await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("now").GetDateTimeOffset());
     }
 
     public Task<ulong> CountTransactionsAsync(string block = Chain.Latest) => Chain.GetNonceAsync(Keeper, block, CancellationToken.None);

@@ -45,7 +45,12 @@ public sealed class StrangerTests
             (await rig.UploadAsync(hoard, blob)).EnsureSuccessStatusCode();
         Assert.Single((await rig.FindAsync(hoard))!.Missing);
 
-        await rig.UntilAsync(await rig.StoreAsync(new byte[1_700_000]), "settled");
+        byte[] wanted = new byte[1_700_000];
+        Order order = await rig.OrderAsync([wanted]);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await rig.UploadAsync(order, wanted)).StatusCode);
+        await rig.AdvanceAsync("""{"seconds":600}""");
+        (await rig.UploadAsync(order, wanted)).EnsureSuccessStatusCode();
+        await rig.UntilAsync(order, "settled");
         Assert.Equal(hoarded.Length + 1, (await rig.FindAsync(hoard))!.Missing.Length);
     }
 }

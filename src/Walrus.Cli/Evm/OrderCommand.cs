@@ -40,7 +40,9 @@ internal static class OrderCommand
                 order = await QuoteAsync(session, blobs, parsed.AddressOf(token) ?? default, parsed.SecondsOf(duration));
                 if (order.Amount > parsed.NumberOf(limit))
                     throw new CommandFailedException("The price is above --max-amount.", "Nothing was spent.");
-                console.Error.WriteLine($"If this is interrupted after the payment, continue with --resume {Hex.Of(order.Id)}.");
+                // A token may take a fee, which changes the order's amount and so its id.
+                if (order.Token.IsZero)
+                    console.Error.WriteLine($"If this is interrupted after the payment, continue with --resume {Hex.Of(order.Id)}.");
                 ContractCall call = escrow.Place(order, blobs.Contents.ToBytes());
                 Receipt paid = await session.PayAsync(escrow, order.Token, order.Amount, call, parsed.Has(yes));
                 order = Order.ReadEvent(escrow.EventOf(paid, EscrowContract.Ordered).Data).Terms;

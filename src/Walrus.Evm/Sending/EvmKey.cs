@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Numerics;
+using System.Security.Cryptography;
 using Nethereum.Model;
 using Nethereum.Signer;
 using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 
@@ -48,6 +50,9 @@ internal sealed class EvmKey
         var number = BigInteger.Parse($"0{text[^Digits..]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
         return number.IsZero || number >= CurveOrder ? null : new EvmKey(Convert.FromHexString(text[^Digits..]));
     }
+
+    /// <summary>A value that only the holder of this key can compute, and that does not reveal it.</summary>
+    public string Mark(Bytes32 subject) => Convert.ToHexStringLower(HMACSHA256.HashData(_key.GetPrivateKeyAsBytes(), subject.ToArray()));
 
     /// <summary>Signs a transaction of type 2 (EIP-1559), which only this chain accepts.</summary>
     public byte[] Sign(ulong chainId, ulong nonce, ContractCall call, ulong gas, GasBid bid)

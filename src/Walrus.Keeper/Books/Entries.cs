@@ -70,8 +70,8 @@ internal sealed class OrderEntry(Order terms, string folder, byte[] contents) : 
     /// <summary>Whether its state is read. Worthless orders cost only gas, so that begins once it is complete and pays.</summary>
     public bool IsWatched { get; set; }
 
-    /// <summary>Orders the uploads of this process in time.</summary>
-    public long LastUpload { get; set; }
+    /// <summary>When its last blob came, or this process learned of it.</summary>
+    public DateTimeOffset LastUpload { get; set; }
 
     /// <summary>The lengths of the uploads that wait in its folder.</summary>
     public ConcurrentDictionary<BlobId, long> Staged { get; } = new();

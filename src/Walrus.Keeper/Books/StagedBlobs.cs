@@ -3,17 +3,20 @@ using Walrus.Client.Http;
 using Walrus.Core.Encoding;
 using Walrus.Core.Files;
 using Walrus.Gateway;
+using Walrus.Grains.Time;
 using Walrus.Http;
 
 namespace Walrus.Keeper.Books;
 
 /// <summary>Uploads that wait on disk until their order is complete. Callers hold the order's turn.</summary>
-internal sealed class StagedBlobs(GatewayOptions options)
+internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
 {
     private const string Extension = ".blob", Unfinished = "upload.part";
     private const int BufferBytes = 64 << 10;
 
-    private long _bytes, _uploads;
+    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(10);
+
+    private long _bytes;
 
     public static SafeFileHandle Open(OrderEntry order, BlobId blob) => File.OpenHandle(FileOf(order, blob));
 
@@ -21,6 +24,7 @@ internal sealed class StagedBlobs(GatewayOptions options)
     public void Recall(OrderEntry order)
     {
         File.Delete(Path.Combine(order.Folder, Unfinished));
+        order.LastUpload = clock.GetUtcNow();
         foreach (FileInfo file in new DirectoryInfo(order.Folder).EnumerateFiles($"*{Extension}"))
         {
             if (Bytes32.TryParse(Path.GetFileNameWithoutExtension(file.Name), out Bytes32 id) && order.Staged.TryAdd(new(id), file.Length))
@@ -41,7 +45,7 @@ internal sealed class StagedBlobs(GatewayOptions options)
             File.Move(unfinished, FileOf(order, blob), overwrite: true);
             DurableFile.SyncFolder(order.Folder);
             order.Staged[blob] = source.Length;
-            order.LastUpload = Interlocked.Increment(ref _uploads);
+            order.LastUpload = clock.GetUtcNow();
         }
         catch
         {
@@ -56,7 +60,8 @@ internal sealed class StagedBlobs(GatewayOptions options)
     /// </summary>
     public void MakeRoom(long bytes, IEnumerable<OrderEntry> others)
     {
-        foreach (OrderEntry idle in others.Where(static order => !order.IsWatched).OrderBy(static order => order.LastUpload))
+        others = others.Where(order => !order.IsWatched && clock.GetUtcNow() - order.LastUpload >= IdleTime);
+        foreach (OrderEntry idle in others.OrderBy(static order => order.LastUpload))
         {
             if (Volatile.Read(ref _bytes) + bytes <= options.Limits.SpoolBytes || bytes > options.Limits.SpoolBytes)
                 return;

@@ -18,7 +18,7 @@ namespace Walrus.Keeper.Work;
 /// <summary>The keeper's side of the ledger. Its blobs are permanent and shared, so that any later keeper can extend them.</summary>
 internal sealed class KeeperBlobs(
     IServiceProvider services, GatewayOptions gateway, LedgerReplica replica, ILedgerOrderer ledger, AccountSubmitters submitters,
-    ILogger<Blocklist> logger)
+    KeeperSettings settings, ILogger<Blocklist> logger)
 {
     private readonly Blocklist? _blocked = gateway.Reading.Blocklist is { } file ? new Blocklist(file, logger) : null;
 
@@ -29,7 +29,8 @@ internal sealed class KeeperBlobs(
 
     private OpenCollections Collections => field ??= new OpenCollections(Reader, new BlobPieces(Reader));
 
-    public static IdempotencyKey KeyOf(Bytes32 order) => new(order.ToString());
+    /// <summary>Marks the copies that were stored for an order. A payer cannot forge it, and so claim that work has begun.</summary>
+    public IdempotencyKey KeyOf(Bytes32 order) => new(settings.Key.Mark(order));
 
     /// <summary>The longest-lived shared permanent copy of each blob that has one.</summary>
     public SharedBlob[] FindCopies(IEnumerable<BlobId> blobs) =>
@@ -44,7 +45,7 @@ internal sealed class KeeperBlobs(
     public async Task<IEnumerable<BlobId>> ListAsync(BlobId collection, CancellationToken cancellationToken) =>
         (await Collections.OpenAsync(collection, cancellationToken)).Blobs;
 
-    /// <summary>The order's id is the store's key, so a registration from before a crash is used again.</summary>
+    /// <summary>The store's key follows from the order, so a registration from before a crash is used again.</summary>
     public async Task StoreAsync(IBlobSource source, Bytes32 order, Epoch end, CancellationToken cancellationToken)
     {
         IdempotencyKey key = KeyOf(order);

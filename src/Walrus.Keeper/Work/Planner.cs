@@ -52,7 +52,7 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
         if (price.Of(cost, market.GasCost) is var least && terms.Amount < least)
             return Without(OrderProgress.Declined, $"it pays {terms.Amount}, but storage and gas cost {least}");
         ulong margin = market.Margin + (unstored.Length > 0 ? (terms.Size - stored) / StoredPerSecond : 0);
-        bool hasBegun = copies.Any(copy => KeeperBlobs.KeyOf(order.Id).IsOn(copy.Blob));
+        bool hasBegun = copies.Select(static copy => copy.Blob).Any(blobs.KeyOf(order.Id).IsOn);
         if ((unstored.Length > 0 || cost > 0) && !hasBegun && terms.Deadline < market.Chain.Time + margin)
             return Without(OrderProgress.Declined, $"less than {margin} s are left until its deadline");
 

@@ -62,6 +62,8 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         await PassEpochsAsync(await page.Locator(".tokens img").EvaluateAllAsync<string[]>("all => all.map(image => image.src)"));
         await using Window later = await OpenAsync();
         await AssertPicturesLoadAsync(later.Page);
+        await DropAsync(later.Page, "image/webp", Pictures[0]);
+        await Expect(later.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("It is minted already.");
         Assert.InRange(await EtherAsync(later.Page.Locator(".balance")), endowed * 0.9m, endowed * 0.99m);
         Assert.Equal(2, sent.Count);
         using HttpResponseMessage ended = await Network.Gateway.GetAsync(new Uri($"/v1/blobs/{unendowed}", UriKind.Relative));

@@ -57,8 +57,9 @@ public sealed class ProtocolMessageTests
             new ChallengeNonceMessage(default, 2),
             new CheckpointMessage(6, default),
             new SnapshotMessage(6, default, 8),
+            new StorageStatement(default, TimeMs: 3, default, new Epoch(9)),
         ];
-        int[] lengths = [87, 72, 39, 55, 87, 39, 19, 40, 47, 55];
+        int[] lengths = [87, 72, 39, 55, 87, 39, 19, 40, 47, 55, 83];
         Assert.Equal(Enum.GetValues<IntentType>(), bodies.Select(body => body.Type));
         foreach ((MessageBody body, int length) in bodies.Zip(lengths))
         {

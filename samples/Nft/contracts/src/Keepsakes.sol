@@ -6,6 +6,7 @@ import {IERC165, IERC4906} from "@openzeppelin/contracts/interfaces/IERC4906.sol
 import {ERC721} from "@openzeppelin/contracts/token/ERC721/ERC721.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {Base64} from "@openzeppelin/contracts/utils/Base64.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {Strings} from "@openzeppelin/contracts/utils/Strings.sol";
 import {StorageEscrow} from "walrus/StorageEscrow.sol";
@@ -128,8 +129,12 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
         StorageEscrow.Endowment memory terms;
         (terms.owner, terms.keeper, terms.root, terms.size) = (address(this), keeper, drop.order.root, drop.order.size);
         (terms.ratePerDay, terms.notice, terms.balance) = (drop.ratePerDay, drop.notice, drop.held);
-        // The order pays for its own time, unless it can no longer be settled.
-        if (state == StorageEscrow.OrderState.Settled || block.timestamp <= drop.order.deadline) terms.paidUntil = drop.order.until;
+        // The order pays for its own time, unless it can no longer be settled. Time that is not proven may never be stored.
+        if (state == StorageEscrow.OrderState.Settled) {
+            terms.paidUntil = drop.order.until;
+        } else if (block.timestamp <= drop.order.deadline) {
+            terms.paidUntil = uint64(Math.min(drop.order.until, escrow.client().storedUntil(drop.order.root, proof)));
+        }
         (drop.stage, drop.escrow, drop.held) = (Stage.Minted, escrow, 0);
         emit DropChanged(id, Stage.Minted);
         drop.endowment = escrow.endow{value: terms.balance}(terms, _contents(drop));
@@ -159,6 +164,8 @@ contract Keepsakes is ERC721, IERC4906, Ownable, ReentrancyGuardTransient {
     /// @notice Replaces the keeper, or an escrow whose light client is frozen. `migrate` brings older drops along.
     function setStorage(StorageEscrow escrow_, address keeper_) external onlyOwner {
         if (address(escrow_) != address(escrow) && !escrow.client().isFrozen()) revert StorageEscrow.NotFrozen();
+        // A wrong address could never be corrected.
+        if (escrow_.client().isFrozen()) revert StorageEscrow.InvalidClient();
         (escrow, keeper) = (escrow_, keeper_);
         emit StorageChanged(escrow_, keeper_);
     }

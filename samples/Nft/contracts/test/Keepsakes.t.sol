@@ -76,6 +76,12 @@ contract KeepsakesTest {
         escrow.claim(1, "");
     }
 
+    function test_an_open_order_counts_only_for_the_time_that_is_proven() public {
+        client.storeAll(blobIds, until - 47 days);
+        _mintAsBuyer();
+        vm.assertEq(escrow.endowmentOf(1).paidUntil, until - 47 days);
+    }
+
     function test_a_keeper_that_is_named_again_stays() public {
         _settleAndMint();
         nft.setStorage(escrow, address(0xbee));
@@ -145,6 +151,8 @@ contract KeepsakesTest {
         expectError(StorageEscrow.NotFrozen.selector);
         nft.setStorage(successor, address(0xbee));
         client.freeze();
+        expectError(StorageEscrow.InvalidClient.selector);
+        nft.setStorage(escrow, KEEPER);
         nft.setStorage(successor, address(0xbee));
         nft.migrate(1);
         skip(7 days);

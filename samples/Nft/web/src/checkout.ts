@@ -1,5 +1,5 @@
 import type { Hex } from 'viem';
-import { computeBlobId } from './blob-id.js';
+import { computeBlobId, toText } from './blob-id.js';
 import type { ChainState, Collection, MintedDrop, OpenDrop } from './collection.js';
 import type { Gateway, OrderProgress, Quote } from './gateway.js';
 import type { Shelf } from './shelf.js';
@@ -76,7 +76,7 @@ export class Checkout extends EventTarget {
     return this.#act('Paying…', async () => {
       // Another tab may have paid, and a quote's dates grow old.
       this.chain = await this.#collection.read(this.chain);
-      if (this.chain.open) return;
+      if (this.chain.open || this.shelf.pictures.some((picture) => this.#isMinted(picture.blobId))) return;
       const quote = await this.#requestQuote();
       if (!shown || priceOf(quote, years) > (priceOf(shown, years) * 105n) / 100n) {
         throw new Error('The price has risen, so nothing was paid. Check the new price, and pay again.');
@@ -121,9 +121,15 @@ export class Checkout extends EventTarget {
     const copy = new Blob([await file.arrayBuffer()], { type: file.type });
     const blobId = await computeBlobId(copy, this.#shards);
     if (open && !open.pictures.some((picture) => picture.blobId === blobId)) return 'It is not among the pictures that you paid for.';
+    if (this.#isMinted(blobId)) return 'It is minted already.';
     this.quote = undefined;
     await this.shelf.add({ blobId, name: file.name, file: copy });
     return undefined;
+  }
+
+  #isMinted(blobId: Hex): boolean {
+    if (this.chain?.open?.pictures.some((picture) => picture.blobId === blobId)) return false;
+    return this.chain?.minted.some((drop) => drop.tokens.some((token) => token.image.endsWith(`/${toText(blobId)}`))) ?? false;
   }
 
   async #follow(): Promise<void> {
@@ -132,6 +138,9 @@ export class Checkout extends EventTarget {
       this.chain = await this.#collection.read(before);
       const open = this.chain.open;
       if (open?.id !== before?.open?.id) this.progress = undefined;
+      // Another tab may have minted, or this one before a reload.
+      const minted = this.shelf.pictures.map((picture) => picture.blobId).filter((blobId) => this.#isMinted(blobId));
+      if (minted.length > 0) await this.shelf.remove(minted);
       if (open) await this.#upload(open);
       else if (this.shelf.pictures.length === 0) this.quote = undefined;
       else if (!this.quote || this.chain !== before) await this.#requestQuote();
