@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Walrus.AppHost.Tests;
 
@@ -97,12 +98,14 @@ public sealed class AddAnvilTests : IDisposable
         WalrusChainResource chain = storage.AddAnvil("chain").Resource;
 
         await using DistributedApplication app = builder.Build();
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
-        await app.StartAsync(limit.Token);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("chain", limit.Token);
-        string connection = (await chain.ConnectionStringExpression.GetValueAsync(limit.Token))!;
+        await app.StartAsync();
+        await Until("the chain is healthy", () => Health()?.Status == HealthStatus.Healthy, () => $"{Health()?.Description}");
+        string connection = (await chain.ConnectionStringExpression.GetValueAsync(default))!;
         await use(app, connection.Split(';').Select(static part => part.Split('=')).ToDictionary(part => part[0], part => part[1]));
         await app.StopAsync();
+
+        HealthReportSnapshot? Health() =>
+            app.ResourceNotifications.TryGetCurrentState("chain", out var now) ? now.Snapshot.HealthReports.FirstOrDefault() : null;
     }
 
     private async Task<string> NetworkOfClientAsync(Dictionary<string, string> chain) =>
