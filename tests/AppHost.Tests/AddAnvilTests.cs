@@ -102,6 +102,13 @@ public sealed class AddAnvilTests : IDisposable
         await Until("the chain is healthy", () => Health()?.Status == HealthStatus.Healthy, () => $"{Health()?.Description}");
         string connection = (await chain.ConnectionStringExpression.GetValueAsync(default))!;
         await use(app, connection.Split(';').Select(static part => part.Split('=')).ToDictionary(part => part[0], part => part[1]));
+        // The processes would outlive the application for a moment, and keep the data folder from the next run.
+        foreach (string name in new[] { "storage", "chain" })
+        {
+            Assert.True((await app.ResourceCommands.ExecuteCommandAsync(name, KnownResourceCommands.StopCommand)).Success);
+            await app.ResourceNotifications.WaitForResourceAsync(name, KnownResourceStates.TerminalStates);
+        }
+
         await app.StopAsync();
 
         HealthReportSnapshot? Health() =>
