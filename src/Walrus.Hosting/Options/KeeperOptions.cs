@@ -13,6 +13,9 @@ internal static class KeeperOptions
         var given = (
             OptionTable.EvmChain.From(configuration), OptionTable.EvmEscrow.From(configuration), OptionTable.EvmKey.From(configuration));
         PriceList? prices = OptionTable.EvmTokens.From(configuration);
+        ulong firstBlock = OptionTable.EvmFirstBlock.From(configuration);
+        (TimeSpan poll, TimeSpan timeout) = (OptionTable.EvmPoll.From(configuration), OptionTable.EvmTimeout.From(configuration));
+        SenderOptions sending = new(OptionTable.EvmMaxFee.From(configuration) * GasBid.Gwei, OptionTable.EvmPatience.From(configuration));
         if (given is (null, null, null) && prices is null)
             return null;
         if (given is not ({ } chain, { } escrow, { } keyFile))
@@ -21,11 +24,10 @@ internal static class KeeperOptions
             throw new OptionException("--evm-chain: a keeper needs the role gateway.");
         return new KeeperSettings(chain, escrow, LoadKey(keyFile), prices ?? PriceList.Empty)
         {
-            FirstBlock = OptionTable.EvmFirstBlock.From(configuration),
-            Period = OptionTable.EvmPoll.From(configuration),
-            Timeout = OptionTable.EvmTimeout.From(configuration),
-            Sending = new SenderOptions(
-                OptionTable.EvmMaxFee.From(configuration) * GasBid.Gwei, OptionTable.EvmPatience.From(configuration)),
+            FirstBlock = firstBlock,
+            Period = poll,
+            Timeout = timeout,
+            Sending = sending,
         };
     }
 

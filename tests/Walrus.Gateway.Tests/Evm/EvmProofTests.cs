@@ -81,7 +81,7 @@ public sealed class EvmProofTests
     [Fact]
     public async Task A_node_signs_only_what_its_own_ledger_and_clock_say()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         BlobId blob = await network.StorePermanentAsync(1), deletable = (await network.Client.StoreAsync(new byte[1], epochs: 20)).BlobId;
         var place = network.Services(0).GetRequiredService<CommitteeDirectory>().Locate(network.Nodes[0].Id)!;
         var node = LedgerSource.OfNode(network.Services(0).GetRequiredService<IStorageNodeConnector>(), place.Url, place.NetworkKey);
