@@ -3,11 +3,19 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
+using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
+using Walrus.Core.Signatures;
+using Walrus.Gateway.Tests.Publishing;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Evm;
+using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Evm;
@@ -127,7 +135,7 @@ public sealed class EvmProofTests
         BlobId blob = await network.StorePermanentAsync(seed: 5, length: Size);
         byte[] padded = [.. GatewayFixture.Bytes(5, Size), .. new byte[10]];
 
-        Assert.Equal(blob.Bytes, Core.Hashing.Blake2b256.Hash((await network.GetEvmAsync($"bytes/{blob}")).Hex("proof")));
+        Assert.Equal(blob.Bytes, Blake2b256.Hash((await network.GetEvmAsync($"bytes/{blob}")).Hex("proof")));
         byte[] proof = (await network.GetEvmAsync($"bytes/{blob}?offset=2099&length=691")).Hex("proof");
         Assert.Equal(padded[2000..], proof[SizeProof..].Chunk(Symbol + Paths).SelectMany(static part => part[..Symbol]));
         await network.GetEvmAsync($"bytes/{blob}?offset=2099&length=692", status: 400);
@@ -140,16 +148,37 @@ public sealed class EvmProofTests
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
         BlobId blob = await network.StorePermanentAsync(1);
         byte[] before = (await network.GetEvmAsync($"proofs?blobs={blob}")).Hex("proof");
-        await Parallel.ForAsync(0, 10_000, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, cancellationToken) =>
-        {
-            using ByteArrayContent body = new(GatewayFixture.Bytes(1, 100));
-            Uri copy = new("/v1/blobs?epochs=20&deletable=true&force=true", UriKind.Relative);
-            (await network.Gateway.PutAsync(copy, body, cancellationToken)).EnsureSuccessStatusCode().Dispose();
-        });
-        Assert.InRange(network.Ledger.Read(machine => machine.FindBlob(blob)!.Objects.Count), 10_001, int.MaxValue);
+        await Parallel.ForAsync(0, 400, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) =>
+            await AddDeletableCopiesAsync(network, GatewayFixture.Bytes(1, 100), count: 25));
+        Assert.Equal(10_000, network.Ledger.Read(machine => machine.ProveAvailability(blob).Value!.Deletable.Length));
 
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(1));
         JsonElement after = await network.GetEvmAsync($"proofs?blobs={blob}");
         Assert.Equal((before.Length, network.Now() + 9 * Hour), (after.Hex("proof").Length, network.Verify(after, blob.Leaf())));
+    }
+
+    /// <summary>Equal stores at a gateway share one copy, so these go to the ledger. The network has one node.</summary>
+    private static async Task AddDeletableCopiesAsync(WalrusNetwork network, byte[] bytes, int count)
+    {
+        RedStuffParameters parameters = new(network.Roster().Certifying.Shards);
+        VerifiedBlobMetadata blob = new BlobEncoder(parameters).ComputeMetadata(new MemoryBlobSource(bytes));
+        TransactionBuilder registrations = new(), certifications = new();
+        for (int copy = 0; copy < count; copy++)
+        {
+            registrations.Add(new ReserveSpace((ulong)parameters.EncodedLength(bytes.Length), 20), out ObjectArgument space);
+            registrations.Add(new RegisterBlob(
+                space, blob.BlobId, blob.Metadata.ComputeRoot(), (ulong)bytes.Length, (byte)EncodingType.RS2, Deletable: true));
+        }
+
+        TestPublisher owner = new(network);
+        BlsSecretKey key = network.Services(0).GetRequiredService<LocalNodes>().All[0].ProtocolKey;
+        TransactionEffects registered = await owner.SubmitAsync(registrations);
+        foreach (ObjectId id in registered.Created.Where(id => network.Ledger.Read(machine => machine.FindBlobObject(id)) is not null))
+        {
+            var signed = SignedMessage.Sign(key, new Epoch(1), new StorageConfirmation(blob.BlobId, BlobPersistence.Deletable(id)));
+            certifications.Add(new CertifyBlob(id, new Certificate(signed.Signature, new byte[] { 1 }, signed.SerializedMessage)));
+        }
+
+        await owner.SubmitAsync(certifications);
     }
 }
