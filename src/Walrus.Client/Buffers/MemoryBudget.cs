@@ -1,3 +1,5 @@
+using Walrus.Client.Work;
+
 namespace Walrus.Client.Buffers;
 
 /// <summary>
@@ -16,6 +18,7 @@ public sealed class MemoryBudget
     private readonly MemoryBudget? _working;
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _queue = new();
+    private readonly Progress _returns;
     private long _free;
 
     /// <summary>A budget of <paramref name="totalBytes"/>.</summary>
@@ -25,6 +28,7 @@ public sealed class MemoryBudget
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(totalBytes);
         _time = time;
+        _returns = new Progress(time);
         TotalBytes = _free = totalBytes;
     }
 
@@ -51,7 +55,17 @@ public sealed class MemoryBudget
         }
     }
 
-    /// <summary>As <see cref="TakeAsync"/>, but null when the bytes are not free now or others wait for theirs.</summary>
+    /// <summary>Whether any request waits.</summary>
+    internal bool HasWaiters
+    {
+        get
+        {
+            lock (_gate)
+                return _queue.Count > 0;
+        }
+    }
+
+    /// <summary>Takes bytes without waiting; null when they are not free now or others wait for theirs.</summary>
     /// <param name="bytes">How many.</param>
     public MemoryLease? TryTake(long bytes)
     {
@@ -70,7 +84,14 @@ public sealed class MemoryBudget
     /// <param name="wait">The maximum time to wait for others to give theirs back.</param>
     /// <param name="cancellation">Gives up waiting.</param>
     /// <exception cref="MemoryBudgetException">More than the whole budget, or still not free after waiting.</exception>
-    public async ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation)
+    public ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation) =>
+        TakeAsync(bytes, wait, progress: null, cancellation);
+
+    /// <summary>As <see cref="TakeAsync(long, TimeSpan, CancellationToken)"/>, but the wait goes on for as long as the queue moves.</summary>
+    internal ValueTask<MemoryLease> TakeInTurnAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken) =>
+        TakeAsync(bytes, wait, _returns, cancellationToken);
+
+    private async ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, Progress? progress, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
         if (bytes > TotalBytes)
@@ -78,7 +99,7 @@ public sealed class MemoryBudget
         WorkingShare? share = await PaceAsync(bytes, wait, cancellation).ConfigureAwait(false);
         try
         {
-            MemoryLease lease = await QueueAsync(bytes, wait, cancellation).ConfigureAwait(false);
+            MemoryLease lease = await QueueAsync(bytes, wait, progress, cancellation).ConfigureAwait(false);
             lease.Share = share;
             return lease;
         }
@@ -108,7 +129,8 @@ public sealed class MemoryBudget
         try
         {
             return new WorkingShare(
-                await _working.QueueAsync(Math.Min(bytes, WorkingBytes), wait, cancellationToken).ConfigureAwait(false), _time);
+                await _working.QueueAsync(Math.Min(bytes, WorkingBytes), wait, progress: null, cancellationToken).ConfigureAwait(false),
+                _time);
         }
         catch (MemoryBudgetException)
         {
@@ -117,7 +139,7 @@ public sealed class MemoryBudget
         }
     }
 
-    private async ValueTask<MemoryLease> QueueAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
+    private async ValueTask<MemoryLease> QueueAsync(long bytes, TimeSpan wait, Progress? progress, CancellationToken cancellationToken)
     {
         Waiter waiter;
         lock (_gate)
@@ -128,14 +150,23 @@ public sealed class MemoryBudget
             _queue.AddLast(waiter);
         }
 
-        return await WaitAsync(waiter, wait, cancellationToken).ConfigureAwait(false);
+        return await WaitAsync(waiter, wait, progress, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<MemoryLease> WaitAsync(Waiter waiter, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task<MemoryLease> WaitAsync(Waiter waiter, TimeSpan wait, Progress? progress, CancellationToken cancellationToken)
     {
         try
         {
-            await waiter.Granted.Task.WaitAsync(wait, _time, cancellationToken).ConfigureAwait(false);
+            // Nobody overtakes, so each return brings this request nearer.
+            for (TimeSpan left = wait; progress is not null && left > TimeSpan.Zero && !waiter.Granted.Task.IsCompleted;)
+            {
+                await waiter.Granted.Task.WaitAsync(left, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancellationToken.ThrowIfCancellationRequested();
+                left = progress.TimeLeftOf(wait);
+            }
+
+            TimeSpan rest = progress is null || wait == Timeout.InfiniteTimeSpan ? wait : TimeSpan.Zero;
+            await waiter.Granted.Task.WaitAsync(rest, _time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
@@ -169,6 +200,8 @@ public sealed class MemoryBudget
         lock (_gate)
         {
             _free += bytes;
+            if (_queue.Count > 0)
+                _returns.Note();
             Grant();
         }
     }

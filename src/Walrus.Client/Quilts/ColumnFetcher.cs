@@ -17,6 +17,8 @@ internal sealed class ColumnFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, SliverFetcher fetcher, SliverRecoverer recoverer,
     MemoryBudget memory, BlobReaderOptions options, TimeProvider time)
 {
+    private int _prefetched;
+
     /// <summary>Bytes of a column.</summary>
     public int ColumnBytes => metadata.SliverLength(Axis.Secondary);
 
@@ -26,23 +28,37 @@ internal sealed class ColumnFetcher(
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served => fetcher.Served;
 
+    private CrossingRecovery Crossings => field ??= fetcher.CreateRecovery(time);
+
+    /// <summary>Says that the columns from <paramref name="next"/> on are read in order, up to <paramref name="end"/>.</summary>
+    public void Prefetch(int next, int end)
+    {
+        if (end - next < 2)
+            return;
+        (next, end) = (Math.Max(next, _prefetched), Math.Min(end, next + fetcher.PrefetchWidth(Axis.Secondary)));
+        if (end > next)
+            fetcher.Prefetch(SliverIndices.Between(next, _prefetched = end), Axis.Secondary);
+    }
+
     /// <summary>A run of columns that starts at <paramref name="first"/>.</summary>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory for them did not come free in time, or they need more than there is.</exception>
     public async Task<ColumnBatch> FetchAsync(SliverIndex first, int count, CancellationToken cancellationToken)
     {
-        MemoryLease lease = await memory.TakeAsync((long)count * ColumnBytes, options.MemoryWait, cancellationToken).ConfigureAwait(false);
+        MemoryLease lease =
+            await memory.TakeInTurnAsync((long)count * ColumnBytes, options.MemoryWait, cancellationToken).ConfigureAwait(false);
         ColumnBatch batch = new(count, lease);
         try
         {
             ParallelOptions requests = new() { MaxDegreeOfParallelism = options.GatheringRequests, CancellationToken = cancellationToken };
-            IEnumerable<SliverIndex> columns = Enumerable.Range(first.Value, count).Select(static column => new SliverIndex(column));
+            IEnumerable<SliverIndex> columns = SliverIndices.Between(first.Value, first.Value + count);
             ConcurrentQueue<SliverIndex> missing = [];
             await Parallel.ForEachAsync(fetcher.Group(columns, Axis.Secondary), requests, (group, stop) =>
                 FetchAsync(batch, first, group, missing, stop)).ConfigureAwait(false);
-            if (!missing.IsEmpty)
+            List<SliverIndex> left = await RecoverCheaplyAsync(batch, first, [.. missing.Order()], cancellationToken).ConfigureAwait(false);
+            if (left.Count > 0)
                 await Parallel.ForEachAsync(
-                    missing, requests, (column, stop) => RecoverAsync(batch, first, column, stop)).ConfigureAwait(false);
+                    left, requests, (column, stop) => RecoverWithProofsAsync(batch, first, column, stop)).ConfigureAwait(false);
             return batch;
         }
         catch
@@ -73,7 +89,25 @@ internal sealed class ColumnFetcher(
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private async ValueTask RecoverAsync(ColumnBatch batch, SliverIndex first, SliverIndex column, CancellationToken cancellationToken)
+    /// <summary>Returns the columns that are still missing.</summary>
+    private async Task<List<SliverIndex>> RecoverCheaplyAsync(
+        ColumnBatch batch, SliverIndex first, List<SliverIndex> missing, CancellationToken cancellationToken)
+    {
+        while (missing is [var next, ..])
+        {
+            SliverIndex[] lost = [.. missing.TakeWhile(column => column.Value < next.Value + Crossings.BatchWidth(Axis.Secondary))];
+            if (await Crossings.TryRecoverAsync(lost, Axis.Secondary, cancellationToken).ConfigureAwait(false) is not { } recovered)
+                break;
+            foreach (FetchedSliver column in recovered)
+                batch.Put(column.Sliver.Index.Value - first.Value, column);
+            missing.RemoveRange(0, lost.Length);
+        }
+
+        return missing;
+    }
+
+    private async ValueTask RecoverWithProofsAsync(
+        ColumnBatch batch, SliverIndex first, SliverIndex column, CancellationToken cancellationToken)
     {
         ObjectId holder = committee.HolderOf(metadata.Parameters.PairOf(column, Axis.Secondary), metadata.BlobId).NodeId;
         LostSliver lost = new(metadata, Axis.Secondary, column, []);

@@ -19,7 +19,7 @@ public sealed class BlobRead : IAsyncDisposable
     private const int JoinedBytes = 64 << 10;
     private const int MaxUnjoinedSlivers = 8;
     private readonly SliverFetcher _fetcher;
-    private readonly MemoryBudget _memory;
+    private readonly SharedRebuilds _rebuilds;
     private readonly BoundedWork _work;
     private readonly BlobReaderOptions _options;
     private readonly TimeProvider _time;
@@ -27,17 +27,18 @@ public sealed class BlobRead : IAsyncDisposable
     private readonly int _rowBytes;
     private MemoryLease? _lease;
     private SliverWindow? _window;
-    private NativeBlobTarget? _rebuilt;
+    private SharedRebuilds.Share? _share;
+    private RebuiltBlob? _rebuilt;
     private long _position;
 
     internal BlobRead(
-        VerifiedBlobMetadata metadata, SliverFetcher fetcher, MemoryBudget memory, BoundedWork work,
+        VerifiedBlobMetadata metadata, SliverFetcher fetcher, SharedRebuilds rebuilds, BoundedWork work,
         BlobReaderOptions options, TimeProvider time, ByteRange range, ConsistencyCheck? wholeBlobCheck)
     {
         Metadata = metadata;
         Range = range;
         _fetcher = fetcher;
-        _memory = memory;
+        _rebuilds = rebuilds;
         _work = work;
         _options = options;
         _time = time;
@@ -62,7 +63,10 @@ public sealed class BlobRead : IAsyncDisposable
     public ServedTally Served => _fetcher.Served;
 
     /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
-    internal IBlobSource? Rebuilt => _rebuilt;
+    internal IBlobSource? Rebuilt => _rebuilt?.Bytes;
+
+    /// <summary>Whether a rebuild is shared with the reads of other ranges.</summary>
+    private bool IsShared => Length < Metadata.UnencodedLength && Metadata.UnencodedLength >= SharedRebuilds.MinBlobBytes;
 
     /// <summary>Copies the bytes.</summary>
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
@@ -76,7 +80,7 @@ public sealed class BlobRead : IAsyncDisposable
         while (_position < Range.End)
         {
             int count = (int)Math.Min(PieceBytes, Range.End - _position);
-            await WriteAsync(destination, _rebuilt!.Slice(_position, count), cancellation).ConfigureAwait(false);
+            await WriteAsync(destination, _rebuilt!.Bytes.Slice(_position, count), cancellation).ConfigureAwait(false);
         }
     }
 
@@ -95,8 +99,11 @@ public sealed class BlobRead : IAsyncDisposable
     {
         if (_window is { } window)
             await window.DisposeAsync().ConfigureAwait(false);
-        _rebuilt?.Dispose();
         _lease?.Dispose();
+        if (!IsShared)
+            _rebuilt?.Dispose();
+        else if (Interlocked.Exchange(ref _share, null) is { } share)
+            await _rebuilds.LeaveAsync(share).ConfigureAwait(false);
     }
 
     internal async Task StartAsync(CancellationToken cancellationToken)
@@ -106,6 +113,8 @@ public sealed class BlobRead : IAsyncDisposable
             PaddingCheck.RequireZeroRows(Metadata, RowsOfData());
         if (_check == ConsistencyCheck.Strict)
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
+        else if (IsShared && (_share = _rebuilds.TryJoin(Metadata.BlobId, _fetcher.SkipsRoots)) is not null)
+            _rebuilt = await _share.Blob.WaitAsync(cancellationToken).ConfigureAwait(false);
         else if (Length > 0)
             await OpenWindowAsync(checkPadding, cancellationToken).ConfigureAwait(false);
     }
@@ -117,9 +126,9 @@ public sealed class BlobRead : IAsyncDisposable
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
         int maxWidth = Math.Min(_options.WindowSlivers, last.Value - first.Value + 1);
         int width = Math.Clamp(_fetcher.WindowBytes(_options.WindowBytes) / _rowBytes, 1, maxWidth);
-        _lease = await _memory.TakeAsync((long)_rowBytes * (width + 1), _options.MemoryWait, cancellationToken).ConfigureAwait(false);
+        _lease = await TakeMemoryAsync((long)_rowBytes * (width + 1), cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding);
-        if (!await _window.SettleAsync(cancellationToken).ConfigureAwait(false))
+        if (!await _window.FillAsync(cancellationToken).ConfigureAwait(false))
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
         else if (await _window.PeekLastAsync().ConfigureAwait(false) is { } end)
             PaddingCheck.RequireZeroTail(Metadata, end.Sliver);
@@ -171,28 +180,46 @@ public sealed class BlobRead : IAsyncDisposable
         _position += bytes.Length;
     }
 
+    private ValueTask<MemoryLease> TakeMemoryAsync(long bytes, CancellationToken cancellationToken) =>
+        _rebuilds.TakeMemoryAsync(bytes, _options.MemoryWait, cancellationToken);
+
     private async Task RebuildAsync(CancellationToken cancellationToken)
     {
-        List<FetchedSliver> held = [];
+        List<FetchedSliver> held = _window is { } window ? await window.TakeAllAsync().ConfigureAwait(false) : [];
+
+        // Given back first: to hold some while waiting for more could block all reads for good.
+        _lease?.Dispose();
+        if (!IsShared)
+        {
+            _rebuilt = await DecodeWholeAsync(held, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        _share = _rebuilds.Join(Metadata.BlobId, _fetcher.SkipsRoots, stop => DecodeWholeAsync(held, stop), out bool hasStarted);
+        if (!hasStarted)
+            held.ForEach(static sliver => sliver.Dispose());
+        _rebuilt = await _share.Blob.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes over the slivers that are here.</summary>
+    private async Task<RebuiltBlob> DecodeWholeAsync(List<FetchedSliver> held, CancellationToken cancellationToken)
+    {
+        MemoryLease? lease = null;
         try
         {
-            if (_window is { } window)
-                held = await window.TakeAllAsync().ConfigureAwait(false);
+            lease = await TakeMemoryAsync(BlobRebuild.MemoryOf(Metadata), cancellationToken).ConfigureAwait(false);
 
-            // Given back first: to hold some while waiting for more could block all reads for good.
-            _lease?.Dispose();
-            _lease = null;
-            _lease = await _memory.TakeAsync(BlobRebuild.MemoryOf(Metadata), _options.MemoryWait, cancellationToken).ConfigureAwait(false);
+            // A part's own slivers are not checked, but what is computed from others is, unless the reader authenticates it.
+            ConsistencyCheck check = _check ?? (_fetcher.SkipsRoots ? ConsistencyCheck.Skip : ConsistencyCheck.Default);
+            BlobRebuild rebuild = new(Metadata, _fetcher, _work, _options, _time);
+            return new RebuiltBlob(await rebuild.RunAsync(held, check, cancellationToken).ConfigureAwait(false), lease);
         }
         catch
         {
-            held.ForEach(sliver => sliver.Dispose());
+            held.ForEach(static sliver => sliver.Dispose());
+            lease?.Dispose();
             throw;
         }
-
-        BlobRebuild rebuild = new(Metadata, _fetcher, _work, _options, _time);
-        // Parts are not checked when they come from their own slivers; what is computed from others always is.
-        _rebuilt = await rebuild.RunAsync(held, _check ?? ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false);
     }
 }
 

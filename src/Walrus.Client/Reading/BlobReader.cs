@@ -16,7 +16,7 @@ namespace Walrus.Client.Reading;
 public sealed class BlobReader
 {
     private readonly StorageNodeClients _clients;
-    private readonly MemoryBudget _memory;
+    private readonly SharedRebuilds _rebuilds;
     private readonly BoundedWork _work;
     private readonly BlobReaderOptions _options;
     private readonly TimeProvider _time;
@@ -37,7 +37,7 @@ public sealed class BlobReader
         BlobReaderOptions? options = null, INodeObserver? observer = null)
     {
         _clients = clients;
-        _memory = memory;
+        _rebuilds = new SharedRebuilds(memory, time);
         _work = work;
         _time = time;
         _options = options ?? new BlobReaderOptions();
@@ -105,7 +105,7 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
         SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation, Known) { SkipsRoots = skipsRoots };
-        BlobRead read = new(metadata, fetcher, _memory, _work, _options, _time, wanted, range is null ? check : null);
+        BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
         Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {

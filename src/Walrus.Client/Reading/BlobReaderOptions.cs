@@ -3,7 +3,7 @@ namespace Walrus.Client.Reading;
 /// <summary>Limits of reads from the storage nodes.</summary>
 public sealed record BlobReaderOptions
 {
-    /// <summary>Longest time that the roll call before a read waits for answers.</summary>
+    /// <summary>How long the roll call before a read waits while no node answers anything.</summary>
     public TimeSpan RollCallLimit { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Time after which the roll call asks all nodes, and no longer just enough of them.</summary>
@@ -20,7 +20,7 @@ public sealed record BlobReaderOptions
 
     /// <summary>
     /// An answer is slow after this, and others are asked as well; for slivers, the time of their transfer at
-    /// <see cref="SlowTransfer"/> comes on top.
+    /// <see cref="SlowTransfer"/> comes on top. It grows while most nodes answer late.
     /// </summary>
     public TimeSpan SlowAfter { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -33,7 +33,7 @@ public sealed record BlobReaderOptions
     /// <summary>How often a node that could not be reached is retried during that time, where others can stand in for it.</summary>
     public TimeSpan Retrial { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Longest time to wait for memory that other work holds.</summary>
+    /// <summary>How long a read waits for memory while no other work gives any back.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Blobs whose metadata are kept for the next read: 66 bytes a shard each.</summary>

@@ -52,10 +52,10 @@ internal sealed class BlobRebuild(
             return true;
         HashSet<int> present = [.. slivers.Select(sliver => (int)sliver.Sliver.Index.Value)];
         // Slivers of the blob itself come first, because they need not be computed; nodes that failed come last.
-        SliverIndex[] absent = [.. Enumerable.Range(0, Parameters.Shards)
-            .Where(index => !present.Contains(index))
-            .Select(index => new SliverIndex(index))
+        SliverIndex[] absent = [.. SliverIndices.Between(0, Parameters.Shards)
+            .Where(index => !present.Contains(index.Value))
             .OrderBy(index => fetcher.IsSuspect(index, axis))];
+        fetcher.Prefetch(absent.Take(needed), axis);
         SliverIndex[][] bundles = [.. fetcher.Group(absent.Take(needed).Where(index => !fetcher.IsSuspect(index, axis)), axis)
             .Where(static group => group.Length > 1)
             .Take(inBundles ? options.GatheringRequests : 0)];

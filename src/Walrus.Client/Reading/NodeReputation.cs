@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
@@ -8,11 +9,31 @@ namespace Walrus.Client.Reading;
 /// <summary>Remembers for a while which nodes failed or were slow, so that the next read does not wait for them first.</summary>
 internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider time, INodeObserver? observer)
 {
+    // A node is slow when it takes this many times as long as the others.
+    private const int SlowFactor = 4;
+
+    // With fewer, one node could set the pace.
+    private const int MinNodesForPace = 3;
+
+    private static readonly TimeSpan MaxPace = TimeSpan.FromSeconds(5), PaceMemory = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<Uri, (long At, TimeSpan Took)> _answers = new();
     private readonly ConcurrentDictionary<Uri, long> _failedAt = new();
     private readonly ConcurrentDictionary<Uri, long> _unreachableAt = new();
+    private long _paceTicks;
 
-    /// <summary>Time after which an answer of so many bytes is slow.</summary>
-    public TimeSpan SlowAfter(int bytes) => options.SlowAfter + TimeSpan.FromSeconds((double)bytes / options.SlowTransfer);
+    /// <summary>The latest good answer of any node.</summary>
+    public Progress Answers { get; } = new(time);
+
+    /// <summary>
+    /// Time after which an answer of so many bytes is slow. When most nodes answer late, the cause is here or everywhere, and asking
+    /// others as well would only add to the load.
+    /// </summary>
+    public TimeSpan SlowAfter(int bytes)
+    {
+        TimeSpan usual = options.SlowAfter + TimeSpan.FromSeconds((double)bytes / options.SlowTransfer);
+        return TimeSpan.FromTicks(Math.Max(usual.Ticks, SlowFactor * Volatile.Read(ref _paceTicks)));
+    }
 
     public bool IsSuspect(CommitteeMember node) =>
         _failedAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Suspicion;
@@ -28,8 +49,8 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         return time.GetElapsedTime(at) >= options.Retrial && _unreachableAt.TryUpdate(node.Url, time.GetTimestamp(), at);
     }
 
-    /// <summary>A request begins; when the watch is disposed late and without success, the node was slow.</summary>
-    public Watch Begin(CommitteeMember node, int bytes) => new(this, node, SlowAfter(bytes));
+    /// <summary>A request begins; when the watch is disposed late, the node was slow.</summary>
+    public Watch Begin(CommitteeMember node, int bytes) => new(this, node, bytes);
 
     public void Failed(CommitteeMember node, BlobId blob, SliverPairIndex? pair, Axis? axis, StorageNodeException cause)
     {
@@ -47,6 +68,28 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
 
     private void Suspect(CommitteeMember node) => _failedAt[node.Url] = time.GetTimestamp();
 
+    private void Succeeded(CommitteeMember node, TimeSpan took)
+    {
+        _failedAt.TryRemove(node.Url, out _);
+        _unreachableAt.TryRemove(node.Url, out _);
+        _answers[node.Url] = (time.GetTimestamp(), took);
+        Answers.Note();
+
+        // A pace below this changes nothing, so quick answers need no median.
+        long threshold = options.SlowAfter.Ticks / SlowFactor;
+        if (took.Ticks > threshold || Volatile.Read(ref _paceTicks) > threshold)
+            Volatile.Write(ref _paceTicks, MeasurePace().Ticks);
+    }
+
+    /// <summary>The median over the nodes of what their latest answers took.</summary>
+    private TimeSpan MeasurePace()
+    {
+        TimeSpan[] latest =
+            [.. _answers.Values.Where(answer => time.GetElapsedTime(answer.At) < PaceMemory).Select(static answer => answer.Took).Order()];
+        TimeSpan median = latest.Length < MinNodesForPace ? TimeSpan.Zero : latest[(latest.Length - 1) / 2];
+        return median < MaxPace ? median : MaxPace;
+    }
+
     private static NodeObservationKind KindOf(StorageNodeException cause) => cause switch
     {
         InvalidNodeAnswerException => NodeObservationKind.Wrong,
@@ -55,19 +98,15 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
     };
 
     /// <summary>The time one request takes.</summary>
-    public readonly struct Watch(NodeReputation reputation, CommitteeMember node, TimeSpan timeout) : IDisposable
+    public readonly struct Watch(NodeReputation reputation, CommitteeMember node, int bytes) : IDisposable
     {
         private readonly long _start = reputation.Time.GetTimestamp();
 
-        public void Succeeded()
-        {
-            reputation._failedAt.TryRemove(node.Url, out _);
-            reputation._unreachableAt.TryRemove(node.Url, out _);
-        }
+        public void Succeeded() => reputation.Succeeded(node, reputation.Time.GetElapsedTime(_start));
 
         public void Dispose()
         {
-            if (reputation.Time.GetElapsedTime(_start) >= timeout)
+            if (reputation.Time.GetElapsedTime(_start) >= reputation.SlowAfter(bytes))
                 reputation.Suspect(node);
         }
     }

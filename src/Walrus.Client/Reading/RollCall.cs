@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Reading;
@@ -16,7 +17,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
     /// <exception cref="BlobUnavailableException">Fewer answer.</exception>
     public async Task RequireEnoughAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(options.RollCallLimit, time);
+        using Deadline limit = new(options.RollCallLimit, time, reputation.Answers);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         ConcurrentQueue<StorageNodeException> failures = [];
         Queue<CommitteeMember> others = new(InOrder(metadata, committee));

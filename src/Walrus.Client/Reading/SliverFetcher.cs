@@ -13,16 +13,6 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>A sliver, in the pooled buffer it arrived in.</summary>
-internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDisposable
-{
-    private IDisposable? _buffer = buffer;
-
-    public Sliver Sliver => sliver;
-
-    public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
-}
-
 /// <summary>Gets slivers of one blob from the nodes that hold them, and verifies them.</summary>
 internal sealed class SliverFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients,
@@ -36,6 +26,8 @@ internal sealed class SliverFetcher(
 
     // With nothing to wait for and nothing to hash, slivers are best used while they are in the processor's cache.
     private const int CachedWindowBytes = 1 << 20;
+
+    private const int PrefetchBytes = 8 << 20;
 
     private const string Unasked = "It has entries that were not asked for.";
 
@@ -66,6 +58,9 @@ internal sealed class SliverFetcher(
 
     /// <summary>How many bytes to fetch ahead, up to a limit.</summary>
     public int WindowBytes(int limit) => SkipsRoots && committee.Members.All(IsInProcess) ? Math.Min(limit, CachedWindowBytes) : limit;
+
+    /// <summary>How many slivers of this axis the disks should be ahead of the reader.</summary>
+    public int PrefetchWidth(Axis axis) => Math.Max(1, PrefetchBytes / metadata.SliverLength(axis));
 
     /// <summary>The number of slivers of this axis that one request carries at most.</summary>
     public int SliversPerRequest(Axis axis) => Math.Clamp(BundleBytes / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
@@ -98,7 +93,17 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) =>
         FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
-    private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
+    /// <summary>Tells the nodes of this process which slivers come next, so that their disks work while earlier ones are sent.</summary>
+    public void Prefetch(IEnumerable<SliverIndex> indices, Axis axis)
+    {
+        foreach (IGrouping<CommitteeMember, SliverIndex> share in indices.GroupBy(index => HolderOf(index, axis)))
+            clients.For(share.Key).FindInProcess()?.Prefetch(Blob, axis, share.Select(index => Parameters.PairOf(index, axis)));
+    }
+
+    /// <summary>The recovery of this read's missing slivers.</summary>
+    public CrossingRecovery CreateRecovery(TimeProvider time) => new(metadata, committee, clients, work, reputation, this, time);
+
+    public CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
 
     private bool IsInProcess(CommitteeMember node) => clients.For(node).FindInProcess() is not null;
 
@@ -212,7 +217,7 @@ internal sealed class SliverFetcher(
     }
 
     /// <summary>The first sliver that does not verify; null when all do.</summary>
-    private (SliverIndex Index, SliverFault Fault)? FindWrong(Sliver[] slivers)
+    public (SliverIndex Index, SliverFault Fault)? FindWrong(Sliver[] slivers)
     {
         Sliver[] unknown = Array.FindAll(slivers, sliver => known?.Contains(metadata, sliver) != true);
         SliverFault[] faults = SliverVerifier.Check(unknown, metadata, new EncodingOptions { MaxDegreeOfParallelism = work.Slots });
@@ -265,22 +270,4 @@ internal sealed class SliverFetcher(
         new(node.Url, $"A bundle of slivers of blob {Blob} is wrong: {cause.Message}", cause);
 
     private sealed record Received(IDisposable Buffers, Func<IEnumerable<Sliver>> Parse);
-
-    /// <summary>A buffer that returns to its pool when its creator and all that share it have disposed it, once each.</summary>
-    private sealed class SharedBuffer(IDisposable bytes) : IDisposable
-    {
-        private int _references = 1;
-
-        public SharedBuffer Share()
-        {
-            Interlocked.Increment(ref _references);
-            return this;
-        }
-
-        public void Dispose()
-        {
-            if (Interlocked.Decrement(ref _references) == 0)
-                bytes.Dispose();
-        }
-    }
 }

@@ -2,17 +2,17 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Fetches consecutive primary slivers in order, a few ahead of the reader.</summary>
+/// <summary>Fetches consecutive primary slivers in order, a few ahead of the reader, and recovers those that fail or are slow.</summary>
 internal sealed class SliverWindow : IAsyncDisposable
 {
     private readonly SliverFetcher _fetcher;
     private readonly TimeProvider _time;
     private readonly SliverIndex _last;
     private readonly int _width;
-    private readonly CancellationTokenSource _stop = new();
     private readonly Queue<Fetch> _ahead = new();
+    private CancellationTokenSource _stop = new();
     private Fetch? _held;
-    private int _next;
+    private int _next, _prefetched;
 
     /// <summary>A window over the slivers from <paramref name="first"/> to <paramref name="last"/>; fetching starts at once.</summary>
     /// <param name="fetcher">Where they come from.</param>
@@ -27,40 +27,50 @@ internal sealed class SliverWindow : IAsyncDisposable
         _time = time;
         _last = last;
         _width = width;
-        _next = first.Value;
+        _next = _prefetched = first.Value;
         FetchAhead();
         if (holdLast)
             _held = _next > last.Value ? _ahead.Last() : Start([last]).Single();
     }
 
     /// <summary>Whether the next sliver can be taken without waiting.</summary>
-    public bool IsNextReady => _ahead.TryPeek(out Fetch? head) && head.Sliver.IsCompletedSuccessfully;
+    public bool IsNextReady => _ahead.TryPeek(out Fetch? head) && head.HasCome;
 
     /// <summary>The last sliver, once all under way have come and as long as it has not been taken; null if it is not held.</summary>
     public async Task<FetchedSliver?> PeekLastAsync() => _held is null ? null : await _held.Sliver.ConfigureAwait(false);
 
-    /// <summary>Waits until everything under way has come or failed, or one is slow.</summary>
-    /// <returns>Whether everything has come.</returns>
-    public async Task<bool> SettleAsync(CancellationToken cancellationToken)
+    private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);
+
+    /// <summary>Waits for everything under way.</summary>
+    /// <returns>Whether everything has come or has been recovered.</returns>
+    public async Task<bool> FillAsync(CancellationToken cancellationToken)
     {
         Fetch[] underWay = UnderWay();
-        Task all = Task.WhenAll(underWay.Select(fetch => fetch.Sliver));
-        await WaitAsync(all, underWay.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary)), cancellationToken).ConfigureAwait(false);
-        return all.IsCompletedSuccessfully;
+        await SettleAsync(underWay, cancellationToken).ConfigureAwait(false);
+        foreach (Fetch fetch in underWay)
+        {
+            if (!fetch.HasCome && !await TryRecoverFromAsync(fetch.Index, cancellationToken).ConfigureAwait(false))
+                return false;
+        }
+
+        return true;
     }
 
-    /// <summary>The next sliver, which the caller disposes; null when it failed or is slow.</summary>
+    /// <summary>The next sliver, which the caller disposes; null when it can be neither fetched in time nor recovered.</summary>
     public async Task<FetchedSliver?> TakeAsync(CancellationToken cancellationToken)
     {
         Fetch head = _ahead.Peek();
         cancellationToken.ThrowIfCancellationRequested();
         if (!head.Sliver.IsCompleted)
-            await WaitAsync(head.Sliver, _fetcher.SlowAfter(head.Index, Axis.Primary), cancellationToken).ConfigureAwait(false);
-        // Other slivers in flight may still arrive, and are just as useful for rebuilding the blob.
-        if (head.Sliver.IsCompleted && !head.Sliver.IsCompletedSuccessfully)
-            await SettleAsync(cancellationToken).ConfigureAwait(false);
-        if (!head.Sliver.IsCompletedSuccessfully)
-            return null;
+            await SettleAsync([head], cancellationToken).ConfigureAwait(false);
+        if (!head.HasCome)
+        {
+            // This shows which neighbours are missing too. Those that arrive are just as useful for rebuilding the blob.
+            await SettleAsync(UnderWay(), cancellationToken).ConfigureAwait(false);
+            if (!head.HasCome && !await TryRecoverFromAsync(head.Index, cancellationToken).ConfigureAwait(false))
+                return null;
+        }
+
         _ahead.Dequeue();
         if (head == _held)
             _held = null;
@@ -71,15 +81,10 @@ internal sealed class SliverWindow : IAsyncDisposable
     /// <summary>Takes every sliver that has come, and stops the others.</summary>
     public async Task<List<FetchedSliver>> TakeAllAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await StopAsync().ConfigureAwait(false);
         List<FetchedSliver> come = [];
-        foreach (Fetch fetch in UnderWay())
-        {
-            await ((Task)fetch.Sliver).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (fetch.Sliver.IsCompletedSuccessfully)
-                come.Add(await fetch.Sliver.ConfigureAwait(false));
-        }
-
+        foreach (Fetch fetch in UnderWay().Where(static fetch => fetch.HasCome))
+            come.Add(await fetch.Sliver.ConfigureAwait(false));
         _ahead.Clear();
         _held = null;
         return come;
@@ -93,11 +98,40 @@ internal sealed class SliverWindow : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task WaitAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Waits until these have come or failed. If one is slow, it gives up all that are under way.</summary>
+    private async Task SettleAsync(Fetch[] fetches, CancellationToken cancellationToken)
     {
-        // How it ended is asked afterwards.
-        await task.WaitAsync(timeout, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Fetch[] awaited = Array.FindAll(fetches, static fetch => !fetch.Sliver.IsCompleted);
+        if (awaited.Length == 0)
+            return;
+        Task all = Task.WhenAll(awaited.Select(static fetch => fetch.Sliver));
+        TimeSpan timeout = awaited.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary));
+        await all.WaitAsync(timeout, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
+        if (!all.IsCompleted)
+            await StopAsync().ConfigureAwait(false);
+    }
+
+    private async Task StopAsync()
+    {
+        using CancellationTokenSource stop = _stop;
+        _stop = new CancellationTokenSource();
+        await stop.CancelAsync().ConfigureAwait(false);
+        foreach (Fetch fetch in UnderWay())
+            await ((Task)fetch.Sliver).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Recovers a missing sliver together with its missing neighbours. Nothing may be under way.</summary>
+    private async Task<bool> TryRecoverFromAsync(SliverIndex first, CancellationToken cancellationToken)
+    {
+        int end = first.Value + Recovery.BatchWidth(Axis.Primary);
+        Fetch[] lost = Array.FindAll(UnderWay(), fetch => !fetch.HasCome && fetch.Index >= first && fetch.Index.Value < end);
+        SliverIndex[] rows = Array.ConvertAll(lost, static fetch => fetch.Index);
+        if (await Recovery.TryRecoverAsync(rows, Axis.Primary, cancellationToken).ConfigureAwait(false) is not { } recovered)
+            return false;
+        foreach ((Fetch fetch, FetchedSliver sliver) in lost.Zip(recovered))
+            fetch.Sliver = Task.FromResult(sliver);
+        return true;
     }
 
     private void FetchAhead()
@@ -106,14 +140,21 @@ internal sealed class SliverWindow : IAsyncDisposable
         // Waits for room for a whole bundle; otherwise every sliver that is taken would cause a request of its own.
         if (count == 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
             return;
+        Prefetch(_next + count);
         Fetch? held = count == remaining ? _held : null;
         int toFetch = held is null ? count : count - 1;
-        IEnumerable<SliverIndex> indices = Enumerable.Range(_next, toFetch).Select(static index => new SliverIndex(index));
-        foreach (Fetch fetch in Start(indices))
+        foreach (Fetch fetch in Start(SliverIndices.Between(_next, _next + toFetch)))
             _ahead.Enqueue(fetch);
         if (held is not null)
             _ahead.Enqueue(held);
         _next += count;
+    }
+
+    private void Prefetch(int fetched)
+    {
+        int end = Math.Min(_last.Value + 1, fetched + _fetcher.PrefetchWidth(Axis.Primary));
+        _fetcher.Prefetch(SliverIndices.Between(_prefetched, end), Axis.Primary);
+        _prefetched = end;
     }
 
     private Fetch[] Start(IEnumerable<SliverIndex> indices) =>
@@ -126,5 +167,19 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     private Fetch[] UnderWay() => _held is null || _ahead.Contains(_held) ? [.. _ahead] : [.. _ahead, _held];
 
-    private sealed record Fetch(SliverIndex Index, Task<FetchedSliver> Sliver);
+    private sealed class Fetch(SliverIndex index, Task<FetchedSliver> sliver)
+    {
+        public SliverIndex Index => index;
+
+        public Task<FetchedSliver> Sliver { get; set; } = sliver;
+
+        public bool HasCome => Sliver.IsCompletedSuccessfully;
+    }
+}
+
+internal static class SliverIndices
+{
+    /// <summary>From <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
+    public static IEnumerable<SliverIndex> Between(int first, int end) =>
+        Enumerable.Range(first, end - first).Select(static index => new SliverIndex(index));
 }

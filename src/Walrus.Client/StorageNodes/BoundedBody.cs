@@ -32,7 +32,8 @@ internal static class BoundedBody
         }
     }
 
-    private static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, Action? arrived, CancellationToken cancellationToken)
+    /// <summary>The same, with a call whenever bytes have arrived.</summary>
+    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, Action? arrived, CancellationToken cancellationToken)
     {
         long? declared = content.Headers.ContentLength;
         if (declared > limit)

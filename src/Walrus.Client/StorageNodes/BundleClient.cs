@@ -5,24 +5,25 @@ using Walrus.Core.Messages;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The routes of one node that carry a <see cref="SliverBundle"/>. They are not part of the official API: a node that lacks them is
-/// remembered for a while, and callers use the official routes instead. Safe for concurrent use.
+/// The routes of one node that carry a <see cref="SliverBundle"/> or a <see cref="SymbolBundle"/>. They are not part of the official API:
+/// a node that lacks them is remembered for a while, and callers use the official routes instead. Safe for concurrent use.
 /// </summary>
 internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions options, TimeProvider time)
 {
     /// <summary>The time after which a node without the routes is tried again: it may have been upgraded.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    private const long Never = long.MinValue;
+    // Release 1.0 has bundles of slivers, but not of symbols.
+    private readonly OptionalRoute _slivers = new(time), _symbols = new(time);
 
-    private long _declinedAt = Never;
-    private volatile bool _hasServed;
+    /// <summary>False while the node is known to lack the routes for slivers.</summary>
+    public bool IsOffered => _slivers.IsOffered;
 
-    /// <summary>False while the node is known to lack the routes.</summary>
-    public bool IsOffered => Volatile.Read(ref _declinedAt) is var at && (at == Never || time.GetElapsedTime(at) >= RetryAfter);
+    /// <summary>False while the node is known to lack the route for symbols.</summary>
+    public bool OffersSymbols => _symbols.IsOffered;
 
     /// <summary>Stores a bundle, given in pieces; false when the node lacks the route.</summary>
-    public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => TryAsync(
+    public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => _slivers.TryAsync(
         () => channel.SendAsync(
             HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout,
             static (_, _) => Task.FromResult(true), cancellationToken),
@@ -35,7 +36,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
         BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
-        return TryAsync(
+        return _slivers.TryAsync(
             () => channel.SendAsync(
                 HttpMethod.Put, path, new UploadContent(body), ConfirmTimeout(body),
                 (response, token) => channel.ReadJsonBodyAsync(response, StorageNodeClient.ReadConfirmation, token), cancellationToken),
@@ -50,37 +51,54 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.
     /// </summary>
     public Task<PooledBytes?> TryGetAsync(
-        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => TryAsync(
-            () => channel.GetBytesAsync(
+        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => _slivers.TryAsync(
+            () => channel.DownloadAsync(
                 $"{PathOf(blob)}?type={axis.WireName()}&pairs={string.Join(',', pairs)}",
                 limit, options.TransferTimeout, cancellationToken),
             hasBody: false);
 
+    /// <summary>The answer to a <see cref="SymbolBundle"/>; null when the node lacks the route.</summary>
+    public Task<PooledBytes?> TryGetAsync(SymbolBundle request, int symbolSize, CancellationToken cancellationToken) => _symbols.TryAsync(
+        () => channel.DownloadAsync(
+            request.Path, request.Pairs.Count * request.EntryLength(symbolSize), options.TransferTimeout, cancellationToken),
+        hasBody: false);
+
     private static string PathOf(BlobId blob) => $"v1/blobs/{blob}/slivers/bundle";
 
-    private async Task<T?> TryAsync<T>(Func<Task<T>> request, bool hasBody)
+    private sealed class OptionalRoute(TimeProvider time)
     {
-        if (!IsOffered)
-            return default;
-        try
-        {
-            T answer = await request().ConfigureAwait(false);
-            _hasServed = true;
-            return answer;
-        }
-        catch (StorageNodeException failure) when (MeansNoRoute(failure, hasBody))
-        {
-            Volatile.Write(ref _declinedAt, time.GetTimestamp());
-            return default;
-        }
-    }
+        private const long Never = long.MinValue;
 
-    private bool MeansNoRoute(StorageNodeException failure, bool hasBody) => failure switch
-    {
-        // From a router, or from a proxy that limits paths or bodies: the node's own refusals name a reason.
-        StorageNodeRefusedException { Reason: StorageNodeReason.Other, HttpStatus: 400 or 403 or 404 or 405 or 413 or 414 or 501 } => true,
-        // A server that refuses a request without reading its body may reset the connection before its answer is read.
-        NodeUnreachableException { Kind: UnreachableKind.Broken } => hasBody && !_hasServed,
-        _ => false,
-    };
+        private long _declinedAt = Never;
+        private volatile bool _hasServed;
+
+        public bool IsOffered => Volatile.Read(ref _declinedAt) is var at && (at == Never || time.GetElapsedTime(at) >= RetryAfter);
+
+        public async Task<T?> TryAsync<T>(Func<Task<T>> request, bool hasBody)
+        {
+            if (!IsOffered)
+                return default;
+            try
+            {
+                T answer = await request().ConfigureAwait(false);
+                _hasServed = true;
+                return answer;
+            }
+            catch (StorageNodeException failure) when (MeansNoRoute(failure, hasBody))
+            {
+                Volatile.Write(ref _declinedAt, time.GetTimestamp());
+                return default;
+            }
+        }
+
+        private bool MeansNoRoute(StorageNodeException failure, bool hasBody) => failure switch
+        {
+            // From a router, or from a proxy that limits paths or bodies: the node's own refusals name a reason.
+            StorageNodeRefusedException { Reason: StorageNodeReason.Other, HttpStatus: 400 or 403 or 404 or 405 or 413 or 414 or 501 } =>
+                true,
+            // A server that refuses a request without reading its body may reset the connection before its answer is read.
+            NodeUnreachableException { Kind: UnreachableKind.Broken } => hasBody && !_hasServed,
+            _ => false,
+        };
+    }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
@@ -16,6 +17,12 @@ internal interface IInProcessNode
 {
     /// <summary>Lends those of the slivers that the node holds, in its store's buffers. That saves a request and three copies.</summary>
     ValueTask<LentSlivers?> TryLendAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken);
+
+    /// <summary>The answer to a <see cref="SymbolBundle"/>, which the caller disposes.</summary>
+    ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken);
+
+    /// <summary>Says that these slivers will be borrowed soon, so that the disk can begin.</summary>
+    void Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs);
 
     /// <summary>Stores a bundle with the metadata and the node's whole share, and confirms it. It copies the pieces at once.</summary>
     Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
+using Walrus.Client.Work;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -12,6 +13,13 @@ namespace Walrus.Client.StorageNodes;
 /// </summary>
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
+    private readonly Progress _downloads = new(time);
+
+    /// <summary>Gets part of a blob. The timeout counts from the last byte of any such answer, because a busy node serves others first.</summary>
+    public Task<PooledBytes> DownloadAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) => SendAsync(
+        HttpMethod.Get, path, content: null, timeout,
+        (response, token) => ReadBytesAsync(RequireOk(response), limit, token, _downloads.Note), cancellationToken, progress: _downloads);
+
     public Task<PooledBytes> GetBytesAsync(
         string path, int limit, TimeSpan timeout, CancellationToken cancellationToken, Action<HttpRequestHeaders>? addHeaders = null) =>
         SendAsync(
@@ -39,9 +47,9 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
     public async Task<T> SendAsync<T>(
         HttpMethod method, string path, UploadContent? content, TimeSpan timeout,
         Func<HttpResponseMessage, CancellationToken, Task<T>> read, CancellationToken cancellationToken,
-        Action<HttpRequestHeaders>? addHeaders = null)
+        Action<HttpRequestHeaders>? addHeaders = null, Progress? progress = null)
     {
-        using CancellationTokenSource deadline = new(timeout, time);
+        using Deadline deadline = new(timeout, time, progress);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
@@ -93,8 +101,9 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         ? response
         : throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a GET.");
 
-    private async Task<PooledBytes> ReadBytesAsync(HttpResponseMessage response, int limit, CancellationToken cancellationToken) =>
-        await BoundedBody.ReadAsync(response.Content, limit, cancellationToken).ConfigureAwait(false)
+    private async Task<PooledBytes> ReadBytesAsync(
+        HttpResponseMessage response, int limit, CancellationToken cancellationToken, Action? arrived = null) =>
+        await BoundedBody.ReadAsync(response.Content, limit, arrived, cancellationToken).ConfigureAwait(false)
             ?? throw new InvalidNodeAnswerException(url, $"The answer exceeds {limit} bytes.");
 
     /// <summary>The data of an answer with status 200.</summary>

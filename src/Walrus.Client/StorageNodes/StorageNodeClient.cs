@@ -55,7 +55,7 @@ public sealed class StorageNodeClient
     /// <summary>Blob id and metadata: BCS of BlobMetadataWithId, not verified.</summary>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, ForbiddenBlob.</exception>
     public Task<PooledBytes> GetMetadataAsync(BlobId blob, CancellationToken cancellation) =>
-        _channel.GetBytesAsync($"v1/blobs/{blob}/metadata", StorageNodeLimits.OtherBody, _options.RequestTimeout, cancellation);
+        _channel.DownloadAsync($"v1/blobs/{blob}/metadata", StorageNodeLimits.OtherBody, _options.RequestTimeout, cancellation);
 
     /// <summary>Stores metadata: BCS of BlobMetadata, without the id. The memory is free again when the task has completed.</summary>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, InvalidMetadata, InvalidBlob, ….</exception>
@@ -69,13 +69,13 @@ public sealed class StorageNodeClient
     /// <summary>A sliver of a blob of unknown size: BCS of SliverData, not verified.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
-        _channel.GetBytesAsync(
+        _channel.DownloadAsync(
             SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters), _options.TransferTimeout, cancellation);
 
     /// <summary>A sliver of a blob of <paramref name="blobSize"/> unencoded bytes: BCS of SliverData, not verified.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, long blobSize, CancellationToken cancellation) =>
-        _channel.GetBytesAsync(
+        _channel.DownloadAsync(
             SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize),
             _options.TransferTimeout, cancellation);
 
@@ -149,7 +149,7 @@ public sealed class StorageNodeClient
         ArgumentNullException.ThrowIfNull(filter);
         int symbols = filter is SymbolFilter.Cells cells ? cells.Symbols.Count : _parameters.Shards;
         int limit = StorageNodeLimits.SymbolsBody(symbols, symbolSize);
-        return _channel.GetBytesAsync($"v1/blobs/{blob}/recoverySymbols?{filter.ToQuery()}", limit, _options.RequestTimeout, cancellation);
+        return _channel.DownloadAsync($"v1/blobs/{blob}/recoverySymbols?{filter.ToQuery()}", limit, _options.RequestTimeout, cancellation);
     }
 
     /// <summary>The node's symbols for some systematic slivers, without proofs, as BCS for <see cref="DecodingSymbolListing"/>.</summary>
@@ -167,7 +167,7 @@ public sealed class StorageNodeClient
         ArgumentNullException.ThrowIfNull(targets);
         string query = string.Concat(targets.Select(static target => $"targetSlivers={target}&"));
         int limit = StorageNodeLimits.SymbolsBody(targets.Count * _parameters.Shards, symbolSize);
-        return _channel.GetBytesAsync(
+        return _channel.DownloadAsync(
             $"v1/blobs/{blob}/decodingSymbols?{query}targetType={axis.WireName()}", limit, _options.RequestTimeout, cancellation);
     }
 

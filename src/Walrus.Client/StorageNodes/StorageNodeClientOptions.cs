@@ -1,6 +1,9 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Time limits of single requests to a storage node, from sending to the last byte of the answer.</summary>
+/// <summary>
+/// Time limits of single requests to a storage node, from sending to the last byte of the answer. A read of metadata, slivers or symbols
+/// may take up to six times as long while the node keeps sending any of those.
+/// </summary>
 public sealed record StorageNodeClientOptions
 {
     /// <summary>For statuses, confirmations and metadata.</summary>

@@ -2,21 +2,21 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>The message matrix of a blob that is being decoded. What lies behind the end of the blob is dropped.</summary>
+/// <summary>A matrix of symbols that is being decoded, row after row. What lies behind the end of the target is dropped.</summary>
 internal sealed class BlobMatrixTarget(RedStuffParameters parameters, IBlobTarget target)
 {
     public RedStuffParameters Parameters => parameters;
 
     public long Length => target.Length;
 
-    /// <summary>s.</summary>
-    public int SymbolSize { get; } = parameters.SymbolSize(target.Length);
+    /// <summary>By default, that of a blob as long as the target.</summary>
+    public int SymbolSize { get; init; } = parameters.SymbolSize(target.Length);
 
-    /// <summary>k1.</summary>
-    public int Rows => parameters.PrimarySymbols;
+    /// <summary>By default k1.</summary>
+    public int Rows { get; init; } = parameters.PrimarySymbols;
 
-    /// <summary>k2.</summary>
-    public int Columns => parameters.SecondarySymbols;
+    /// <summary>By default k2.</summary>
+    public int Columns { get; init; } = parameters.SecondarySymbols;
 
     /// <summary>Bytes of a row.</summary>
     public int RowSize => Columns * SymbolSize;

@@ -1,11 +1,14 @@
 using Walrus.Core.Buffers;
 using Walrus.Core.ErasureCoding;
-using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Decodes a blob from secondary slivers: whole rows are put together from present and recovered columns.</summary>
+/// <summary>
+/// Decodes a blob from secondary slivers: whole rows are put together from present and recovered columns. The same works for a few
+/// slivers of either axis, from the symbols in which the other axis crosses them.
+/// </summary>
 internal sealed class SecondaryDecoding : IUnitWorker, IDisposable
 {
     private const int TargetBytes = LinePacking.TargetBytes / 2;
@@ -29,11 +32,24 @@ internal sealed class SecondaryDecoding : IUnitWorker, IDisposable
 
     public static void Run(BlobMatrixTarget matrix, Sliver[] slivers, EncodingOptions options)
     {
-        ErasurePattern pattern = LineDecoder.PatternOf(CodeShape.ForSliver(matrix.Parameters, Axis.Primary), slivers);
+        ErasurePattern pattern = LineDecoder.PatternOf(new CodeShape(matrix.Columns, matrix.Parameters.Shards - matrix.Columns), slivers);
         LinePacking packing = new(matrix.SymbolSize, matrix.Rows, TargetBytes);
         int units = (matrix.Rows + packing.Lines - 1) / packing.Lines;
         ProgressMeter? progress = ProgressMeter.For(options, matrix.Length, units);
         ParallelWork.Run(units, options, () => new SecondaryDecoding(matrix, pattern, slivers, packing), progress);
+    }
+
+    /// <summary>Decodes as many slivers as each crossing has symbols, one after another into <paramref name="target"/>.</summary>
+    /// <param name="parameters">The code.</param>
+    /// <param name="crossings">Symbols of exactly as many slivers of the other axis as it takes, by ascending index.</param>
+    /// <param name="target">Takes the data of the slivers.</param>
+    /// <param name="options">How the work is carried out.</param>
+    public static void Run(RedStuffParameters parameters, Sliver[] crossings, IBlobTarget target, EncodingOptions options)
+    {
+        int size = crossings[0].SymbolSize;
+        BlobMatrixTarget slivers =
+            new(parameters, target) { SymbolSize = size, Rows = crossings[0].Data.Length / size, Columns = crossings.Length };
+        Run(slivers, crossings, options);
     }
 
     /// <inheritdoc/>

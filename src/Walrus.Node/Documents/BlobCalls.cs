@@ -82,6 +82,19 @@ internal static class BlobCalls
                 "INDEX_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 slivers or 4 MiB; "
                     + "plain text when path or query do not parse."),
             Refused(404, "None of them is here (SLIVER_NOT_FOUND)."), Blocked),
+        .. Read("/v1/blobs/{blob_id}/slivers/symbols", "getSymbolBundle", "Get symbols of several slivers (not in the official API)",
+            [
+                Blob, Parameter.Query("type", "Which sliver of each pair.", Schema.Of("Axis"), "primary").Required(),
+                Parameter.Query("pairs", "Up to 512 indices of sliver pairs, separated by commas.", Schema.Text, "7,8,9").Required(),
+                Parameter.Query("symbols", "Up to 512 positions within each sliver, separated by commas.", Schema.Text, "0,1").Required(),
+            ],
+            Bytes("For each sliver that is here: its pair in two bytes, little-endian, then the symbols in ascending order."),
+            Refused(
+                400,
+                "INDEX_OUT_OF_RANGE, RECOVERY_SYMBOL_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 entries or 4 MiB; "
+                    + "plain text when path or query do not parse."),
+            Refused(404, "None of the slivers is here (SLIVER_NOT_FOUND)."), Blocked,
+            Refused(501, "The node's store reads only whole slivers; plain text.")),
         Send("PUT", Bundle, "putSliverBundle", "Store metadata and several slivers, and get the confirmation (not in the official API)",
             [
                 Blob,

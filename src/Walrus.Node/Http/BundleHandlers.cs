@@ -24,6 +24,10 @@ internal interface IBundleNode : IStorageNode
     /// SliverCountExceedsLimit.</exception>
     ValueTask<IMemoryOwner<byte>> GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
+
+    /// <summary>The symbols of those slivers that the node holds. Null if its store would have to read the slivers whole.</summary>
+    /// <exception cref="StorageNodeRefusalException">As for slivers; RecoverySymbolOutOfRange.</exception>
+    ValueTask<IMemoryOwner<byte>?> GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken);
 }
 
 /// <summary>A feature of connections that start in this process. Only a transport can set it; a client cannot.</summary>
@@ -37,6 +41,15 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
         BlobId blob = context.Blob();
         Axis axis = context.AxisOf("type") ?? throw Malformed("type is missing");
         await context.BcsAsync(await node.GetBundleAsync(blob, axis, Pairs(context), context.RequestAborted));
+    }
+
+    public async Task GetSymbolsAsync(HttpContext context)
+    {
+        Axis axis = context.AxisOf("type") ?? throw Malformed("type is missing");
+        SliverIndex[] symbols = [.. Numbers(context, "symbols").Order().Select(static symbol => new SliverIndex(symbol))];
+        await context.BcsAsync(
+            await node.GetSymbolsAsync(new SymbolBundle(context.Blob(), axis, Pairs(context), symbols), context.RequestAborted)
+            ?? throw new RefusalException(StatusCodes.Status501NotImplemented, "this node's store reads only whole slivers"));
     }
 
     public async Task PutAsync(HttpContext context)
@@ -61,23 +74,26 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
         _ => throw Malformed("confirm is neither permanent nor the id of one object"),
     };
 
-    private static SliverPairIndex[] Pairs(HttpContext context)
+    private static SliverPairIndex[] Pairs(HttpContext context) =>
+        [.. Numbers(context, "pairs").Select(static pair => new SliverPairIndex(pair))];
+
+    /// <summary>The numbers of a list in the query, each once.</summary>
+    private static IEnumerable<ushort> Numbers(HttpContext context, string name)
     {
-        string[] texts = context.Request.Query["pairs"].ToString().Split(',');
+        string[] texts = context.Request.Query[name].ToString().Split(',');
         if (texts.Length > SliverBundle.MaxSliversPerRead)
         {
             throw new StorageNodeRefusalException(
                 StorageNodeReason.SliverCountExceedsLimit,
-                $"{texts.Length} slivers exceed the limit of {SliverBundle.MaxSliversPerRead} for one request");
+                $"{texts.Length} {name} exceed the limit of {SliverBundle.MaxSliversPerRead} for one request");
         }
 
-        return [.. texts.Select(Pair).Distinct()];
-    }
+        return texts.Select(Parse).Distinct();
 
-    private static SliverPairIndex Pair(string text) =>
-        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair)
-            ? new SliverPairIndex(pair)
-            : throw Malformed("pairs is not a comma-separated list of 16-bit numbers");
+        ushort Parse(string text) => ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort number)
+            ? number
+            : throw Malformed($"{name} is not a comma-separated list of 16-bit numbers");
+    }
 
     private static RefusalException Malformed(string cause) => RefusalException.Malformed($"Failed to deserialize query string: {cause}");
 }

@@ -57,6 +57,7 @@ public static class StorageNodeEndpoints
             BundleHandlers bundles = new(bundling, bodies);
             Map("/v1/blobs/{blob_id}/slivers/bundle", Reading, bundles.GetAsync);
             Map("/v1/blobs/{blob_id}/slivers/bundle", Writing, bundles.PutAsync);
+            Map("/v1/blobs/{blob_id}/slivers/symbols", Reading, bundles.GetSymbolsAsync);
         }
 
         return routes;

@@ -149,6 +149,23 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
+    /// <summary>The same for an answer in a pooled buffer.</summary>
+    public async ValueTask<IMemoryOwner<byte>> AnswerAsync(
+        long bytesMax, Func<ValueTask<PooledBytes>> build, CancellationToken cancellationToken)
+    {
+        MemoryLease lease = await LeaseAsync(bytesMax, cancellationToken);
+        try
+        {
+            PooledBytes bytes = await build();
+            return new LeasedBytes(bytes.Memory, bytes, lease);
+        }
+        catch
+        {
+            lease.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>The blob's metadata, or null when they are not held, or no longer.</summary>
     public async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {

@@ -135,6 +135,35 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         throw Refuse(StorageNodeReason.SliverNotFound, $"this node has none of these {axis.WireName()} slivers of blob {blob}");
     }
 
+    async ValueTask<IMemoryOwner<byte>?> IBundleNode.GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken)
+    {
+        if (_node.Store is not IPartialReads store)
+            return null;
+        SliverKey[] keys = [.. request.Pairs.Select(pair => KeyOf(request.Blob, pair, request.Axis))];
+        await HoldAsync(request.Blob, cancellationToken);
+        if (await _registrations.IsServedAsync(request.Blob, cancellationToken)
+            && keys.Select(_node.Store.FindSliverLength).FirstOrDefault(static length => length is not null) is { } length)
+            return await new SymbolBundleRead(request, Parameters, length).RunAsync(store, keys, _held, cancellationToken);
+        throw Refuse(
+            StorageNodeReason.SliverNotFound, $"this node has none of these {request.Axis.WireName()} slivers of blob {request.Blob}");
+    }
+
+    async ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendAsync(SymbolBundle request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ((IBundleNode)this).GetSymbolsAsync(request, cancellationToken);
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The reader repeats the read over HTTP, which logs the failure and answers with its cause.
+            return null;
+        }
+    }
+
+    void IInProcessNode.Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs) =>
+        (_node.Store as IPartialReads)?.Prefetch([.. pairs.Select(pair => KeyOf(blob, pair, axis))]);
+
     async Task<SignedMessage?> IInProcessNode.TryStoreAsync(
         VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
     {

@@ -11,7 +11,7 @@ namespace Walrus.Storage.Slivers;
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
 /// <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
+public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, ISharedHeaders
 {
     private const string IndexFolder = "index";
     private const int ExpiredAtATime = 256;
@@ -137,6 +137,14 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
         SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
         await _reader.TryReadPiecesAsync(EntryKey.Sliver(key), pieces, target, cancellationToken)
         || await pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<bool[]> ReadPartsAsync(
+        IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken) =>
+        _reader.ReadPartsAsync(keys, offset, targets, cancellationToken);
+
+    /// <inheritdoc/>
+    public void Prefetch(IReadOnlyList<SliverKey> keys) => _reader.Prefetch(keys);
 
     /// <inheritdoc/>
     public bool ContainsMetadata(BlobId blob) => Index.Find(EntryKey.Metadata(blob)) is not null;

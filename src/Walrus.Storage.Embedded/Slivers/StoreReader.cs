@@ -14,6 +14,9 @@ internal sealed class StoreReader(StoreWriter writer)
     // Neighbours share a read and a buffer up to this size; longer slivers gain nothing from that.
     private const int MaxRunBytes = 64 << 10;
 
+    // Linux cuts longer advice off at the size of the disk's largest request.
+    private const int MaxPrefetchBytes = 1 << 20;
+
     /// <summary>One entry, verified; null when it is not held.</summary>
     /// <exception cref="SliverCorruptedException">It is damaged, and has been dropped.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
@@ -63,13 +66,10 @@ internal sealed class StoreReader(StoreWriter writer)
     /// <summary>Reads slivers, neighbours together. Any that is damaged, has just moved or is not held is left out.</summary>
     public async ValueTask ReadRunsAsync(IReadOnlyList<SliverKey> keys, StoredSlivers slivers, CancellationToken cancellationToken)
     {
-        List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
-        wanted.Sort(static (one, other) => one.Location.Record.CompareTo(other.Location.Record));
+        List<WantedSliver> wanted = Locate(keys);
         for (int first = 0, next; first < wanted.Count; first = next)
         {
-            LogRange run = wanted[first].Location.Range;
-            for (next = first + 1; next < wanted.Count && Extend(run, wanted[next].Location.Range) is { } longer; next++)
-                run = longer;
+            LogRange run = RunFrom(wanted, first, MaxRunBytes, out next);
             var buffer = new PooledPayload(run.Length);
             slivers.Own(buffer);
             if (!await TryFillAsync(run.Segment, run.Start.Offset, buffer.Memory, cancellationToken))
@@ -100,6 +100,58 @@ internal sealed class StoreReader(StoreWriter writer)
         return writer.Index.Find(key) == location;
     }
 
+    /// <inheritdoc cref="IPartialReads.ReadPartsAsync"/>
+    public async ValueTask<bool[]> ReadPartsAsync(
+        IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken)
+    {
+        List<WantedSliver> wanted = Locate(keys);
+        wanted.RemoveAll(sliver => offset + targets[sliver.Position].Length > sliver.Location.Length);
+
+        // The disk then works on all parts at once, and reads nothing between them.
+        foreach ((int index, LogLocation location) in wanted)
+            Prefetch(location.Segment, location.Offset + offset, targets[index].Length);
+        bool[] isRead = new bool[keys.Count];
+        foreach ((int index, LogLocation location) in wanted)
+            isRead[index] = await TryFillAsync(location.Segment, location.Offset + offset, targets[index], cancellationToken);
+
+        // Bytes leave the disk only after the index has forgotten them.
+        foreach (WantedSliver moved in wanted.Except(Locate(keys)))
+            isRead[moved.Position] = false;
+        return isRead;
+    }
+
+    /// <inheritdoc cref="IPartialReads.Prefetch"/>
+    public void Prefetch(IReadOnlyList<SliverKey> keys)
+    {
+        List<WantedSliver> wanted = Locate(keys);
+        for (int first = 0, next; first < wanted.Count; first = next)
+        {
+            LogRange run = RunFrom(wanted, first, MaxPrefetchBytes, out next);
+            for (int done = 0; done < run.Length; done += MaxPrefetchBytes)
+                Prefetch(run.Segment, run.Start.Offset + done, Math.Min(MaxPrefetchBytes, run.Length - done));
+        }
+    }
+
+    private void Prefetch(uint segment, long offset, int length)
+    {
+        try
+        {
+            writer.Log.Find(segment)?.File.Prefetch(offset, length);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The segment has just been removed, so there is nothing to read ahead.
+        }
+    }
+
+    /// <summary>Those of the slivers that are held, in the order of the log.</summary>
+    private List<WantedSliver> Locate(IReadOnlyList<SliverKey> keys)
+    {
+        List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
+        wanted.Sort(static (one, other) => one.Location.Record.CompareTo(other.Location.Record));
+        return wanted;
+    }
+
     private static List<WantedSliver> Locate(SliverCatalog catalog, IReadOnlyList<SliverKey> keys)
     {
         var wanted = new List<WantedSliver>(keys.Count);
@@ -115,10 +167,19 @@ internal sealed class StoreReader(StoreWriter writer)
         return wanted;
     }
 
-    private static LogRange? Extend(LogRange run, LogRange next)
+    /// <summary>The range of a sliver and of the neighbours that fit with it; <paramref name="next"/> is the first that does not.</summary>
+    private static LogRange RunFrom(List<WantedSliver> wanted, int first, int maxBytes, out int next)
+    {
+        LogRange run = wanted[first].Location.Range;
+        for (next = first + 1; next < wanted.Count && Extend(run, wanted[next].Location.Range, maxBytes) is { } longer; next++)
+            run = longer;
+        return run;
+    }
+
+    private static LogRange? Extend(LogRange run, LogRange next, int maxBytes)
     {
         long gap = (long)next.Start.Offset - run.End.Offset, length = run.Length + gap + next.Length;
-        return next.Segment == run.Segment && gap < MinSeekBytes && length <= MaxRunBytes ? run with { Length = (int)length } : null;
+        return next.Segment == run.Segment && gap < MinSeekBytes && length <= maxBytes ? run with { Length = (int)length } : null;
     }
 
     private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken)

@@ -16,6 +16,9 @@ public interface IStorageFile : IDisposable
     /// <returns>How many bytes were read.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
+    /// <summary>Says that a range will be read soon: the system may begin to read it now. Only advice.</summary>
+    void Prefetch(long offset, long length) { }
+
     /// <summary>
     /// Writes all buffers, one after the other, beginning at <paramref name="offset"/>. A failure may leave any part written.
     /// </summary>

@@ -35,6 +35,8 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
         return total;
     }
 
+    public void Prefetch(long offset, long length) => SystemCalls.AdviseNeeded(handle, offset, length);
+
     public ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
     {
         Write(offset, buffers);

@@ -71,6 +71,14 @@ internal static partial class SystemCalls
             _ = Advise(handle, offset, length, NotNeeded);
     }
 
+    /// <summary>Asks the system to start reading a range into its cache, without waiting.</summary>
+    public static void AdviseNeeded(SafeFileHandle handle, long offset, long length)
+    {
+        const int WillNeed = 3;
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+            _ = Advise(handle, offset, length, WillNeed);
+    }
+
     /// <summary>Asks the system to start writing a range back, without waiting. It may refuse, and nothing depends on it.</summary>
     public static void BeginWriteBack(SafeFileHandle handle, long offset, long length)
     {

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 
 /// <summary>A sliver store in memory, for tests and <c>--data memory</c>. A put copies once; so does a read.</summary>
 /// <param name="newId">Makes store identities; the operating system's generator when null.</param>
-public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IBitRot
+public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot
 {
     private readonly Func<Guid> _newId = newId ?? (() => new Guid(RandomNumberGenerator.GetBytes(16)));
     private readonly Lock _writer = new();
@@ -50,6 +50,14 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
     /// <inheritdoc/>
     public ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
         ValueTask.FromResult<IMemoryOwner<byte>?>(Read(EntryKey.Sliver(key)));
+
+    /// <inheritdoc/>
+    public ValueTask<bool[]> ReadPartsAsync(
+        IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken) =>
+        ValueTask.FromResult(keys.Zip(targets, (key, target) => TryReadPart(key, offset, target.Span)).ToArray());
+
+    /// <inheritdoc/>
+    public void Prefetch(IReadOnlyList<SliverKey> keys) { }
 
     /// <inheritdoc/>
     public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
@@ -178,6 +186,14 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
         copy.Dispose();
         Drop(key, held);
         throw key.Corrupted(inner: null);
+    }
+
+    private bool TryReadPart(SliverKey key, int offset, Span<byte> target)
+    {
+        if (!_index.TryFind(EntryKey.Sliver(key), out Held? held) || offset + target.Length > held.Bytes.Length)
+            return false;
+        held.Bytes.AsSpan(offset, target.Length).CopyTo(target);
+        return true;
     }
 
     private void Drop(EntryKey key, Held damaged)

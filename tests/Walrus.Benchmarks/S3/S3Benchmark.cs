@@ -15,6 +15,7 @@ internal static class S3Benchmark
         ["versions"] = Ratios.MeasureVersionsAsync,
         ["baseline"] = Ratios.MeasureBaselineAsync,
         ["other"] = OtherServer.MeasureAsync,
+        ["outages"] = Outages.MeasureAsync,
         ["large"] = MeasureLargeAsync,
         ["memory"] = MeasureMemoryAsync,
     };
@@ -53,7 +54,7 @@ internal static class S3Benchmark
     }
 
     public static void Print(string subject, string measured, string beside, string goal, bool isMet) =>
-        Console.WriteLine($"| {subject} | {measured} | {beside} | {goal} | {(isMet ? "met" : "missed")} |");
+        Console.WriteLine($"| {subject} | {measured} | {beside} | {goal} | {(goal.Length == 0 ? "" : isMet ? "met" : "missed")} |");
 
     public static double MedianMs(IReadOnlyCollection<TimeSpan> times) => times.Order().ElementAt(times.Count / 2).TotalMilliseconds;
 

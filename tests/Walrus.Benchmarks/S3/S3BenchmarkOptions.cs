@@ -14,6 +14,10 @@ internal sealed record S3BenchmarkOptions
 
     public Uri? Other { get; private init; }
 
+    public string? OtherDrives { get; private init; }
+
+    public int? OtherProcess { get; private init; }
+
     public string[] Loads { get; private init; } = OtherServer.LoadNames;
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
@@ -41,7 +45,9 @@ internal sealed record S3BenchmarkOptions
     private string? MissingOption(string row) => row switch
     {
         "baseline" when Baseline is null => "--baseline",
-        "other" when Other is null || OtherServer.Credentials is null => "--other, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        "other" or "outages" when Other is null || OtherServer.Credentials is null =>
+            "--other, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        "outages" when OtherDrives is null || OtherProcess is null => "--other-drives and --other-pid",
         _ => null,
     };
 
@@ -50,6 +56,8 @@ internal sealed record S3BenchmarkOptions
         ["--rows", string rows] => options with { Rows = Choose(rows, S3Benchmark.Rows.Keys) },
         ["--loads", string loads] => options with { Loads = Choose(loads, OtherServer.LoadNames) },
         ["--other", string url] => options with { Other = Url(url) },
+        ["--other-drives", string folder] => options with { OtherDrives = folder },
+        ["--other-pid", string number] => options with { OtherProcess = Number(number) },
         ["--server", string file] => options with { Server = file },
         ["--baseline", string file] => options with { Baseline = file },
         ["--aws", string program] => options with { Aws = program },
@@ -59,7 +67,7 @@ internal sealed record S3BenchmarkOptions
         ["--port", string number] => options with { Port = Number(number) },
         _ => throw new ArgumentException(
             $"Unknown option '{string.Join(' ', pair)}'. These take a value each: "
-            + "--rows, --other, --loads, --server, --baseline, --aws, --folder, --shards, --upload-gb, --port."),
+            + "--rows, --other, --other-drives, --other-pid, --loads, --server, --baseline, --aws, --folder, --shards, --upload-gb, --port."),
     };
 
     private static int Number(string text) =>

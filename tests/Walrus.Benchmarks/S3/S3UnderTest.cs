@@ -80,9 +80,11 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
 
     /// <summary>Returns when the headers of a successful answer are here.</summary>
     public async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
+        HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null, Range? part = null)
     {
         Dictionary<string, string> headers = new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload };
+        if (part is { } range)
+            headers["range"] = $"bytes={range.Start.Value}-{range.End.Value - 1}";
         using HttpRequestMessage request = _signer.CreateRequest(method, path, query, headers);
         request.Content = body;
         HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
@@ -93,13 +95,14 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
 
     public async Task PutAsync(string path, HttpContent? body = null) => (await SendAsync(HttpMethod.Put, path, body)).Dispose();
 
-    public async Task ReadAsync(string path, byte[] expected)
+    public async Task ReadAsync(string path, byte[] content, Range? part = null)
     {
-        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path);
+        ReadOnlyMemory<byte> expected = content.AsMemory(part ?? ..);
+        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path, part: part);
         await using Stream body = await answer.Content.ReadAsStreamAsync();
         using PooledBytes buffer = PooledBytes.Rent(256 << 10);
         int position = 0;
-        while (await body.ReadAsync(buffer.Memory) is > 0 and var read && expected.AsSpan(position).StartsWith(buffer.Memory.Span[..read]))
+        while (await body.ReadAsync(buffer.Memory) is > 0 and var read && expected.Span[position..].StartsWith(buffer.Memory.Span[..read]))
             position += read;
         if (position != expected.Length)
             throw new InvalidOperationException("A read returned other bytes than were stored.");

@@ -20,15 +20,19 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
     /// <summary>The paths of all requests for slivers, single or bundled.</summary>
     public ConcurrentQueue<string> SliverRequests { get; } = new();
 
+    /// <summary>What every request waits for first.</summary>
+    public Func<CancellationToken, Task>? Delay { get; set; }
+
     public int Requests => _requests;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _requests);
         string path = request.RequestUri!.AbsolutePath;
-        bool isBundle = path.EndsWith("/bundle", StringComparison.Ordinal);
+        bool isBundle = path.EndsWith("/bundle", StringComparison.Ordinal) || path.EndsWith("/symbols", StringComparison.Ordinal);
         if (path.Contains("/slivers/", StringComparison.Ordinal))
             SliverRequests.Enqueue(path);
+        await (Delay?.Invoke(cancellationToken) ?? Task.CompletedTask);
         switch (Fault)
         {
             case NodeFault.NoBundles when isBundle:
@@ -71,7 +75,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
     private static string SwapPath(string path) =>
         path.EndsWith("/primary", StringComparison.Ordinal) ? path[..^"primary".Length] + "secondary"
         : path.EndsWith("/secondary", StringComparison.Ordinal) ? path[..^"secondary".Length] + "primary"
-        : path.Replace("type=primary", "type=secondary", StringComparison.Ordinal);
+        : path.Contains("type=primary", StringComparison.Ordinal) ? path.Replace("type=primary", "type=secondary", StringComparison.Ordinal)
+        : path.Replace("type=secondary", "type=primary", StringComparison.Ordinal);
 
     private async Task<HttpResponseMessage> DamageAsync(HttpResponseMessage response, CancellationToken cancellation)
     {

@@ -120,6 +120,9 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
         return StoreOutcome.Stored;
     }
 
+    /// <summary>False for a node of release 1.0, or one whose store reads only whole slivers.</summary>
+    public bool ServesSymbolBundles { get; set; } = true;
+
     public ValueTask<IMemoryOwner<byte>> GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
     {
@@ -128,6 +131,24 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
         return body.Length > 0
             ? ValueTask.FromResult<IMemoryOwner<byte>>(PooledBytes.Copy(body))
             : throw new StorageNodeRefusalException(StorageNodeReason.SliverNotFound, "no slivers");
+    }
+
+    public ValueTask<IMemoryOwner<byte>?> GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken)
+    {
+        List<byte> body = [];
+        foreach (SliverPairIndex pair in request.Pairs)
+        {
+            if (!_slivers.TryGetValue((request.Blob, pair, request.Axis), out byte[]? bytes))
+                continue;
+            Sliver sliver = Sliver.FromBytes(bytes, request.Axis);
+            if ((request.Symbols[^1].Value + 1) * sliver.SymbolSize > sliver.Data.Length)
+                throw new StorageNodeRefusalException(StorageNodeReason.RecoverySymbolOutOfRange, "no such symbol");
+            body.AddRange([(byte)pair.Value, (byte)(pair.Value >> 8)]);
+            foreach (SliverIndex symbol in request.Symbols)
+                body.AddRange(sliver.Data.Span.Slice(symbol.Value * sliver.SymbolSize, sliver.SymbolSize));
+        }
+
+        return ValueTask.FromResult<IMemoryOwner<byte>?>(ServesSymbolBundles ? PooledBytes.Copy([.. body]) : null);
     }
 
     public ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation)

@@ -6,6 +6,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.Tests.Network;
 using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Tests.Quilts;
@@ -89,6 +90,17 @@ public sealed class QuiltFilesTests : IAsyncLifetime
             using QuiltFileRead read = await _network.PumpAsync(OpenAsync(index, name));
             Assert.Equal(contents, await _network.PumpAsync(CopyAsync(read)));
         }
+    }
+
+    [Fact]
+    public async Task With_six_nodes_gone_a_file_costs_no_more_than_its_columns()
+    {
+        QuiltIndex index = await ListAsync();
+        _network.Break(NodeFault.Refuse, 0, 1, 3, 4, 6, 8);
+        using QuiltFileRead read = await OpenAsync(index, "large");
+        Assert.Equal(Large, await CopyAsync(read));
+        long columns = index.Find("large")!.Columns.Count, column = _quilt.Metadata.SliverLength(Axis.Secondary);
+        Assert.InRange(read.Served.Bytes.Values.Sum(), columns * column, columns * (column + 10));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Tests.Network;
@@ -193,5 +194,9 @@ public sealed class BundledUploadTests : IAsyncLifetime
 
         public ValueTask<LentSlivers?> TryLendAsync(
             BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken) => default;
+
+        public ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken) => default;
+
+        public void Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs) { }
     }
 }

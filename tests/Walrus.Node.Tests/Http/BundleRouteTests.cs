@@ -124,6 +124,38 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         (await _api.SendAsync(new HttpMethod(method), $"{Path(fixture.Old)}?{query}"))
             .AssertPlainText(400, $"Failed to deserialize query string: {cause}");
 
+    [Theory]
+    [InlineData(Axis.Primary, "0")]
+    [InlineData(Axis.Primary, "1,2,3")]
+    [InlineData(Axis.Secondary, "3,0,3")]
+    public async Task Symbols_of_the_held_slivers_come_in_ascending_order(Axis axis, string symbols)
+    {
+        TestBlob blob = fixture.Old;
+        SliverPairIndex[] held = [Pairs(blob)[1], Pairs(blob)[0]];
+        string pairs = $"{held[0]},{fixture.PairOf(fixture.Stranger, blob)},{held[1]}";
+        IEnumerable<int> positions = symbols.Split(',').Select(static text => text[0] - '0').Distinct().Order();
+        IEnumerable<byte> expected =
+            from pair in held
+            let sliver = Core.Slivers.Sliver.FromBytes(Entries(blob, axis, pair).AsMemory(1), axis)
+            from value in ((byte[])[(byte)pair.Value, 0]).Concat(positions.SelectMany(
+                position => sliver.Data.Slice(position * sliver.SymbolSize, sliver.SymbolSize).ToArray()))
+            select value;
+        Assert.Equal(expected, (await ReadSymbolsAsync(blob, pairs, symbols, axis)).Body);
+    }
+
+    [Fact]
+    public async Task Symbols_are_refused_with_their_reason()
+    {
+        string held = $"{Pairs(fixture.Old)[0]}";
+        (await ReadSymbolsAsync(fixture.Old, held, $"{fixture.Parameters.SecondarySymbols}"))
+            .AssertRefused(400, "RECOVERY_SYMBOL_OUT_OF_RANGE");
+        (await ReadSymbolsAsync(fixture.Old, held, ""))
+            .AssertPlainText(400, "Failed to deserialize query string: symbols is not a comma-separated list of 16-bit numbers");
+        (await ReadSymbolsAsync(fixture.Old, $"{fixture.PairOf(fixture.Stranger, fixture.Old)}")).AssertRefused(404, "SLIVER_NOT_FOUND");
+        (await ReadSymbolsAsync(fixture.Ended, $"{Pairs(fixture.Ended)[0]}")).AssertRefused(404, "SLIVER_NOT_FOUND");
+        (await ReadSymbolsAsync(fixture.Denied, $"{Pairs(fixture.Denied)[0]}")).AssertRefused(451, "FORBIDDEN_BLOB");
+    }
+
     [Fact]
     public async Task A_body_beyond_the_limit_is_refused()
     {
@@ -145,8 +177,11 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
             await ServedNode.StartAsync(network.Nodes[0], pause: new ReadPause(network.Ledger, new NetworkClock(time, start)));
         Task read = ((IBundleNode)node.Service)
             .GetBundleAsync(blob, Axis.Primary, [new SliverPairIndex(0)], TestContext.Current.CancellationToken).AsTask();
+        Task symbols = ((IBundleNode)node.Service)
+            .GetSymbolsAsync(new(blob, Axis.Primary, [default], [default]), TestContext.Current.CancellationToken).AsTask();
         time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => read)).Message, StringComparison.Ordinal);
+        foreach (Task held in (Task[])[read, symbols])
+            Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => held)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -171,6 +206,9 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
 
     private Task<NodeAnswer> ReadAsync(TestBlob blob, params SliverPairIndex[] pairs) =>
         _api.GetAsync($"{Path(blob)}?type=primary&pairs={string.Join(',', pairs)}");
+
+    private Task<NodeAnswer> ReadSymbolsAsync(TestBlob blob, string pairs, string symbols = "0", Axis axis = Axis.Primary) =>
+        _api.GetAsync($"/v1/blobs/{blob.Id}/slivers/symbols?type={axis.WireName()}&pairs={pairs}&symbols={symbols}");
 
     private SliverPairIndex[] Pairs(TestBlob blob) => [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];
 

@@ -84,6 +84,25 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         await Store.FlushAsync(Cancel);
     }
 
+    [Fact]
+    public async Task Parts_are_read_of_the_slivers_that_have_them()
+    {
+        byte[] first = Bytes.Random(1, 40_000), second = Bytes.Random(2, 600);
+        await Store.PutSliverAsync(Bytes.Key(1), first, Cancel);
+        await Store.PutSliverAsync(Bytes.Key(2), second, Cancel);
+        await Store.PutSliverAsync(Bytes.Key(3), Bytes.Random(3, 599), Cancel);
+
+        // Azure's store does not offer this.
+        if (Store is not IPartialReads store)
+            return;
+        SliverKey[] keys = [Bytes.Key(2), Bytes.Key(4), Bytes.Key(3), Bytes.Key(1)];
+        byte[][] parts = Array.ConvertAll(keys, static _ => new byte[100]);
+        store.Prefetch(keys);
+        bool[] isRead = await store.ReadPartsAsync(keys, offset: 500, [.. parts.Select(static part => part.AsMemory())], Cancel);
+        Assert.Equal([true, false, false, true], isRead);
+        Assert.Equal([second[500..], first[500..600]], [parts[0], parts[3]]);
+    }
+
     /// <summary>So far apart that a store may read them alone, and so close that it reads the sliver whole.</summary>
     [Theory]
     [InlineData(20_000)]

@@ -1,0 +1,193 @@
+using System.Buffers;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
+using Walrus.Core.Slivers;
+
+namespace Walrus.Client.Reading;
+
+/// <summary>
+/// The cheapest way to a missing sliver of the blob itself. Every sliver of the other axis crosses it in one symbol, so it is decoded from
+/// no more bytes than it has. The symbols come without proofs, and the result is verified like a fetched sliver. One for each read.
+/// </summary>
+/// <remarks>
+/// A row needs two thirds of the shards, and a column one third. A wrong result does not show who lied, so the read then takes a dearer way
+/// that does.
+/// </remarks>
+internal sealed class CrossingRecovery(
+    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
+    SliverFetcher fetcher, TimeProvider time)
+{
+    // More at a time would leave the processor's cache, and save few requests.
+    private const int BatchBytes = 4 << 20;
+
+    private readonly HashSet<ObjectId> _excluded = [];
+    private bool _hasFailed;
+
+    private RedStuffParameters Parameters => metadata.Parameters;
+
+    /// <summary>The slivers of one call lie within this many neighbours.</summary>
+    public int BatchWidth(Axis axis) => Math.Clamp(BatchBytes / metadata.SliverLength(axis), 1, SliverBundle.MaxSliversPerRead);
+
+    /// <summary>The slivers, which the caller disposes. Null if too few nodes help or one lies, and then for the rest of the read.</summary>
+    /// <param name="lost">Slivers of the blob itself, ascending, within one <see cref="BatchWidth"/>.</param>
+    /// <param name="axis">Their axis.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<FetchedSliver[]?> TryRecoverAsync(SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
+    {
+        if (_hasFailed)
+            return null;
+        List<Answer> answers = [];
+        try
+        {
+            FetchedSliver[]? recovered = await GatherAsync(lost, axis, answers, cancellationToken).ConfigureAwait(false)
+                ? await work.RunAsync(() => Decode(lost, axis, answers, cancellationToken), cancellationToken).ConfigureAwait(false)
+                : null;
+            _hasFailed = recovered is null;
+            foreach (Answer answer in answers.Where(answer => !_hasFailed && answer.Crossings.Count > 0))
+                fetcher.Served.Add(answer.Node.NodeId, answer.Crossings.Sum(static crossing => crossing.Data.Length));
+            return recovered;
+        }
+        finally
+        {
+            answers.ForEach(static answer => answer.Buffer?.Dispose());
+        }
+    }
+
+    /// <summary>Asks for as many crossings as it takes. Others stand in for those that fail, and all others once one is slow.</summary>
+    private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        List<SliverIndex> others = [.. Sources(axis.Orthogonal())];
+        List<Request> running = [], slow = [];
+        TimeSpan slowAfter = reputation.SlowAfter(lost.Length * metadata.SliverLength(axis));
+        try
+        {
+            for (int missing = Parameters.SymbolsPerSliver(axis); missing > 0;)
+            {
+                int unasked = missing - running.Sum(static request => request.Count);
+                if (unasked > others.Count)
+                    return false;
+                running.AddRange(Ask(others, slow.Count > 0 ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
+                if (await TakeFirstAsync(running, slowAfter, cancellationToken).ConfigureAwait(false) is { } answer)
+                {
+                    answers.Add(answer with { Crossings = answer.Crossings[..Math.Min(missing, answer.Crossings.Count)] });
+                    missing -= answer.Crossings.Count;
+                    others.RemoveAll(index => _excluded.Contains(fetcher.HolderOf(index, axis.Orthogonal()).NodeId));
+                }
+                else
+                {
+                    slow.AddRange(running);
+                    running.Clear();
+                }
+            }
+
+            return true;
+        }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            foreach (Task<Answer> late in running.Concat(slow).Select(static request => request.Answer))
+            {
+                await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (late.IsCompletedSuccessfully)
+                    (await late.ConfigureAwait(false)).Buffer?.Dispose();
+            }
+        }
+    }
+
+    /// <summary>The slivers of nodes that may help. Those of the blob itself come first, because their symbols need no decoding.</summary>
+    private IEnumerable<SliverIndex> Sources(Axis axis)
+    {
+        HashSet<ObjectId> willing = [.. committee.Members
+            .Where(node => !_excluded.Contains(node.NodeId) && !reputation.IsSuspect(node) && clients.For(node).Bundles.OffersSymbols)
+            .Select(static node => node.NodeId)];
+        return SliverIndices.Between(0, Parameters.Shards).Where(index => willing.Contains(fetcher.HolderOf(index, axis).NodeId));
+    }
+
+    private List<Request> Ask(List<SliverIndex> sources, int count, SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
+    {
+        int span = SymbolBundle.HeaderLength + (lost[^1].Value - lost[0].Value + 1) * metadata.SymbolSize;
+        int perRequest = Math.Clamp(SliverBundle.MaxBytes / span, 1, SliverBundle.MaxSliversPerRead);
+        List<SliverIndex> next = sources[..Math.Max(count, 0)];
+        sources.RemoveRange(0, next.Count);
+        return
+        [
+            .. from share in next.GroupBy(index => fetcher.HolderOf(index, axis), index => Parameters.PairOf(index, axis))
+            from pairs in share.Chunk(perRequest)
+            select new Request(pairs.Length, FetchAsync(share.Key, new SymbolBundle(metadata.BlobId, axis, pairs, lost), cancellationToken)),
+        ];
+    }
+
+    /// <summary>The next answer; null if none comes in time.</summary>
+    private async Task<Answer?> TakeFirstAsync(List<Request> running, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        await ((Task)Task.WhenAny(running.Select(static request => request.Answer)).WaitAsync(timeout, time, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (running.Find(static request => request.Answer.IsCompleted) is not { } first)
+            return null;
+        running.Remove(first);
+        Answer answer = await first.Answer.ConfigureAwait(false);
+        if (answer.Crossings.Count == 0)
+            _excluded.Add(answer.Node.NodeId);
+        return answer;
+    }
+
+    /// <summary>What a node has of the crossings; none if it fails.</summary>
+    private async Task<Answer> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
+    {
+        using NodeReputation.Watch watch = reputation.Begin(node, request.Pairs.Count * request.EntryLength(metadata.SymbolSize));
+        StorageNodeClient client = clients.For(node);
+        IMemoryOwner<byte>? body = null;
+        try
+        {
+            body = client.FindInProcess() is { } own ? await own.TryLendAsync(request, cancellationToken).ConfigureAwait(false) : null;
+            body ??= await client.Bundles.TryGetAsync(request, metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
+            List<Sliver> crossings = body is null ? [] : Parse(node, request, body.Memory);
+            watch.Succeeded();
+            return new Answer(node, body, crossings);
+        }
+        catch (StorageNodeException e)
+        {
+            reputation.Failed(node, metadata.BlobId, request.Pairs[0], request.Axis, e);
+            return new Answer(node, body, []);
+        }
+    }
+
+    private List<Sliver> Parse(CommitteeMember node, SymbolBundle request, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return request.Parse(body, Parameters, metadata.SymbolSize);
+        }
+        catch (BcsException malformed)
+        {
+            throw new InvalidNodeAnswerException(
+                node.Url, $"A bundle of symbols of blob {metadata.BlobId} is wrong: {malformed.Message}", malformed);
+        }
+    }
+
+    private FetchedSliver[]? Decode(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
+    {
+        int length = metadata.SliverLength(axis);
+        Sliver[] crossings = [.. answers.SelectMany(static answer => answer.Crossings).OrderBy(static crossing => crossing.Index.Value)];
+        NativeBlobTarget target = new((long)lost.Length * length);
+        using SharedBuffer buffer = new(target);
+        EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
+        SecondaryDecoding.Run(Parameters, crossings, target, options);
+        Sliver[] slivers = [.. lost.Select((index, i) => new Sliver(axis, index, metadata.SymbolSize, target.Slice((long)i * length, length)))];
+        return fetcher.SkipsRoots || fetcher.FindWrong(slivers) is null
+            ? Array.ConvertAll(slivers, sliver => new FetchedSliver(buffer.Share(), sliver))
+            : null;
+    }
+
+    private sealed record Request(int Count, Task<Answer> Answer);
+
+    private sealed record Answer(CommitteeMember Node, IDisposable? Buffer, List<Sliver> Crossings);
+}

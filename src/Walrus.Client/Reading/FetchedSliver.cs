@@ -1,0 +1,31 @@
+using Walrus.Core.Slivers;
+
+namespace Walrus.Client.Reading;
+
+/// <summary>A sliver, in the pooled buffer it arrived in.</summary>
+internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDisposable
+{
+    private IDisposable? _buffer = buffer;
+
+    public Sliver Sliver => sliver;
+
+    public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
+}
+
+/// <summary>A buffer that returns to its pool when its creator and all that share it have disposed it, once each.</summary>
+internal sealed class SharedBuffer(IDisposable bytes) : IDisposable
+{
+    private int _references = 1;
+
+    public SharedBuffer Share()
+    {
+        Interlocked.Increment(ref _references);
+        return this;
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Decrement(ref _references) == 0)
+            bytes.Dispose();
+    }
+}

@@ -1,0 +1,213 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Walrus.Benchmarks.Network;
+
+namespace Walrus.Benchmarks.S3;
+
+/// <summary>
+/// Reads from the disk with none, three and six of ten nodes gone, and while a replaced node heals, in turns with MinIO and its drives.
+/// The content is random, and every byte that is read is compared.
+/// </summary>
+internal sealed class Outages(OutageSide ours, OutageSide minio)
+{
+    private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
+
+    // There are more small objects than the server keeps metadata for.
+    private static readonly ObjectSet Small = new(Megabyte, Count: 140, InFlight: 1);
+    private static readonly ObjectSet Parts = new(8 * Mebibyte, Count: 24, InFlight: 8);
+    private static readonly ObjectSet Large = new(100 * Megabyte, Count: 3, InFlight: 1);
+
+    private static readonly Load[] Loads =
+    [
+        new("get 1 MB", Unit.Median, Whole(Small), InFlight: 1, Floor: 1.2, FloorWithThreeGone: 1.5),
+        new("get 8 MiB × 8", Unit.Rate, Whole(Parts), InFlight: 8, Floor: 0.9, FloorWithThreeGone: 0.6),
+        new("get 100 MB", Unit.Median, Whole(Large), InFlight: 1, Floor: 1.4, FloorWithThreeGone: 1.5),
+        new("64 KiB of 100 MB", Unit.Processor, Ranges(64 << 10, every: 3 * Megabyte), InFlight: 1, FloorWithThreeGone: 2.5),
+        new("download tool, ranges of 8 MiB × 10", Unit.Rate, Ranges(8 * Mebibyte, every: 8 * Mebibyte), InFlight: 10),
+        new("video player, ranges of 1 MiB in order", Unit.Rate, Ranges(Mebibyte, every: Mebibyte), InFlight: 1),
+    ];
+
+    // Which nodes fail is a matter of chance, so these are not neighbours.
+    private static readonly int[] Failing = [1, 4, 8, 2, 6, 9];
+
+    private readonly ConcurrentQueue<string> _minioPaths = [];
+
+    private enum Unit { Median, Rate, Processor }
+
+    public static async Task MeasureAsync(S3UnderTest s3)
+    {
+        S3BenchmarkOptions options = s3.Options;
+        using ThinS3Client client = new(options.Other!, OtherServer.Credentials!.Value.KeyId, OtherServer.Credentials.Value.Secret);
+        await new Outages(new WalrusSide(s3), new MinioSide(client, options.OtherProcess!.Value, options.OtherDrives!)).RunAsync(s3.Server);
+    }
+
+    private static Read[] Whole(ObjectSet set) => [.. Enumerable.Range(0, set.Count).Select(index => new Read(set, index, Part: null))];
+
+    private static Read[] Ranges(int length, int every) =>
+    [
+        .. from index in Enumerable.Range(0, Large.Count)
+        from start in Enumerable.Range(0, (Large.Bytes + every - 1) / every).Select(step => step * every)
+        select new Read(Large, index, start..Math.Min(start + length, Large.Bytes)),
+    ];
+
+    private async Task RunAsync(ServerUnderTest server)
+    {
+        await minio.Client.PutAsync($"/{minio.Bucket}");
+        try
+        {
+            foreach (ObjectSet set in (ObjectSet[])[Small, Parts, Large])
+                await StoreAsync(set);
+            server.ResetPeakMemory();
+            await CompareAsync("", static load => load.Floor);
+            await WithoutAsync(ours, Failing[..3], async () =>
+            {
+                await WithoutAsync(minio, Failing[..3], () => CompareAsync("three gone: ", static load => load.FloorWithThreeGone));
+                await WithoutAsync(ours, Failing[3..], MeasureWithSixGoneAsync);
+            });
+            S3Benchmark.Print("peak memory during the reads", $"{server.PeakMemory() / Megabyte} MB", "", "", isMet: true);
+            await CompareHealingAsync();
+        }
+        finally
+        {
+            foreach (string path in _minioPaths.Append($"/{minio.Bucket}"))
+                (await minio.Client.SendAsync(HttpMethod.Delete, path)).Dispose();
+        }
+    }
+
+    private async Task StoreAsync(ObjectSet set)
+    {
+        foreach (OutageSide side in (OutageSide[])[ours, minio])
+            await Ratios.RepeatAsync(set.Count, set.InFlight, index => PutAsync(side, set.KeyOf(index), set.Contents[index]));
+    }
+
+    private Task PutAsync(OutageSide side, string key, byte[] content)
+    {
+        if (side == minio)
+            _minioPaths.Enqueue($"/{side.Bucket}/{key}");
+        return side.Client.PutAsync($"/{side.Bucket}/{key}", new ByteArrayContent(content));
+    }
+
+    private static async Task WithoutAsync(OutageSide side, int[] gone, Func<Task> work)
+    {
+        foreach (int index in gone)
+            await side.SwitchAsync(index, isOn: false);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            foreach (int index in gone)
+                await side.SwitchAsync(index, isOn: true);
+        }
+    }
+
+    private async Task CompareAsync(string state, Func<Load, double?> floorOf)
+    {
+        foreach (Load load in Loads)
+        {
+            Figure[] medians = await MeasureInTurnsAsync(load, ours, minio);
+            double ratio = medians[0].Value / medians[1].Value;
+            double? floor = floorOf(load);
+            string goal = floor is null ? "" : $"{(load.Unit == Unit.Rate ? '≥' : '≤')} {floor} times";
+            bool isMet = floor is null || (load.Unit == Unit.Rate ? ratio >= floor : ratio <= floor);
+            S3Benchmark.Print($"{state}{load}", $"{medians[0]}, {ratio:F2} times", $"MinIO: {medians[1]}", goal, isMet);
+        }
+    }
+
+    private async Task MeasureWithSixGoneAsync()
+    {
+        foreach (Load load in Loads)
+            S3Benchmark.Print($"six gone: {load}", $"{(await MeasureInTurnsAsync(load, ours))[0]}", "MinIO cannot read", "", isMet: true);
+    }
+
+    private static async Task<Figure[]> MeasureInTurnsAsync(Load load, params OutageSide[] sides)
+    {
+        List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
+        for (int round = 0; round <= Rounds; round++)
+        {
+            foreach ((OutageSide side, List<Figure> results) in sides.Zip(figures))
+                results.Add(await MeasureAsync(load, side));
+        }
+
+        // The first round warms up.
+        return [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
+    }
+
+    private static async Task<Figure> MeasureAsync(Load load, OutageSide side)
+    {
+        var times = new TimeSpan[load.Reads.Length];
+        side.Uncache();
+        ServerCost cost = await side.MeasureAsync(() => Ratios.RepeatAsync(
+            times.Length, load.InFlight, async index => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side))));
+        double processorMs = cost.Cpu.TotalMilliseconds / times.Length;
+        return new Figure(
+            load.Unit switch { Unit.Median => S3Benchmark.MedianMs(times), Unit.Rate => times.Length / cost.Wall.TotalSeconds, _ => processorMs },
+            processorMs);
+    }
+
+    /// <summary>First alone, then beside a user who puts and gets 1 MB in turn.</summary>
+    private async Task CompareHealingAsync()
+    {
+        double megabytes = new[] { Small, Parts, Large }.Sum(static set => (double)set.Bytes * set.Count) / Megabyte;
+        double rate = megabytes / (await HealAsync(ours, 0, null)).TotalSeconds;
+        double minioRate = megabytes / (await HealAsync(minio, 0, null)).TotalSeconds;
+        S3Benchmark.Print("healing, MB of objects a second", $"{rate:F0}, {rate / minioRate:F2} times", $"MinIO: {minioRate:F0}", "", true);
+        S3Benchmark.Print("put and get 1 MB while healing, median ms", await UseAsync(ours), $"MinIO: {await UseAsync(minio)}", "", true);
+
+        async Task<string> UseAsync(OutageSide side)
+        {
+            List<(TimeSpan Put, TimeSpan Get)> before = [], during = [];
+            while (before.Count < 30)
+                await PutAndGetAsync(side, before);
+            TimeSpan took = await HealAsync(side, 3, () => PutAndGetAsync(side, during));
+            return $"{Medians(during)} (before: {Medians(before)}), healed in {took.TotalSeconds:F1} s";
+        }
+
+        static string Medians(List<(TimeSpan Put, TimeSpan Get)> times) =>
+            $"{S3Benchmark.MedianMs(times.ConvertAll(static time => time.Put)):F1} and "
+            + $"{S3Benchmark.MedianMs(times.ConvertAll(static time => time.Get)):F1}";
+    }
+
+    private async Task PutAndGetAsync(OutageSide side, List<(TimeSpan, TimeSpan)> times) => times.Add((
+        await S3UnderTest.TimeAsync(() => PutAsync(side, $"{Guid.NewGuid():N}", Small.Contents[0])),
+        await S3UnderTest.TimeAsync(() => new Read(Small, Random.Shared.Next(Small.Count), Part: null).SendAsync(side))));
+
+    /// <summary>The time from the start of healing to its end. MinIO takes up to ten seconds to notice a new drive.</summary>
+    private static async Task<TimeSpan> HealAsync(OutageSide side, int index, Func<Task>? meanwhile)
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(90));
+        using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(100));
+        side.Uncache();
+        await side.ReplaceAsync(index);
+        while (!await side.IsHealingAsync(index))
+            await tick.WaitForNextTickAsync(limit.Token);
+        long start = Stopwatch.GetTimestamp();
+        while (await side.IsHealingAsync(index))
+            await Task.WhenAll(meanwhile?.Invoke() ?? Task.CompletedTask, tick.WaitForNextTickAsync(limit.Token).AsTask());
+        return Stopwatch.GetElapsedTime(start);
+    }
+
+    private sealed record ObjectSet(int Bytes, int Count, int InFlight)
+    {
+        public byte[][] Contents { get; } = [.. Enumerable.Range(0, Count).Select(_ => RandomNumberGenerator.GetBytes(Bytes))];
+
+        public string KeyOf(int index) => $"{Bytes}-{index}";
+    }
+
+    private sealed record Read(ObjectSet Set, int Index, Range? Part)
+    {
+        public Task SendAsync(OutageSide side) => side.Client.ReadAsync($"/{side.Bucket}/{Set.KeyOf(Index)}", Set.Contents[Index], Part);
+    }
+
+    private sealed record Load(string Name, Unit Unit, Read[] Reads, int InFlight, double? Floor = null, double? FloorWithThreeGone = null)
+    {
+        public override string ToString() => $"{Name}, {Unit switch { Unit.Median => "median ms", Unit.Rate => "a second", _ => "processor ms" }}";
+    }
+
+    private readonly record struct Figure(double Value, double ProcessorMs)
+    {
+        public override string ToString() => $"{Value:F1} ({ProcessorMs:F1} ms of processor time)";
+    }
+}

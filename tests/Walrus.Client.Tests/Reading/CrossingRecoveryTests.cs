@@ -1,0 +1,96 @@
+using CsCheck;
+using Walrus.Client.Reading;
+using Walrus.Client.Tests.Network;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Tests.Reading;
+
+/// <summary>A blob of 34 rows on ten nodes. A missing row costs no more bytes than it has, while three nodes at most are gone.</summary>
+public sealed class CrossingRecoveryTests : ReadingNetwork
+{
+    private const int Length = 200_001;
+
+    private EncodedBlob Blob => field ??= Stored(Length);
+
+    private int RowBytes => Blob.Metadata.SliverLength(Axis.Primary);
+
+    protected override int Shards => 100;
+
+    [Fact]
+    public async Task A_range_in_a_missing_row_costs_that_row()
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
+        Assert.Equal((RowBytes, false), await CostOfAsync(new ByteRange(6 * RowBytes + 10, 100)));
+    }
+
+    [Fact]
+    public async Task A_whole_blob_costs_its_rows_and_is_not_rebuilt()
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(0, 4, 33));
+        (long bytes, bool wasRebuilt) = await CostOfAsync(range: null);
+        Assert.InRange(bytes, 34 * RowBytes, 34 * (RowBytes + 10));
+        Assert.False(wasRebuilt);
+    }
+
+    [Fact]
+    public Task Any_range_is_right_with_any_window_and_any_three_gone() =>
+        Gen.Select(Gen.Shuffle(Enumerable.Range(0, 10).ToArray(), 3), Gen.Int[1, 40], Gen.Int[0, Length - 1], Gen.Double.Unit).ForAllAsync(
+            async drawn =>
+            {
+                var (gone, width, offset, share) = drawn;
+                Network.Break(NodeFault.None, Enumerable.Range(0, 10));
+                Network.Break(NodeFault.Refuse, gone);
+                BlobReader reader = new(Network.Clients, Memory, Network.Work, Network.Time, new() { WindowSlivers = width });
+                Assert.False((await CostOfAsync(new ByteRange(offset, (int)(share * (Length - offset))), reader)).WasRebuilt);
+            },
+            iter: 40);
+
+    [Theory]
+    [InlineData((int)NodeFault.Hang)]
+    [InlineData((int)NodeFault.Truncate)]
+    [InlineData((int)NodeFault.Endless)]
+    [InlineData((int)NodeFault.Fail)]
+    public async Task Others_stand_in_for_a_helper_that_fails(int fault)
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(6));
+        Network.Break((NodeFault)fault, HoldersOf(8, 9));
+        Assert.Equal((RowBytes, false), await Network.PumpAsync(CostOfAsync(new ByteRange(6 * RowBytes, RowBytes))));
+    }
+
+    [Fact]
+    public async Task A_helper_that_lies_changes_no_byte_and_only_it_is_called_a_liar()
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(6));
+        Network.Break(NodeFault.Lie, HoldersOf(9));
+        Assert.True((await CostOfAsync(new ByteRange(6 * RowBytes, RowBytes))).WasRebuilt);
+        IEnumerable<NodeObservation> lies = Observed.Where(static seen => seen.Kind == NodeObservationKind.Wrong);
+        Assert.Equal([$"node-{HolderOf(Blob, 9)}"], lies.Select(static seen => seen.Node.Name).Distinct());
+    }
+
+    [Fact]
+    public async Task Nodes_without_the_route_are_remembered_and_not_blamed()
+    {
+        Network.Nodes.ForEach(static node => node.ServesSymbolBundles = false);
+        Network.Break(NodeFault.Refuse, HoldersOf(6));
+        for (int read = 0; read < 3; read++)
+            Assert.True((await CostOfAsync(range: null)).WasRebuilt);
+        Network.Ways.ForEach(static way => way.SliverRequests.Clear());
+        await CostOfAsync(range: null);
+        Assert.DoesNotContain(
+            Network.Ways.SelectMany(static way => way.SliverRequests), static path => path.EndsWith("/symbols", StringComparison.Ordinal));
+        Assert.Equal([$"node-{HolderOf(Blob, 6)}"], Observed.Select(static seen => seen.Node.Name).Distinct());
+    }
+
+    private int[] HoldersOf(params int[] rows) => Array.ConvertAll(rows, row => HolderOf(Blob, row));
+
+    /// <summary>Reads and compares. Returns the bytes that the nodes served, and whether the blob was decoded whole.</summary>
+    private async Task<(long Bytes, bool WasRebuilt)> CostOfAsync(ByteRange? range, BlobReader? reader = null)
+    {
+        await using BlobRead read = await (reader ?? Reader).OpenAsync(Blob.Metadata, Network.Committee, range, ConsistencyCheck.Default, Test);
+        using MemoryStream bytes = new();
+        await read.CopyToAsync(bytes, Test);
+        Assert.Equal(Blob.Bytes[(int)read.Range.Offset..(int)read.Range.End], bytes.ToArray());
+        return (read.Served.Bytes.Values.Sum(), read.Rebuilt is not null);
+    }
+}

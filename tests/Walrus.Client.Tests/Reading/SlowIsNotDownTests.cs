@@ -1,0 +1,73 @@
+using Walrus.Client.Buffers;
+using Walrus.Client.Reading;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Tests.Network;
+using Walrus.Core.Encoding;
+
+namespace Walrus.Client.Tests.Reading;
+
+/// <summary>A read waits for whatever still moves.</summary>
+public sealed class SlowIsNotDownTests : ReadingNetwork
+{
+    private static readonly TimeSpan RequestTimeout = new StorageNodeClientOptions().RequestTimeout;
+
+    protected override int Shards => 31;
+
+    [Fact]
+    public async Task When_all_nodes_are_late_nobody_is_blamed_and_soon_nobody_is_doubled()
+    {
+        EncodedBlob blob = Stored(100_000);
+        Network.Ways.ForEach(way => way.Delay = token => Task.Delay(TimeSpan.FromSeconds(2), Network.Time, token));
+        Assert.Equal(blob.Bytes, await Network.PumpAsync(ReadAsync(blob)));
+        await using BlobRead second =
+            await Network.PumpAsync(Reader.OpenAsync(blob.Id, Network.Committee, range: null, ConsistencyCheck.Default, Test));
+        Assert.Null(second.Rebuilt);
+        Assert.InRange(second.Served.Bytes.Values.Sum(), 100_000, 101_000);
+        Assert.Empty(Observed);
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(7, false)]
+    public async Task A_request_outlasts_its_timeout_while_its_node_answers_others_but_not_for_ever(int timeouts, bool succeeds)
+    {
+        EncodedBlob blob = Stored(1000);
+        StorageNodeClient node = Network.Clients.For(Network.Committee.Members[0]);
+        Network.Ways[0].Delay = token => Task.Delay(timeouts * RequestTimeout, Network.Time, token);
+        Task<PooledBytes> queued = node.GetMetadataAsync(blob.Id, Test);
+        await Network.PumpUntilAsync(static () => true);
+        Network.Ways[0].Delay = token => Task.Delay(RequestTimeout / 2, Network.Time, token);
+        while (!queued.IsCompleted)
+            (await Network.PumpAsync(node.GetMetadataAsync(blob.Id, Test))).Dispose();
+        if (succeeds)
+            (await queued).Dispose();
+        else
+            Assert.Equal(UnreachableKind.TimedOut, (await Assert.ThrowsAsync<NodeUnreachableException>(() => queued)).Kind);
+    }
+
+    [Fact]
+    public async Task A_read_waits_for_memory_while_others_give_theirs_back()
+    {
+        EncodedBlob blob = Stored(100_000);
+        MemoryLease[] others = [.. Enumerable.Range(0, 5).Select(_ => Memory.TryTake(30_000)!)];
+        using MemoryLease rest = Memory.TryTake(Memory.FreeBytes)!;
+        Task<byte[]> read = ReadAsync(blob);
+        foreach (MemoryLease lease in others)
+        {
+            await Network.PumpUntilAsync(static () => true);
+            Network.Time.Advance(0.9 * Options.MemoryWait);
+            lease.Dispose();
+        }
+
+        Assert.Equal(blob.Bytes, await read);
+    }
+
+    [Fact]
+    public async Task A_read_is_refused_at_its_start_when_no_memory_comes_back()
+    {
+        EncodedBlob blob = Stored(100_000);
+        using MemoryLease all = Memory.TryTake(Memory.TotalBytes)!;
+        Task<BlobRead> start = Reader.OpenAsync(blob.Id, Network.Committee, range: null, ConsistencyCheck.Default, Test);
+        Assert.True((await Assert.ThrowsAsync<MemoryBudgetException>(() => Network.PumpAsync(start))).IsTransient);
+    }
+}
