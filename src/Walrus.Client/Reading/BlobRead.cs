@@ -18,6 +18,13 @@ public sealed class BlobRead : IAsyncDisposable
     private const int PieceBytes = 1 << 20;
     private const int JoinedBytes = 64 << 10;
     private const int MaxUnjoinedSlivers = 8;
+
+    // Download tools ask for 8 MiB at a time, and keep all processors busy without help.
+    private const int MinBytesForReadAhead = 9 << 20;
+
+    // With symbols this short, a node reads its secondary slivers whole to find them: pages are longer.
+    private const int MaxShortSymbol = 64;
+
     private readonly SliverFetcher _fetcher;
     private readonly SharedRebuilds _rebuilds;
     private readonly BoundedWork _work;
@@ -29,6 +36,7 @@ public sealed class BlobRead : IAsyncDisposable
     private SliverWindow? _window;
     private SharedRebuilds.Share? _share;
     private RebuiltBlob? _rebuilt;
+    private int _rowsAhead;
     private long _position;
 
     internal BlobRead(
@@ -75,8 +83,14 @@ public sealed class BlobRead : IAsyncDisposable
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        if (_rebuilt is null)
-            await CopySliversAsync(destination, cancellation).ConfigureAwait(false);
+        if (_rebuilt is null && _position < Range.End)
+        {
+            await (_rowsAhead > 0 ? CopyAheadAsync(destination, cancellation) : CopySliversAsync(destination, cancellation))
+                .ConfigureAwait(false);
+            if (_position < Range.End)
+                await RebuildAsync(cancellation).ConfigureAwait(false);
+        }
+
         while (_position < Range.End)
         {
             int count = (int)Math.Min(PieceBytes, Range.End - _position);
@@ -125,34 +139,51 @@ public sealed class BlobRead : IAsyncDisposable
     {
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
         int maxWidth = Math.Min(_options.WindowSlivers, last.Value - first.Value + 1);
-        int width = Math.Clamp(_fetcher.WindowBytes(_options.WindowBytes) / _rowBytes, 1, maxWidth);
-        _lease = await TakeMemoryAsync((long)_rowBytes * (width + 1), cancellationToken).ConfigureAwait(false);
-        _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding);
+
+        // Nodes of this process are read on the caller's thread. A long read gives half of its window to a thread of its own.
+        _rowsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal ? _options.WindowBytes / 2 / _rowBytes : 0;
+        int width = Math.Clamp(_rowsAhead > 0 ? _rowsAhead : _fetcher.WindowBytes(_options.WindowBytes) / _rowBytes, 1, maxWidth);
+        _lease = await TakeMemoryAsync((long)_rowBytes * (width + _rowsAhead + 1), cancellationToken).ConfigureAwait(false);
+        _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding)
+        {
+            IsRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols,
+        };
         if (!await _window.FillAsync(cancellationToken).ConfigureAwait(false))
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
         else if (await _window.PeekLastAsync().ConfigureAwait(false) is { } end)
             PaddingCheck.RequireZeroTail(Metadata, end.Sliver);
     }
 
+    /// <summary>Copies up to the first sliver that cannot be had.</summary>
     private async Task CopySliversAsync(Stream destination, CancellationToken cancellationToken)
     {
         while (_position < Range.End)
         {
             using FetchedSliver? fetched = await _window!.TakeAsync(cancellationToken).ConfigureAwait(false);
             if (fetched is null)
-            {
-                await RebuildAsync(cancellationToken).ConfigureAwait(false);
                 return;
-            }
-
-            int start = (int)(_position % _rowBytes);
-            int count = (int)Math.Min(_rowBytes - start, Range.End - _position);
-            ReadOnlyMemory<byte> bytes = fetched.Sliver.Data.Slice(start, count);
+            ReadOnlyMemory<byte> bytes = NextBytesOf(fetched);
             if (2 * _rowBytes <= JoinedBytes && Length > MaxUnjoinedSlivers * _rowBytes && _window.IsNextReady)
                 await WriteJoinedAsync(destination, bytes, _window, cancellationToken).ConfigureAwait(false);
             else
                 await WriteAsync(destination, bytes, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The same while another thread fetches and recovers the next slivers.</summary>
+    private async Task CopyAheadAsync(Stream destination, CancellationToken cancellationToken)
+    {
+        await foreach (FetchedSliver next in _window!.TakeAheadAsync(_rowsAhead, cancellationToken).ConfigureAwait(false))
+        {
+            using (next)
+                await WriteAsync(destination, NextBytesOf(next), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private ReadOnlyMemory<byte> NextBytesOf(FetchedSliver row)
+    {
+        int start = (int)(_position % _rowBytes);
+        return row.Sliver.Data.Slice(start, (int)Math.Min(_rowBytes - start, Range.End - _position));
     }
 
     /// <summary>Writes a short sliver together with the following ones that have arrived: a write costs more than their copy.</summary>

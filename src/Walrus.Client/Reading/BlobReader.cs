@@ -50,6 +50,9 @@ public sealed class BlobReader
     /// <summary>The slivers that this reader recognises by their digests.</summary>
     internal KnownSlivers Known { get; } = new();
 
+    /// <inheritdoc cref="StorageNodeClients.AreLocal"/>
+    internal bool IsLocal(CommitteeSnapshot committee) => _clients.AreLocal(committee);
+
     /// <summary>The metadata of a blob, from any node that has them, verified.</summary>
     /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
     public async Task<VerifiedBlobMetadata> ReadMetadataAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)

@@ -23,8 +23,8 @@ internal sealed class CrossingRecovery(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
     SliverFetcher fetcher, TimeProvider time)
 {
-    // More at a time would leave the processor's cache, and save few requests.
-    private const int BatchBytes = 4 << 20;
+    /// <summary>The bytes that are recovered at a time. More would leave the processor's cache, and save few requests.</summary>
+    public const int BatchBytes = 4 << 20;
 
     private readonly HashSet<ObjectId> _excluded = [];
     private bool _hasFailed;

@@ -1,4 +1,4 @@
-using Walrus.Client.Buffers;
+using System.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core;
@@ -40,7 +40,10 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
         using NodeReputation.Watch watch = reputation.Begin(node, bytes: 0);
         try
         {
-            using PooledBytes body = await clients.For(node).GetMetadataAsync(blob, cancellationToken).ConfigureAwait(false);
+            StorageNodeClient client = clients.For(node);
+            IMemoryOwner<byte>? lent =
+                client.FindInProcess() is { } own ? await own.TryLendMetadataAsync(blob, cancellationToken).ConfigureAwait(false) : null;
+            using IMemoryOwner<byte> body = lent ?? await client.GetMetadataAsync(blob, cancellationToken).ConfigureAwait(false);
             VerifiedBlobMetadata metadata = Verify(blob, node, body.Memory.Span, parameters);
             watch.Succeeded();
             return metadata;

@@ -42,6 +42,8 @@ internal sealed class SliverFetcher(
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served { get; } = new();
 
+    public bool IsLocal => clients.AreLocal(committee);
+
     private RedStuffParameters Parameters => metadata.Parameters;
 
     private BlobId Blob => metadata.BlobId;
@@ -57,7 +59,9 @@ internal sealed class SliverFetcher(
     public TimeSpan SlowAfter(Axis axis) => reputation.SlowAfter(metadata.SliverLength(axis));
 
     /// <summary>How many bytes to fetch ahead, up to a limit.</summary>
-    public int WindowBytes(int limit) => SkipsRoots && committee.Members.All(IsInProcess) ? Math.Min(limit, CachedWindowBytes) : limit;
+    public int WindowBytes(int limit) => SkipsRoots && IsLocal
+        ? Math.Min(limit, committee.Members.All(IsInProcess) ? CachedWindowBytes : CrossingRecovery.BatchBytes)
+        : limit;
 
     /// <summary>How many slivers of this axis the disks should be ahead of the reader.</summary>
     public int PrefetchWidth(Axis axis) => Math.Max(1, PrefetchBytes / metadata.SliverLength(axis));

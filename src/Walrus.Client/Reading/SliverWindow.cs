@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
@@ -41,6 +43,9 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);
 
+    /// <summary>Most rows of a short blob are here already. A few parity slivers then cost less than symbols of two thirds of all.</summary>
+    public bool IsRebuildCheaper { get; init; }
+
     /// <summary>Waits for everything under way.</summary>
     /// <returns>Whether everything has come or has been recovered.</returns>
     public async Task<bool> FillAsync(CancellationToken cancellationToken)
@@ -78,6 +83,27 @@ internal sealed class SliverWindow : IAsyncDisposable
         return await head.Sliver.ConfigureAwait(false);
     }
 
+    /// <summary>The slivers up to the first that cannot be had. Another thread takes up to <paramref name="count"/> of them in advance.</summary>
+    public async IAsyncEnumerable<FetchedSliver> TakeAheadAsync(int count, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Channel<FetchedSliver> ready = Channel.CreateBounded<FetchedSliver>(count);
+        Task taking = Task.Run(() => TakeIntoAsync(ready.Writer, stop.Token), CancellationToken.None);
+        try
+        {
+            await foreach (FetchedSliver sliver in ready.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                yield return sliver;
+            await taking.ConfigureAwait(false);
+        }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            await taking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            while (ready.Reader.TryRead(out FetchedSliver? unused))
+                unused.Dispose();
+        }
+    }
+
     /// <summary>Takes every sliver that has come, and stops the others.</summary>
     public async Task<List<FetchedSliver>> TakeAllAsync()
     {
@@ -96,6 +122,21 @@ internal sealed class SliverWindow : IAsyncDisposable
         foreach (FetchedSliver sliver in await TakeAllAsync().ConfigureAwait(false))
             sliver.Dispose();
         _stop.Dispose();
+    }
+
+    private async Task TakeIntoAsync(ChannelWriter<FetchedSliver> ready, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // This is the only writer, so the room stays.
+            while (_ahead.Count > 0 && await ready.WaitToWriteAsync(cancellationToken).ConfigureAwait(false)
+                && await TakeAsync(cancellationToken).ConfigureAwait(false) is { } sliver)
+                ready.TryWrite(sliver);
+        }
+        finally
+        {
+            ready.Complete();
+        }
     }
 
     /// <summary>Waits until these have come or failed. If one is slow, it gives up all that are under way.</summary>
@@ -124,6 +165,8 @@ internal sealed class SliverWindow : IAsyncDisposable
     /// <summary>Recovers a missing sliver together with its missing neighbours. Nothing may be under way.</summary>
     private async Task<bool> TryRecoverFromAsync(SliverIndex first, CancellationToken cancellationToken)
     {
+        if (IsRebuildCheaper)
+            return false;
         int end = first.Value + Recovery.BatchWidth(Axis.Primary);
         Fetch[] lost = Array.FindAll(UnderWay(), fetch => !fetch.HasCome && fetch.Index >= first && fetch.Index.Value < end);
         SliverIndex[] rows = Array.ConvertAll(lost, static fetch => fetch.Index);

@@ -18,6 +18,9 @@ internal interface IInProcessNode
     /// <summary>Lends those of the slivers that the node holds, in its store's buffers. That saves a request and three copies.</summary>
     ValueTask<LentSlivers?> TryLendAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken);
 
+    /// <summary>The blob's id and metadata, which the caller disposes.</summary>
+    ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken);
+
     /// <summary>The answer to a <see cref="SymbolBundle"/>, which the caller disposes.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken);
 

@@ -50,6 +50,10 @@ public sealed class StorageNodeClients
         static (node, clients) => clients.Create(node.Url, Convert.FromBase64String(node.Key)),
         this);
 
+    /// <summary>Whether most of these nodes run in this process, so that their bytes cross no network.</summary>
+    internal bool AreLocal(CommitteeSnapshot committee) =>
+        2 * committee.Members.Count(node => For(node).FindInProcess() is not null) > committee.Members.Length;
+
     private StorageNodeClient Create(Uri nodeUrl, byte[] networkKey)
     {
         if (networkKey.Length > 0)

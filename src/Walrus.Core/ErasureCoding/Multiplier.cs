@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
@@ -53,11 +55,14 @@ internal readonly ref struct Multiplier
     {
         for (int nibble = 0; nibble < 4; nibble++)
         {
-            for (int value = 0; value < 16; value++)
+            Span<byte> low = tables.Slice(16 * nibble, 16), high = tables.Slice(64 + 16 * nibble, 16);
+            low[0] = high[0] = 0;
+            for (int value = 1; value < 16; value++)
             {
-                ushort product = Apply(value << (4 * nibble));
-                tables[16 * nibble + value] = (byte)product;
-                tables[64 + 16 * nibble + value] = (byte)(product >> 8);
+                // The map is linear, so a product is that of the lowest bit plus that of the rest.
+                int image = _images[4 * nibble + BitOperations.TrailingZeroCount(value)], rest = value & (value - 1);
+                low[value] = (byte)(low[rest] ^ image);
+                high[value] = (byte)(high[rest] ^ (image >> 8));
             }
         }
     }

@@ -106,8 +106,14 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(services.GetRequiredService<IMeterFactory>());
 
-        // A connection that waits for its turn holds this much of its body. The default is 1 MiB.
-        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = 256 << 10);
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets =>
+        {
+            // A connection that waits for its turn holds this much of its body. The default is 1 MiB.
+            sockets.MaxReadBufferSize = 256 << 10;
+
+            // Room for two flushes, so that one is decrypted while the other is sent. The default is 64 KiB.
+            sockets.MaxWriteBufferSize = 512 << 10;
+        });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);
         builder.WebHost.ConfigureKestrel(kestrel =>

@@ -25,6 +25,10 @@ public sealed partial class BlobRebuilder(
 {
     private const int ConcurrentBlobs = 2;
     private const int Rounds = 3;
+
+    // Within one process bytes are free, but for each proof a node reads and hashes a whole sliver. Symbols pay only if few are lost.
+    private const int LocalProofFactor = 16;
+
     private readonly SemaphoreSlim _slots = new(ConcurrentBlobs, ConcurrentBlobs);
 
     /// <summary>
@@ -91,7 +95,7 @@ public sealed partial class BlobRebuilder(
     {
         CommitteeSnapshot committee = reading.For(metadata.BlobId);
         long symbolBytes = lost.Sum(key => RecoveryCost.OfSliver(metadata, key.Axis));
-        bool isWholeCheaper = RecoveryCost.OfBlob(metadata) < symbolBytes;
+        bool isWholeCheaper = RecoveryCost.OfBlob(metadata) < (reader.IsLocal(committee) ? LocalProofFactor : 1) * symbolBytes;
         if (isWholeCheaper && await TryWholeAsync(node, metadata, lost, cancellationToken))
             return;
         try

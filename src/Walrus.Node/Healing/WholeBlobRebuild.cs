@@ -48,13 +48,9 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         await work.RunAsync(
             () =>
             {
-                new BlobEncoder(parameters)
-                    .EncodeSlivers(spool, pairs, slivers, new EncodingOptions { CancellationToken = cancellationToken });
-                foreach (SliverPairIndex pair in pairs)
-                {
-                    SliverVerifier.Verify(slivers[pair, Axis.Primary], metadata);
-                    SliverVerifier.Verify(slivers[pair, Axis.Secondary], metadata);
-                }
+                EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
+                new BlobEncoder(parameters).EncodeSlivers(spool, pairs, slivers, options);
+                RequireValid([.. from axis in Enum.GetValues<Axis>() from pair in pairs select slivers[pair, axis]], metadata, options);
             },
             cancellationToken);
         foreach (SliverPairIndex[] batch in pairs.Chunk(PairsIn(WriteBytes, metadata)))
@@ -64,6 +60,15 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
                 from pair in batch
                 select new SliverPayload(parameters.ShardOf(pair, blob), axis, slivers[pair, axis].ToBytes());
             await node.Store.PutSliversAsync(blob, metadata: default, [.. payloads], cancellationToken);
+        }
+    }
+
+    private static void RequireValid(Sliver[] slivers, VerifiedBlobMetadata metadata, EncodingOptions options)
+    {
+        foreach ((Sliver sliver, SliverFault fault) in slivers.Zip(SliverVerifier.Check(slivers, metadata, options)))
+        {
+            if (fault != SliverFault.None)
+                throw new InvalidSliverException(fault, sliver.Axis, sliver.Index, metadata.BlobId);
         }
     }
 

@@ -148,21 +148,19 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
             StorageNodeReason.SliverNotFound, $"this node has none of these {request.Axis.WireName()} slivers of blob {request.Blob}");
     }
 
-    async ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendAsync(SymbolBundle request, CancellationToken cancellationToken)
+    ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendAsync(SymbolBundle request, CancellationToken cancellationToken) =>
+        TryLendAsync(() => ((IBundleNode)this).GetSymbolsAsync(request, cancellationToken), cancellationToken);
+
+    void IInProcessNode.Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs)
     {
-        try
-        {
-            return await ((IBundleNode)this).GetSymbolsAsync(request, cancellationToken);
-        }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The reader repeats the read over HTTP, which logs the failure and answers with its cause.
-            return null;
-        }
+        // Filling the page cache is a fifth of a download, so another processor does it. If the store fails, the read reports that.
+        SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
+        if (_node.Store is IPartialReads store)
+            Task.Run(() => store.Prefetch(keys)).Ignore();
     }
 
-    void IInProcessNode.Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs) =>
-        (_node.Store as IPartialReads)?.Prefetch([.. pairs.Select(pair => KeyOf(blob, pair, axis))]);
+    ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
+        TryLendAsync<IMemoryOwner<byte>>(async () => await GetMetadataAsync(blob, cancellationToken), cancellationToken);
 
     async Task<SignedMessage?> IInProcessNode.TryStoreAsync(
         VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
@@ -181,14 +179,21 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         }
     }
 
-    async ValueTask<LentSlivers?> IInProcessNode.TryLendAsync(
-        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken)
-    {
-        try
+    ValueTask<LentSlivers?> IInProcessNode.TryLendAsync(
+        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken) => TryLendAsync(
+        async () =>
         {
             SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
             await HoldAsync(blob, cancellationToken);
             return await _registrations.IsServedAsync(blob, cancellationToken) ? await _held.LendAsync(keys, cancellationToken) : null;
+        },
+        cancellationToken);
+
+    private static async ValueTask<T?> TryLendAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken) where T : class
+    {
+        try
+        {
+            return await read();
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {

@@ -67,17 +67,17 @@ internal sealed class StoreReader(StoreWriter writer)
     public async ValueTask ReadRunsAsync(IReadOnlyList<SliverKey> keys, StoredSlivers slivers, CancellationToken cancellationToken)
     {
         List<WantedSliver> wanted = Locate(keys);
+        List<LogRange> ranges = wanted.ConvertAll(static sliver => sliver.Location.Range);
         for (int first = 0, next; first < wanted.Count; first = next)
         {
-            LogRange run = RunFrom(wanted, first, MaxRunBytes, out next);
-            var buffer = new PooledPayload(run.Length);
-            slivers.Own(buffer);
-            if (!await TryFillAsync(run.Segment, run.Start.Offset, buffer.Memory, cancellationToken))
+            LogRange run = RunFrom(ranges, first, MaxRunBytes, out next);
+            Memory<byte> buffer = slivers.Allocate(run.Length);
+            if (!await TryFillAsync(run.Segment, run.Start.Offset, buffer, cancellationToken))
                 continue;
             for (int i = first; i < next; i++)
             {
                 (int index, LogLocation location) = wanted[i];
-                Memory<byte> bytes = buffer.Memory.Slice((int)(location.Record.Offset - run.Start.Offset), location.Range.Length);
+                Memory<byte> bytes = buffer.Slice((int)(location.Record.Offset - run.Start.Offset), location.Range.Length);
                 if (LogRecords.IsIntact(bytes.Span, EntryKey.Sliver(keys[index]), location, writer.Log.Seed))
                     slivers.Set(index, bytes[location.HeaderLength..]);
             }
@@ -107,9 +107,8 @@ internal sealed class StoreReader(StoreWriter writer)
         List<WantedSliver> wanted = Locate(keys);
         wanted.RemoveAll(sliver => offset + targets[sliver.Position].Length > sliver.Location.Length);
 
-        // The disk then works on all parts at once, and reads nothing between them.
-        foreach ((int index, LogLocation location) in wanted)
-            Prefetch(location.Segment, location.Offset + offset, targets[index].Length);
+        // The disk then works on all parts at once.
+        Prefetch([.. wanted.Select(sliver => PartOf(sliver.Location, offset, targets[sliver.Position].Length))]);
         bool[] isRead = new bool[keys.Count];
         foreach ((int index, LogLocation location) in wanted)
             isRead[index] = await TryFillAsync(location.Segment, location.Offset + offset, targets[index], cancellationToken);
@@ -121,12 +120,16 @@ internal sealed class StoreReader(StoreWriter writer)
     }
 
     /// <inheritdoc cref="IPartialReads.Prefetch"/>
-    public void Prefetch(IReadOnlyList<SliverKey> keys)
+    public void Prefetch(IReadOnlyList<SliverKey> keys) => Prefetch(Locate(keys).ConvertAll(static sliver => sliver.Location.Range));
+
+    private static LogRange PartOf(LogLocation sliver, int offset, int length) =>
+        new(new LogPoint(sliver.Segment, (uint)(sliver.Offset + offset)), length);
+
+    private void Prefetch(List<LogRange> ranges)
     {
-        List<WantedSliver> wanted = Locate(keys);
-        for (int first = 0, next; first < wanted.Count; first = next)
+        for (int first = 0, next; first < ranges.Count; first = next)
         {
-            LogRange run = RunFrom(wanted, first, MaxPrefetchBytes, out next);
+            LogRange run = RunFrom(ranges, first, MaxPrefetchBytes, out next);
             for (int done = 0; done < run.Length; done += MaxPrefetchBytes)
                 Prefetch(run.Segment, run.Start.Offset + done, Math.Min(MaxPrefetchBytes, run.Length - done));
         }
@@ -167,11 +170,11 @@ internal sealed class StoreReader(StoreWriter writer)
         return wanted;
     }
 
-    /// <summary>The range of a sliver and of the neighbours that fit with it; <paramref name="next"/> is the first that does not.</summary>
-    private static LogRange RunFrom(List<WantedSliver> wanted, int first, int maxBytes, out int next)
+    /// <summary>A range joined with the neighbours that fit; <paramref name="next"/> is the first that does not.</summary>
+    private static LogRange RunFrom(List<LogRange> ranges, int first, int maxBytes, out int next)
     {
-        LogRange run = wanted[first].Location.Range;
-        for (next = first + 1; next < wanted.Count && Extend(run, wanted[next].Location.Range, maxBytes) is { } longer; next++)
+        LogRange run = ranges[first];
+        for (next = first + 1; next < ranges.Count && Extend(run, ranges[next], maxBytes) is { } longer; next++)
             run = longer;
         return run;
     }

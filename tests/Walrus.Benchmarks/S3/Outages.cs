@@ -125,14 +125,16 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
     private static async Task<Figure[]> MeasureInTurnsAsync(Load load, params OutageSide[] sides)
     {
         List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
-        for (int round = 0; round <= Rounds; round++)
+
+        // The runtime optimises a method after 400 calls, and a server runs for much longer than that.
+        int warmUp = load.Reads[0].Set == Small ? 6 : 1;
+        for (int round = 0; round < warmUp + Rounds; round++)
         {
             foreach ((OutageSide side, List<Figure> results) in sides.Zip(figures))
                 results.Add(await MeasureAsync(load, side));
         }
 
-        // The first round warms up.
-        return [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
+        return [.. figures.Select(all => all.Skip(warmUp).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
     }
 
     private static async Task<Figure> MeasureAsync(Load load, OutageSide side)
