@@ -140,10 +140,10 @@ public sealed class BlobRead : IAsyncDisposable
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
         int maxWidth = Math.Min(_options.WindowSlivers, last.Value - first.Value + 1);
 
-        // Nodes of this process are read on the caller's thread. A long read gives half of its window to a thread of its own.
+        // Nodes of this process are read on the caller's thread. So a long read starts small, and goes on with a thread of its own.
         _rowsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal ? _options.WindowBytes / 2 / _rowBytes : 0;
-        int width = Math.Clamp(_rowsAhead > 0 ? _rowsAhead : _fetcher.WindowBytes(_options.WindowBytes) / _rowBytes, 1, maxWidth);
-        _lease = await TakeMemoryAsync((long)_rowBytes * (width + _rowsAhead + 1), cancellationToken).ConfigureAwait(false);
+        int width = Math.Clamp((_rowsAhead > 0 ? PieceBytes : _fetcher.WindowBytes(_options.WindowBytes)) / _rowBytes, 1, maxWidth);
+        _lease = await TakeMemoryAsync((long)_rowBytes * (Math.Max(width, _rowsAhead) + _rowsAhead + 1), cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding)
         {
             IsRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols,

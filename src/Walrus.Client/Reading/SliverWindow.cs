@@ -10,11 +10,10 @@ internal sealed class SliverWindow : IAsyncDisposable
     private readonly SliverFetcher _fetcher;
     private readonly TimeProvider _time;
     private readonly SliverIndex _last;
-    private readonly int _width;
     private readonly Queue<Fetch> _ahead = new();
     private CancellationTokenSource _stop = new();
     private Fetch? _held;
-    private int _next, _prefetched;
+    private int _width, _next, _prefetched;
 
     /// <summary>A window over the slivers from <paramref name="first"/> to <paramref name="last"/>; fetching starts at once.</summary>
     /// <param name="fetcher">Where they come from.</param>
@@ -83,10 +82,13 @@ internal sealed class SliverWindow : IAsyncDisposable
         return await head.Sliver.ConfigureAwait(false);
     }
 
-    /// <summary>The slivers up to the first that cannot be had. Another thread takes up to <paramref name="count"/> of them in advance.</summary>
+    /// <summary>
+    /// The slivers up to the first that cannot be had. Another thread takes <paramref name="count"/> in advance, and fetches as many.
+    /// </summary>
     public async IAsyncEnumerable<FetchedSliver> TakeAheadAsync(int count, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _width = Math.Max(_width, count);
         Channel<FetchedSliver> ready = Channel.CreateBounded<FetchedSliver>(count);
         Task taking = Task.Run(() => TakeIntoAsync(ready.Writer, stop.Token), CancellationToken.None);
         try

@@ -35,6 +35,9 @@ public sealed partial class NodeHealer(
     // A blob is usually certified before the publisher is done with this node: its own slivers are on their way.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
+    // One blob is encoded while the other waits for a disk or a peer.
+    private static readonly ParallelOptions TwoAtATime = new() { MaxDegreeOfParallelism = 2 };
+
     private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
     // Later than any due time, so a blob that is added again during its recovery gets another turn.
@@ -100,8 +103,11 @@ public sealed partial class NodeHealer(
         while (NextTurn() is { } turn)
         {
             int healed = 0;
-            foreach (BlobId blob in turn.Due)
-                healed += await TryHealAsync(blob) ? 1 : 0;
+            await Parallel.ForEachAsync(turn.Due, TwoAtATime, async (blob, _) =>
+            {
+                if (await TryHealAsync(blob))
+                    Interlocked.Increment(ref healed);
+            });
             if (healed > 0)
             {
                 // The node may now hold enough to attest its epoch.

@@ -125,17 +125,24 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
     private static async Task<Figure[]> MeasureInTurnsAsync(Load load, params OutageSide[] sides)
     {
         List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
-
-        // The runtime optimises a method after 400 calls, and a server runs for much longer than that.
-        int warmUp = load.Reads[0].Set == Small ? 6 : 1;
-        for (int round = 0; round < warmUp + Rounds; round++)
+        foreach (OutageSide side in sides)
+            await WarmUpAsync(load.Reads[0].Set, side);
+        for (int round = 0; round <= Rounds; round++)
         {
             foreach ((OutageSide side, List<Figure> results) in sides.Zip(figures))
                 results.Add(await MeasureAsync(load, side));
         }
 
-        return [.. figures.Select(all => all.Skip(warmUp).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
+        // The first round warms up too.
+        return [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
     }
+
+    /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>
+    private static Task WarmUpAsync(ObjectSet set, OutageSide side) => Ratios.RepeatAsync(600, inFlight: 2, request =>
+    {
+        int start = Random.Shared.Next(set.Bytes - Megabyte + 1), length = set == Small ? Megabyte : Megabyte / 4;
+        return new Read(set, request % set.Count, start..(start + length)).SendAsync(side);
+    });
 
     private static async Task<Figure> MeasureAsync(Load load, OutageSide side)
     {
