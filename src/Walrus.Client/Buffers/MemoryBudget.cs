@@ -87,7 +87,7 @@ public sealed class MemoryBudget
     public ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation) =>
         TakeAsync(bytes, wait, progress: null, cancellation);
 
-    /// <summary>As <see cref="TakeAsync(long, TimeSpan, CancellationToken)"/>, but the wait goes on for as long as the queue moves.</summary>
+    /// <summary>Takes bytes, with a <see cref="Deadline"/> that moves whenever others give theirs back: nobody overtakes.</summary>
     internal ValueTask<MemoryLease> TakeInTurnAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken) =>
         TakeAsync(bytes, wait, _returns, cancellationToken);
 
@@ -155,29 +155,16 @@ public sealed class MemoryBudget
 
     private async Task<MemoryLease> WaitAsync(Waiter waiter, TimeSpan wait, Progress? progress, CancellationToken cancellationToken)
     {
-        try
-        {
-            // Nobody overtakes, so each return brings this request nearer.
-            for (TimeSpan left = wait; progress is not null && left > TimeSpan.Zero && !waiter.Granted.Task.IsCompleted;)
-            {
-                await waiter.Granted.Task.WaitAsync(left, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                cancellationToken.ThrowIfCancellationRequested();
-                left = progress.TimeLeftOf(wait);
-            }
+        using Deadline deadline = new(wait, _time, progress);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        await waiter.Granted.Task.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-            TimeSpan rest = progress is null || wait == Timeout.InfiniteTimeSpan ? wait : TimeSpan.Zero;
-            await waiter.Granted.Task.WaitAsync(rest, _time, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
+        // The grant may have come in between; then it is as good as any.
+        if (!waiter.Granted.Task.IsCompleted && Withdraw(waiter))
         {
-            // The grant may have come in between; then it is as good as any.
-            if (Withdraw(waiter))
-            {
-                if (e is OperationCanceledException)
-                    throw;
-                throw new MemoryBudgetException(
-                    waiter.Bytes, TotalBytes, $"{waiter.Bytes} bytes of memory were not free within {wait.TotalSeconds:0.###} s.");
-            }
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new MemoryBudgetException(
+                waiter.Bytes, TotalBytes, $"{waiter.Bytes} bytes of memory were not free within {wait.TotalSeconds:0.###} s.");
         }
 
         return new MemoryLease(this, waiter.Bytes);

@@ -22,7 +22,7 @@ public sealed class BlobRead : IAsyncDisposable
     // Download tools ask for 8 MiB at a time, and keep all processors busy without help.
     private const int MinBytesForReadAhead = 9 << 20;
 
-    // With symbols this short, a node reads its secondary slivers whole to find them: pages are longer.
+    // A disk page holds so many of these that a node would read its secondary slivers whole to find a few.
     private const int MaxShortSymbol = 64;
 
     private readonly SliverFetcher _fetcher;
@@ -127,8 +127,8 @@ public sealed class BlobRead : IAsyncDisposable
             PaddingCheck.RequireZeroRows(Metadata, RowsOfData());
         if (_check == ConsistencyCheck.Strict)
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
-        else if (IsShared && (_share = _rebuilds.TryJoin(Metadata.BlobId, _fetcher.SkipsRoots)) is not null)
-            _rebuilt = await _share.Blob.WaitAsync(cancellationToken).ConfigureAwait(false);
+        else if (IsShared && (_share = _rebuilds.TryJoinFinished(Metadata.BlobId, _fetcher.SkipsRoots)) is not null)
+            _rebuilt = await _share.Blob.ConfigureAwait(false);
         else if (Length > 0)
             await OpenWindowAsync(checkPadding, cancellationToken).ConfigureAwait(false);
     }
@@ -143,7 +143,8 @@ public sealed class BlobRead : IAsyncDisposable
         // Nodes of this process are read on the caller's thread. So a long read starts small, and goes on with a thread of its own.
         _rowsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal ? _options.WindowBytes / 2 / _rowBytes : 0;
         int width = Math.Clamp((_rowsAhead > 0 ? PieceBytes : _fetcher.WindowBytes(_options.WindowBytes)) / _rowBytes, 1, maxWidth);
-        _lease = await TakeMemoryAsync((long)_rowBytes * (Math.Max(width, _rowsAhead) + _rowsAhead + 1), cancellationToken).ConfigureAwait(false);
+        int rows = Math.Max(width, _rowsAhead) + _rowsAhead + 1;
+        _lease = await TakeMemoryAsync((long)_rowBytes * rows, cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding)
         {
             IsRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols,

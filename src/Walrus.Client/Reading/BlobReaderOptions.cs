@@ -33,7 +33,7 @@ public sealed record BlobReaderOptions
     /// <summary>How often a node that could not be reached is retried during that time, where others can stand in for it.</summary>
     public TimeSpan Retrial { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a read waits for memory while no other work gives any back.</summary>
+    /// <summary>How long a read waits for memory while no other work gives any back; six times this in all.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Blobs whose metadata are kept for the next read: 66 bytes a shard each.</summary>

@@ -16,8 +16,8 @@ namespace Walrus.Client.Reading;
 /// no more bytes than it has. The symbols come without proofs, and the result is verified like a fetched sliver. One for each read.
 /// </summary>
 /// <remarks>
-/// A row needs two thirds of the shards, and a column one third. A wrong result does not show who lied, so the read then takes a dearer way
-/// that does.
+/// A row needs two thirds of the shards, and a column one third. A wrong result does not show who lied, so the read goes on in a dearer
+/// way that verifies every answer.
 /// </remarks>
 internal sealed class CrossingRecovery(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
@@ -26,30 +26,37 @@ internal sealed class CrossingRecovery(
     /// <summary>The bytes that are recovered at a time. More would leave the processor's cache, and save few requests.</summary>
     public const int BatchBytes = 4 << 20;
 
+    // Bytes a second at which a whole blob is rebuilt, roughly.
+    private const double RebuildRate = 100e6;
+
     private readonly HashSet<ObjectId> _excluded = [];
-    private bool _hasFailed;
+    private bool _wasDeceived;
 
     private RedStuffParameters Parameters => metadata.Parameters;
+
+    /// <summary>A slow node that nobody can replace is worth waiting for about as long as the other way would take.</summary>
+    private TimeSpan Patience => TimeSpan.FromSeconds(metadata.UnencodedLength / RebuildRate);
 
     /// <summary>The slivers of one call lie within this many neighbours.</summary>
     public int BatchWidth(Axis axis) => Math.Clamp(BatchBytes / metadata.SliverLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
-    /// <summary>The slivers, which the caller disposes. Null if too few nodes help or one lies, and then for the rest of the read.</summary>
+    /// <summary>The slivers, which the caller disposes. Null if too few nodes help, or once one has lied.</summary>
     /// <param name="lost">Slivers of the blob itself, ascending, within one <see cref="BatchWidth"/>.</param>
     /// <param name="axis">Their axis.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<FetchedSliver[]?> TryRecoverAsync(SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
     {
-        if (_hasFailed)
+        if (_wasDeceived)
             return null;
         List<Answer> answers = [];
         try
         {
-            FetchedSliver[]? recovered = await GatherAsync(lost, axis, answers, cancellationToken).ConfigureAwait(false)
-                ? await work.RunAsync(() => Decode(lost, axis, answers, cancellationToken), cancellationToken).ConfigureAwait(false)
-                : null;
-            _hasFailed = recovered is null;
-            foreach (Answer answer in answers.Where(answer => !_hasFailed && answer.Crossings.Count > 0))
+            if (!await GatherAsync(lost, axis, answers, cancellationToken).ConfigureAwait(false))
+                return null;
+            FetchedSliver[]? recovered =
+                await work.RunAsync(() => Decode(lost, axis, answers, cancellationToken), cancellationToken).ConfigureAwait(false);
+            _wasDeceived = recovered is null;
+            foreach (Answer answer in answers.Where(answer => !_wasDeceived && answer.Crossings.Count > 0))
                 fetcher.Served.Add(answer.Node.NodeId, answer.Crossings.Sum(static crossing => crossing.Data.Length));
             return recovered;
         }
@@ -64,8 +71,9 @@ internal sealed class CrossingRecovery(
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<SliverIndex> others = [.. Sources(axis.Orthogonal())];
-        List<Request> running = [], slow = [];
+        List<Request> running = [];
         TimeSpan slowAfter = reputation.SlowAfter(lost.Length * metadata.SliverLength(axis));
+        bool isLate = false;
         try
         {
             for (int missing = Parameters.SymbolsPerSliver(axis); missing > 0;)
@@ -73,18 +81,19 @@ internal sealed class CrossingRecovery(
                 int unasked = missing - running.Sum(static request => request.Count);
                 if (unasked > others.Count)
                     return false;
-                running.AddRange(Ask(others, slow.Count > 0 ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
-                if (await TakeFirstAsync(running, slowAfter, cancellationToken).ConfigureAwait(false) is { } answer)
+                running.AddRange(Ask(others, isLate ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
+                TimeSpan timeout = isLate ? slowAfter + Patience : slowAfter;
+                if (await TakeFirstAsync(running, timeout, cancellationToken).ConfigureAwait(false) is not { } answer)
                 {
-                    answers.Add(answer with { Crossings = answer.Crossings[..Math.Min(missing, answer.Crossings.Count)] });
-                    missing -= answer.Crossings.Count;
-                    others.RemoveAll(index => _excluded.Contains(fetcher.HolderOf(index, axis.Orthogonal()).NodeId));
+                    if (isLate)
+                        return false;
+                    isLate = true;
+                    continue;
                 }
-                else
-                {
-                    slow.AddRange(running);
-                    running.Clear();
-                }
+
+                answers.Add(answer with { Crossings = answer.Crossings[..Math.Min(missing, answer.Crossings.Count)] });
+                missing -= answer.Crossings.Count;
+                others.RemoveAll(index => _excluded.Contains(fetcher.HolderOf(index, axis.Orthogonal()).NodeId));
             }
 
             return true;
@@ -92,22 +101,35 @@ internal sealed class CrossingRecovery(
         finally
         {
             await stop.CancelAsync().ConfigureAwait(false);
-            foreach (Task<Answer> late in running.Concat(slow).Select(static request => request.Answer))
-            {
-                await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (late.IsCompletedSuccessfully)
-                    (await late.ConfigureAwait(false)).Buffer?.Dispose();
-            }
+            await DiscardAsync(running).ConfigureAwait(false);
         }
     }
 
-    /// <summary>The slivers of nodes that may help. Those of the blob itself come first, because their symbols need no decoding.</summary>
+    private static async Task DiscardAsync(List<Request> requests)
+    {
+        foreach (Task<Answer> late in requests.Select(static request => request.Answer))
+        {
+            await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (late.IsCompletedSuccessfully)
+                (await late.ConfigureAwait(false)).Buffer?.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// The slivers of nodes that may help. Those of the blob itself come first, because their symbols need no decoding. Nodes that
+    /// failed or were slow come last, and only if the blob is so large that the other way would take longer than waiting for them.
+    /// </summary>
     private IEnumerable<SliverIndex> Sources(Axis axis)
     {
-        HashSet<ObjectId> willing = [.. committee.Members
-            .Where(node => !_excluded.Contains(node.NodeId) && !reputation.IsSuspect(node) && clients.For(node).Bundles.OffersSymbols)
-            .Select(static node => node.NodeId)];
-        return SliverIndices.Between(0, Parameters.Shards).Where(index => willing.Contains(fetcher.HolderOf(index, axis).NodeId));
+        bool asksSuspects = Patience > reputation.SlowAfter(bytes: 0);
+        Dictionary<ObjectId, bool> isSuspect = committee.Members
+            .Where(node => !_excluded.Contains(node.NodeId) && clients.For(node).Bundles.OffersSymbols)
+            .ToDictionary(static node => node.NodeId, reputation.IsSuspect);
+        return from index in SliverIndices.Between(0, Parameters.Shards)
+            let holder = fetcher.HolderOf(index, axis).NodeId
+            where isSuspect.TryGetValue(holder, out bool suspect) && (asksSuspects || !suspect)
+            orderby isSuspect[holder]
+            select index;
     }
 
     private List<Request> Ask(List<SliverIndex> sources, int count, SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
@@ -120,7 +142,8 @@ internal sealed class CrossingRecovery(
         [
             .. from share in next.GroupBy(index => fetcher.HolderOf(index, axis), index => Parameters.PairOf(index, axis))
             from pairs in share.Chunk(perRequest)
-            select new Request(pairs.Length, FetchAsync(share.Key, new SymbolBundle(metadata.BlobId, axis, pairs, lost), cancellationToken)),
+            let request = new SymbolBundle(metadata.BlobId, axis, pairs, lost)
+            select new Request(pairs.Length, FetchAsync(share.Key, request, cancellationToken)),
         ];
     }
 
@@ -181,7 +204,8 @@ internal sealed class CrossingRecovery(
         using SharedBuffer buffer = new(target);
         EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
         SecondaryDecoding.Run(Parameters, crossings, target, options);
-        Sliver[] slivers = [.. lost.Select((index, i) => new Sliver(axis, index, metadata.SymbolSize, target.Slice((long)i * length, length)))];
+        Sliver[] slivers =
+            [.. lost.Select((index, i) => new Sliver(axis, index, metadata.SymbolSize, target.Slice((long)i * length, length)))];
         return fetcher.SkipsRoots || fetcher.FindWrong(slivers) is null
             ? Array.ConvertAll(slivers, sliver => new FetchedSliver(buffer.Share(), sliver))
             : null;

@@ -34,16 +34,11 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     private readonly Dictionary<(BlobId Blob, bool IsVerified), Share> _shares = [];
     private readonly List<Share> _idle = [];
 
-    /// <summary>Joins the rebuild of this blob, if there is one. A read that skips roots takes a verified one too.</summary>
-    public Share? TryJoin(BlobId blob, bool skipsRoots)
+    /// <summary>Joins a finished rebuild. A running one may fail or take long, and this read may not need it.</summary>
+    public Share? TryJoinFinished(BlobId blob, bool skipsRoots)
     {
         lock (_gate)
-        {
-            Share? share = _shares.GetValueOrDefault((blob, true)) ?? (skipsRoots ? _shares.GetValueOrDefault((blob, false)) : null);
-            if (share is not null && share.Readers++ == 0)
-                _idle.Remove(share);
-            return share;
-        }
+            return Find(blob, skipsRoots) is { Blob.IsCompletedSuccessfully: true } share ? Enter(share) : null;
     }
 
     /// <summary>Joins the rebuild of this blob, or else starts one. It runs for as long as any reader waits for it.</summary>
@@ -51,9 +46,9 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     {
         lock (_gate)
         {
-            Share? share = TryJoin(blob, skipsRoots);
+            Share? share = Find(blob, skipsRoots);
             hasStarted = share is null;
-            return share ?? (_shares[(blob, !skipsRoots)] = new Share((blob, !skipsRoots), rebuild));
+            return share is null ? _shares[(blob, !skipsRoots)] = new Share((blob, !skipsRoots), rebuild) : Enter(share);
         }
     }
 
@@ -91,6 +86,17 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
                 Drop(oldest);
             return waiting;
         }
+    }
+
+    /// <summary>A read that skips roots takes a verified rebuild too.</summary>
+    private Share? Find(BlobId blob, bool skipsRoots) =>
+        _shares.GetValueOrDefault((blob, true)) ?? (skipsRoots ? _shares.GetValueOrDefault((blob, false)) : null);
+
+    private Share Enter(Share share)
+    {
+        if (share.Readers++ == 0)
+            _idle.Remove(share);
+        return share;
     }
 
     private void Keep(Share share)

@@ -11,7 +11,6 @@ internal sealed class SliverWindow : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly SliverIndex _last;
     private readonly Queue<Fetch> _ahead = new();
-    private CancellationTokenSource _stop = new();
     private Fetch? _held;
     private int _width, _next, _prefetched;
 
@@ -42,7 +41,7 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);
 
-    /// <summary>Most rows of a short blob are here already. A few parity slivers then cost less than symbols of two thirds of all.</summary>
+    /// <summary>When most rows of a short blob are here, a few parity slivers cost less than symbols of two thirds of all.</summary>
     public bool IsRebuildCheaper { get; init; }
 
     /// <summary>Waits for everything under way.</summary>
@@ -109,7 +108,7 @@ internal sealed class SliverWindow : IAsyncDisposable
     /// <summary>Takes every sliver that has come, and stops the others.</summary>
     public async Task<List<FetchedSliver>> TakeAllAsync()
     {
-        await StopAsync().ConfigureAwait(false);
+        await StopAsync(UnderWay()).ConfigureAwait(false);
         List<FetchedSliver> come = [];
         foreach (Fetch fetch in UnderWay().Where(static fetch => fetch.HasCome))
             come.Add(await fetch.Sliver.ConfigureAwait(false));
@@ -123,7 +122,6 @@ internal sealed class SliverWindow : IAsyncDisposable
     {
         foreach (FetchedSliver sliver in await TakeAllAsync().ConfigureAwait(false))
             sliver.Dispose();
-        _stop.Dispose();
     }
 
     private async Task TakeIntoAsync(ChannelWriter<FetchedSliver> ready, CancellationToken cancellationToken)
@@ -141,26 +139,28 @@ internal sealed class SliverWindow : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until these have come or failed. If one is slow, it gives up all that are under way.</summary>
+    /// <summary>Waits until these have come or failed, and gives up those that are slow. Suspects get less time than the others.</summary>
     private async Task SettleAsync(Fetch[] fetches, CancellationToken cancellationToken)
     {
-        Fetch[] awaited = Array.FindAll(fetches, static fetch => !fetch.Sliver.IsCompleted);
-        if (awaited.Length == 0)
-            return;
-        Task all = Task.WhenAll(awaited.Select(static fetch => fetch.Sliver));
-        TimeSpan timeout = awaited.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary));
-        await all.WaitAsync(timeout, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        IEnumerable<Fetch[]> bySuspicion = fetches.Where(static fetch => !fetch.Sliver.IsCompleted)
+            .GroupBy(fetch => _fetcher.IsSuspect(fetch.Index, Axis.Primary), static (_, alike) => alike.ToArray());
+        await Task.WhenAll(bySuspicion.Select(SettleAlikeAsync)).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        if (!all.IsCompleted)
-            await StopAsync().ConfigureAwait(false);
+
+        async Task SettleAlikeAsync(Fetch[] alike)
+        {
+            Task all = Task.WhenAll(alike.Select(static fetch => fetch.Sliver));
+            await all.WaitAsync(_fetcher.SlowAfter(alike[0].Index, Axis.Primary), _time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await StopAsync(alike).ConfigureAwait(false);
+        }
     }
 
-    private async Task StopAsync()
+    private static async Task StopAsync(Fetch[] fetches)
     {
-        using CancellationTokenSource stop = _stop;
-        _stop = new CancellationTokenSource();
-        await stop.CancelAsync().ConfigureAwait(false);
-        foreach (Fetch fetch in UnderWay())
+        foreach (Fetch fetch in fetches.Where(static fetch => !fetch.Sliver.IsCompleted))
+            await fetch.Stop.CancelAsync().ConfigureAwait(false);
+        foreach (Fetch fetch in fetches)
             await ((Task)fetch.Sliver).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -203,17 +203,21 @@ internal sealed class SliverWindow : IAsyncDisposable
     }
 
     private Fetch[] Start(IEnumerable<SliverIndex> indices) =>
-    [
-        .. _fetcher.Group(indices, Axis.Primary)
-            .SelectMany(group =>
-                group.Zip(_fetcher.FetchGroup(group, Axis.Primary, _stop.Token), static (index, sliver) => new Fetch(index, sliver)))
-            .OrderBy(static fetch => fetch.Index.Value),
-    ];
+        [.. _fetcher.Group(indices, Axis.Primary).SelectMany(StartGroup).OrderBy(static fetch => fetch.Index.Value)];
+
+    private IEnumerable<Fetch> StartGroup(SliverIndex[] group)
+    {
+        // It has no timer and no link, so it needs no disposal.
+        CancellationTokenSource stop = new();
+        return group.Zip(_fetcher.FetchGroup(group, Axis.Primary, stop.Token), (index, sliver) => new Fetch(index, sliver, stop));
+    }
 
     private Fetch[] UnderWay() => _held is null || _ahead.Contains(_held) ? [.. _ahead] : [.. _ahead, _held];
 
-    private sealed class Fetch(SliverIndex index, Task<FetchedSliver> sliver)
+    private sealed class Fetch(SliverIndex index, Task<FetchedSliver> sliver, CancellationTokenSource stop)
     {
+        public CancellationTokenSource Stop => stop;
+
         public SliverIndex Index => index;
 
         public Task<FetchedSliver> Sliver { get; set; } = sliver;

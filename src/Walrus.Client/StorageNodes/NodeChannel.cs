@@ -15,7 +15,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
     private readonly Progress _downloads = new(time);
 
-    /// <summary>Gets part of a blob. The timeout counts from the last byte of any such answer, because a busy node serves others first.</summary>
+    /// <summary>Gets part of a blob. The timeout counts from the last byte of any such answer: a busy node serves others first.</summary>
     public Task<PooledBytes> DownloadAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) => SendAsync(
         HttpMethod.Get, path, content: null, timeout,
         (response, token) => ReadBytesAsync(RequireOk(response), limit, token, _downloads.Note), cancellationToken, progress: _downloads);

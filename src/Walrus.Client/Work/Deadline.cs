@@ -3,7 +3,7 @@ namespace Walrus.Client.Work;
 /// <summary>A time limit that follows progress: it counts from the latest sign of life, since whoever is slow is not down.</summary>
 internal sealed class Deadline : IDisposable
 {
-    /// <summary>The deadline passes after this many timeouts, whatever the progress. Otherwise a trickle could hold a caller for ever.</summary>
+    /// <summary>The deadline passes after this many timeouts in any case. Otherwise a trickle could hold a caller for ever.</summary>
     public const int MaxTimeouts = 6;
 
     private readonly CancellationTokenSource _passed = new();

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
 using Walrus.Core.Buffers;
@@ -24,23 +25,29 @@ internal sealed class BlobPieces(Aggregator aggregator)
     /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
+        List<ReadOnlyMemory<byte>> parts = await ReadPartsAsync(blob, range, cancellationToken);
+        if (parts is [var only])
+            return only;
+        ArrayBufferWriter<byte> joined = new((int)range.Length);
+        parts.ForEach(part => joined.Write(part.Span));
+        return joined.WrittenMemory;
+    }
+
+    /// <summary>The same without a copy: the range as it lies in the pieces.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async ValueTask<List<ReadOnlyMemory<byte>>> ReadPartsAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
+    {
         VerifiedBlobMetadata metadata = await FindAsync(blob, range, cancellationToken);
         await aggregator.WaitForChallengeAsync(blob, cancellationToken);
-        int size = PieceBytesOf(metadata);
-        (long first, long skipped) = Math.DivRem(range.Offset, size);
-        if (skipped + range.Length <= size)
-            return (await GetAsync(metadata, first, cancellationToken)).AsMemory((int)skipped, (int)range.Length);
-
-        byte[] joined = GC.AllocateUninitializedArray<byte>((int)range.Length);
-        for (int filled = 0; filled < joined.Length; first++, skipped = 0)
+        (long index, long skipped) = Math.DivRem(range.Offset, PieceBytesOf(metadata));
+        List<ReadOnlyMemory<byte>> parts = new(capacity: 1);
+        for (long left = range.Length; left > 0 || parts.Count == 0; left -= parts[^1].Length, index++, skipped = 0)
         {
-            byte[] piece = await GetAsync(metadata, first, cancellationToken);
-            int count = Math.Min(piece.Length - (int)skipped, joined.Length - filled);
-            Array.Copy(piece, skipped, joined, filled, count);
-            filled += count;
+            byte[] piece = await GetAsync(metadata, index, cancellationToken);
+            parts.Add(piece.AsMemory((int)skipped, (int)Math.Min(piece.Length - skipped, left)));
         }
 
-        return joined;
+        return parts;
     }
 
     /// <summary>The metadata of a blob that has this range.</summary>

@@ -92,9 +92,10 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
             // Nodes are paid for what they serve, so a paid read goes to them.
             if (range.Length <= MaxCachedBytes && paid == PaidRead.Free)
             {
-                ReadOnlyMemory<byte> bytes = await pieces.ReadAsync(blob, range, aborted);
+                List<ReadOnlyMemory<byte>> parts = await pieces.ReadPartsAsync(blob, range, aborted);
                 Begin(index);
-                await http.Response.BodyWriter.WriteAsync(bytes, aborted);
+                foreach (ReadOnlyMemory<byte> bytes in parts)
+                    await http.Response.BodyWriter.WriteAsync(bytes, aborted);
                 aborted.ThrowIfCancellationRequested();
                 continue;
             }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
@@ -16,8 +17,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Gets a storage node's part of a blob back: metadata, then the lost slivers, by symbols or by way of the whole blob, whichever reads
-/// fewer bytes. At most two blobs at a time in a process. A blob that turns out to be inconsistent is reported.
+/// Gets a storage node's part of a blob back: metadata, then the lost slivers, by symbols or by way of the whole blob, whichever costs
+/// less. At most two blobs at a time in a process. A blob that turns out to be inconsistent is reported.
 /// </summary>
 public sealed partial class BlobRebuilder(
     BlobReader reader, SymbolRecovery bySymbols, WholeBlobRebuild byBlob, InconsistencyReporter reporter,
@@ -111,7 +112,7 @@ public sealed partial class BlobRebuilder(
         }
     }
 
-    /// <summary>False when the blob is inconsistent: then only symbols give what there is, or the proof.</summary>
+    /// <summary>False when only symbols can help: the blob is too large for memory, or inconsistent, which they prove.</summary>
     private async Task<bool> TryWholeAsync(
         LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
     {
@@ -125,6 +126,11 @@ public sealed partial class BlobRebuilder(
             Log.Inconsistent(logger, node.Name, metadata.BlobId, wrong.Message);
             return false;
         }
+        catch (MemoryBudgetException tooLarge)
+        {
+            Log.NoMemory(logger, node.Name, metadata.BlobId, tooLarge.Message);
+            return false;
+        }
     }
 
     private static partial class Log
@@ -134,5 +140,8 @@ public sealed partial class BlobRebuilder(
 
         [LoggerMessage(2, LogLevel.Information, "Node {Node} reads blob {Blob} as a whole to recover its slivers: {Why}")]
         public static partial void FewSymbols(ILogger logger, string node, BlobId blob, string why);
+
+        [LoggerMessage(3, LogLevel.Information, "Node {Node} cannot read blob {Blob} as a whole: {Why}")]
+        public static partial void NoMemory(ILogger logger, string node, BlobId blob, string why);
     }
 }

@@ -81,8 +81,8 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     public async Task RestartAsync()
     {
         await KillAsync();
-        _start.ArgumentList.Add("--scrub-rate");
-        _start.ArgumentList.Add("0");
+        if (!_start.ArgumentList.Contains("--scrub-rate"))
+            Array.ForEach(["--scrub-rate", "0"], _start.ArgumentList.Add);
         await LaunchAsync();
     }
 

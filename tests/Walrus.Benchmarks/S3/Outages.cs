@@ -28,9 +28,6 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         new("video player, ranges of 1 MiB in order", Unit.Rate, Ranges(Mebibyte, every: Mebibyte), InFlight: 1),
     ];
 
-    // Which nodes fail is a matter of chance, so these are not neighbours.
-    private static readonly int[] Failing = [1, 4, 8, 2, 6, 9];
-
     private readonly ConcurrentQueue<string> _minioPaths = [];
 
     private enum Unit { Median, Rate, Processor }
@@ -60,10 +57,11 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
                 await StoreAsync(set);
             server.ResetPeakMemory();
             await CompareAsync("", static load => load.Floor);
-            await WithoutAsync(ours, Failing[..3], async () =>
+            await WithoutAsync(ours, Downloads.Failing[..3], async () =>
             {
-                await WithoutAsync(minio, Failing[..3], () => CompareAsync("three gone: ", static load => load.FloorWithThreeGone));
-                await WithoutAsync(ours, Failing[3..], MeasureWithSixGoneAsync);
+                await WithoutAsync(
+                    minio, Downloads.Failing[..3], () => CompareAsync("three gone: ", static load => load.FloorWithThreeGone));
+                await WithoutAsync(ours, Downloads.Failing[3..], MeasureWithSixGoneAsync);
             });
             S3Benchmark.Print("peak memory during the reads", $"{server.PeakMemory() / Megabyte} MB", "", "", isMet: true);
             await CompareHealingAsync();
@@ -148,12 +146,12 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
     {
         var times = new TimeSpan[load.Reads.Length];
         side.Uncache();
-        ServerCost cost = await side.MeasureAsync(() => Ratios.RepeatAsync(
-            times.Length, load.InFlight, async index => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side))));
-        double processorMs = cost.Cpu.TotalMilliseconds / times.Length;
-        return new Figure(
-            load.Unit switch { Unit.Median => S3Benchmark.MedianMs(times), Unit.Rate => times.Length / cost.Wall.TotalSeconds, _ => processorMs },
-            processorMs);
+        ServerCost cost = await side.MeasureAsync(() => Ratios.RepeatAsync(times.Length, load.InFlight, TimeAsync));
+        double processorMs = cost.Cpu.TotalMilliseconds / times.Length, rate = times.Length / cost.Wall.TotalSeconds;
+        double value = load.Unit switch { Unit.Median => S3Benchmark.MedianMs(times), Unit.Rate => rate, _ => processorMs };
+        return new Figure(value, processorMs);
+
+        async Task TimeAsync(int index) => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side));
     }
 
     /// <summary>First alone, then beside a user who puts and gets 1 MB in turn.</summary>
@@ -212,7 +210,8 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 
     private sealed record Load(string Name, Unit Unit, Read[] Reads, int InFlight, double? Floor = null, double? FloorWithThreeGone = null)
     {
-        public override string ToString() => $"{Name}, {Unit switch { Unit.Median => "median ms", Unit.Rate => "a second", _ => "processor ms" }}";
+        public override string ToString() =>
+            $"{Name}, {Unit switch { Unit.Median => "median ms", Unit.Rate => "a second", _ => "processor ms" }}";
     }
 
     private readonly record struct Figure(double Value, double ProcessorMs)

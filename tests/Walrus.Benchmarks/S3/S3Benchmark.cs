@@ -16,6 +16,8 @@ internal static class S3Benchmark
         ["baseline"] = Ratios.MeasureBaselineAsync,
         ["other"] = OtherServer.MeasureAsync,
         ["outages"] = Outages.MeasureAsync,
+        ["downloads"] = Downloads.CompareAsync,
+        ["overload"] = Downloads.OverloadAsync,
         ["large"] = MeasureLargeAsync,
         ["memory"] = MeasureMemoryAsync,
     };

@@ -67,7 +67,8 @@ internal sealed record S3BenchmarkOptions
         ["--port", string number] => options with { Port = Number(number) },
         _ => throw new ArgumentException(
             $"Unknown option '{string.Join(' ', pair)}'. These take a value each: "
-            + "--rows, --other, --other-drives, --other-pid, --loads, --server, --baseline, --aws, --folder, --shards, --upload-gb, --port."),
+            + "--rows, --other, --other-drives, --other-pid, --loads, --server, --baseline, --aws, "
+            + "--folder, --shards, --upload-gb, --port."),
     };
 
     private static int Number(string text) =>

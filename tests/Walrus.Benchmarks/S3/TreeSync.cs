@@ -50,7 +50,7 @@ internal static class TreeSync
         .Chunk(parameters.SecondarySymbols - 1)
         .Sum(inputs => RedStuffParameters.StorageUnits(parameters.EncodedLength(Quilt.Build(parameters, inputs).Length)));
 
-    private static async Task RunAwsAsync(S3UnderTest s3, DirectoryInfo home, params string[] arguments)
+    public static async Task RunAwsAsync(S3UnderTest s3, DirectoryInfo home, params string[] arguments)
     {
         ProcessStartInfo start = new(s3.Options.Aws, ["--endpoint-url", s3.Variables["AWS_ENDPOINT_URL"], "s3", .. arguments])
         {
@@ -62,6 +62,9 @@ internal static class TreeSync
         start.Environment.Clear();
         (start.Environment["HOME"], start.Environment["PATH"]) = (home.FullName, Environment.GetEnvironmentVariable("PATH"));
         start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
+
+        // The client would hide a failed request by repeating it.
+        start.Environment["AWS_MAX_ATTEMPTS"] = "1";
         foreach ((string name, string value) in s3.Variables)
             start.Environment[name] = value;
 

@@ -59,6 +59,25 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
+    public async Task A_late_helper_that_nobody_can_replace_is_waited_for()
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
+        Network.Ways[HolderOf(Blob, 9)].Delay = token => Task.Delay(1.5 * Options.SlowAfter, Network.Time, token);
+        Assert.Equal((RowBytes, false), await Network.PumpAsync(CostOfAsync(new ByteRange(6 * RowBytes, RowBytes))));
+    }
+
+    [Fact]
+    public async Task A_helper_whose_symbols_alone_are_wrong_changes_no_byte()
+    {
+        Network.Break(NodeFault.Refuse, HoldersOf(6));
+        EncodedBlob other = Stored(Length, seed: 2);
+        foreach (SliverPairIndex pair in Network.Committee.PairsOf(Network.Committee.Members[HolderOf(Blob, 9)], Blob.Id))
+            Network.Nodes[HolderOf(Blob, 9)].Add(Blob.Id, pair, Axis.Secondary, other.Sliver(pair, Axis.Secondary));
+        Assert.True((await CostOfAsync(new ByteRange(6 * RowBytes, RowBytes))).WasRebuilt);
+        Assert.DoesNotContain(Observed, static seen => seen.Kind == NodeObservationKind.Wrong);
+    }
+
+    [Fact]
     public async Task A_helper_that_lies_changes_no_byte_and_only_it_is_called_a_liar()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(6));
@@ -87,7 +106,8 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     /// <summary>Reads and compares. Returns the bytes that the nodes served, and whether the blob was decoded whole.</summary>
     private async Task<(long Bytes, bool WasRebuilt)> CostOfAsync(ByteRange? range, BlobReader? reader = null)
     {
-        await using BlobRead read = await (reader ?? Reader).OpenAsync(Blob.Metadata, Network.Committee, range, ConsistencyCheck.Default, Test);
+        await using BlobRead read =
+            await (reader ?? Reader).OpenAsync(Blob.Metadata, Network.Committee, range, ConsistencyCheck.Default, Test);
         using MemoryStream bytes = new();
         await read.CopyToAsync(bytes, Test);
         Assert.Equal(Blob.Bytes[(int)read.Range.Offset..(int)read.Range.End], bytes.ToArray());

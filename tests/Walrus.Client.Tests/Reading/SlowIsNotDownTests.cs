@@ -14,7 +14,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     protected override int Shards => 31;
 
     [Fact]
-    public async Task When_all_nodes_are_late_nobody_is_blamed_and_soon_nobody_is_doubled()
+    public async Task When_all_nodes_are_late_none_is_reported_and_the_next_read_waits_for_them()
     {
         EncodedBlob blob = Stored(100_000);
         Network.Ways.ForEach(way => way.Delay = token => Task.Delay(TimeSpan.FromSeconds(2), Network.Time, token));
@@ -49,7 +49,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     public async Task A_read_waits_for_memory_while_others_give_theirs_back()
     {
         EncodedBlob blob = Stored(100_000);
-        MemoryLease[] others = [.. Enumerable.Range(0, 5).Select(_ => Memory.TryTake(30_000)!)];
+        MemoryLease[] others = [.. Enumerable.Range(0, 5).Select(_ => Memory.TryTake(40_000)!)];
         using MemoryLease rest = Memory.TryTake(Memory.FreeBytes)!;
         Task<byte[]> read = ReadAsync(blob);
         foreach (MemoryLease lease in others)

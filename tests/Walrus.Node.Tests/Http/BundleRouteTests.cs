@@ -181,7 +181,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
             .GetSymbolsAsync(new(blob, Axis.Primary, [default], [default]), TestContext.Current.CancellationToken).AsTask();
         time.Advance(TimeSpan.FromSeconds(10));
         foreach (Task held in (Task[])[read, symbols])
-            Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => held)).Message, StringComparison.Ordinal);
+            Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => held)).Message);
     }
 
     [Fact]
@@ -208,7 +208,8 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         _api.GetAsync($"{Path(blob)}?type=primary&pairs={string.Join(',', pairs)}");
 
     private Task<NodeAnswer> ReadSymbolsAsync(TestBlob blob, string pairs, string symbols = "0", Axis axis = Axis.Primary) =>
-        _api.GetAsync($"/v1/blobs/{blob.Id}/slivers/symbols?type={axis.WireName()}&pairs={pairs}&symbols={symbols}");
+        _api.GetAsync($"/v1/blobs/{blob.Id}/slivers/symbols?type={(axis == Axis.Primary ? "primary" : "secondary")}"
+            + $"&pairs={pairs}&symbols={symbols}");
 
     private SliverPairIndex[] Pairs(TestBlob blob) => [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];
 
