@@ -14,7 +14,7 @@ namespace Walrus.Cluster.Tests.Operators;
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
     // All rounds together stay within the allowance of the fees.
-    private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 3, Rounds = 3, LoneInRound = 9;
+    private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 3, Rounds = 3, LoneInRound = 12;
 
     [Fact]
     public async Task Four_operators_are_no_slower_than_those_of_release_1_0()
@@ -74,8 +74,8 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
 
         public async Task<Figures> MeasureAsync()
         {
-            double transfer = await TimeAloneAsync(() => SendAsync(0, Sign(0)));
-            double store = await TimeAloneAsync(() => network.Operators[0].Blobs.StoreAsync(RandomNumberGenerator.GetBytes(1000)));
+            double transfer = await TimeAloneAsync(at => SendAsync(at, Sign(at)));
+            double store = await TimeAloneAsync(at => network.Operators[at].Blobs.StoreAsync(RandomNumberGenerator.GetBytes(1000)));
 
             SignedTransaction[][] signed = [.. Enumerable.Range(0, Accounts).Select(SignRound)];
             TimeSpan processor = await GetProcessorTimeAsync();
@@ -97,11 +97,12 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         }
 
-        private static async Task<double> TimeAloneAsync(Func<Task> work)
+        /// <summary>At each operator in turn: the proposer's gateway saves a round trip, and a proposer stays for seconds.</summary>
+        private async Task<double> TimeAloneAsync(Func<int, Task> work)
         {
             List<double> times = [];
             while (times.Count < LoneInRound)
-                times.Add(await TimeAsync(work));
+                times.Add(await TimeAsync(() => work(times.Count % network.Operators.Count)));
             return Median(times);
         }
 
