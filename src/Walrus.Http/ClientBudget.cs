@@ -24,6 +24,9 @@ internal sealed class ClientBudget(int burst, int perSecond, TimeSpan maxWait, T
         public TimeSpan PaidAt { get; set; }
     }
 
+    /// <summary>Whether the client is on this machine. It may be a proxy, whose one address stands for all its clients.</summary>
+    public static bool IsLocal(IPAddress? client) => client is null || IPAddress.IsLoopback(client);
+
     /// <summary>Waits for the client's turn. Returns false, and charges nothing, if the wait would be too long.</summary>
     /// <param name="client">Its address; all clients without one count as one.</param>
     /// <param name="cost">The cost of its work.</param>

@@ -116,7 +116,7 @@ internal static class ServiceCalls
         Get("/v1/consensus/decisions/{height}", "getDecisions", "Get decided blocks with their commit certificates",
             [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query(
                 "wait", "Wait up to 2 s for it.", Schema.Flag)],
-            Bytes("Up to 64 decisions."), Malformed, Busy),
+            Bytes("Up to 64 decisions."), Malformed, Refused(429, "This stranger's address asks too often; no body."), Busy),
         Get(
             "/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block",
             [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],

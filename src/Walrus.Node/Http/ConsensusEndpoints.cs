@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -25,6 +26,10 @@ internal static class ConsensusEndpoints
 
     // An answer has up to 3 MiB, and costs its asker nothing.
     private const int ReadsAtOnce = 4;
+
+    // A follower asks once for each block. All who wait are answered when a block is decided, which is when the node is busiest.
+    private const int PollBurst = 32, PollsPerSecond = 40;
+
     private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1), ReadWait = TimeSpan.FromMilliseconds(100);
 
     public static void MapConsensusApi(this IEndpointRouteBuilder routes, LocalNode node, ConsensusInbox inbox, TimeProvider time)
@@ -32,9 +37,10 @@ internal static class ConsensusEndpoints
         RefusalGuard guard = new(routes.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(ConsensusEndpoints)));
         Share strangers = new(StrangersAtOnce, 64 << 20, time);
         ConcurrentDictionary<ObjectId, Share> members = [];
+        ClientBudget polls = new(PollBurst, PollsPerSecond, ReadWait, time);
         Map(HttpMethods.Post, "/v1/consensus/messages", ReceiveMessagesAsync);
         Map(HttpMethods.Post, "/v1/consensus/transactions", ReceiveTransactionsAsync);
-        Map(HttpMethods.Get, "/v1/consensus/decisions/{height}", ServeDecisionsAsync);
+        Map(HttpMethods.Get, "/v1/consensus/decisions/{height}", (context, caller) => ServeDecisionsAsync(context, caller, polls));
 
         void Map(string method, string pattern, Func<HttpContext, Caller, Task> handler) =>
             routes.MapMethods(pattern, [method], guard.Around(context => HandleAsync(context, Identify(context), handler)));
@@ -78,8 +84,16 @@ internal static class ConsensusEndpoints
         }));
 
     /// <summary>Waiting takes no reader's slot. If too many wait, the answer comes at once.</summary>
-    private static async Task ServeDecisionsAsync(HttpContext context, Caller caller)
+    private static async Task ServeDecisionsAsync(HttpContext context, Caller caller, ClientBudget polls)
     {
+        IPAddress? client = context.Connection.RemoteIpAddress;
+        if (caller.Member is null && !ClientBudget.IsLocal(client) && !await polls.TryPayAsync(client, cost: 1, context.RequestAborted))
+        {
+            // An exception would cost more than the answer that it refuses.
+            (context.Response.StatusCode, context.Response.Headers.RetryAfter) = (StatusCodes.Status429TooManyRequests, "1");
+            return;
+        }
+
         if (!ulong.TryParse(context.GetRouteValue("height") as string, NumberStyles.None, CultureInfo.InvariantCulture, out ulong height))
             throw RefusalException.Malformed("Invalid URL: the height is not a whole number of 64 bits");
         if (caller.Member?.Covers(PeerCredential.BodyOfFetch(height)) == false)

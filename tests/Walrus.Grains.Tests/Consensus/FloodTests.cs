@@ -59,6 +59,31 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
+    public async Task An_address_that_polls_too_often_is_refused_and_others_are_not()
+    {
+        PayUntil(height: 1);
+        FakeTimeProvider time = new();
+        await using WebApplication node = await ServeAsync(time);
+        for (int poll = 0; poll < 32; poll++)
+            Assert.Equal(200, await PollAsync("192.0.2.1"));
+
+        // Four more are due within 100 ms.
+        Task<int>[] flood = [.. Enumerable.Range(0, 100).Select(_ => PollAsync("192.0.2.1"))];
+        await Until("the rest are refused", () => flood.Count(static poll => poll is { IsCompleted: true, Result: 429 }) == 96);
+        Assert.Equal(200, await PollAsync("192.0.2.2"));
+        await Until("the four have had their turn", () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(25));
+            return flood.All(static poll => poll.IsCompleted);
+        });
+        Assert.Equal(4, (await Task.WhenAll(flood)).Count(static status => status == 200));
+
+        async Task<int> PollAsync(string address) => (await node.GetTestServer().SendAsync(
+            http => (http.Request.Path, http.Connection.RemoteIpAddress) = ("/v1/consensus/decisions/1", IPAddress.Parse(address)),
+            Cancel)).Response.StatusCode;
+    }
+
+    [Fact]
     public async Task Strangers_who_never_finish_their_bodies_take_no_request_from_a_member()
     {
         await using WebApplication node = await ServeAsync();
@@ -152,9 +177,9 @@ public sealed class FloodTests : IDisposable
         .Sign(NetworkId.Of(_world.Genesis), Cast.Stranger(stranger), (ulong)nonce, new Epoch(2));
 
     /// <summary>The victim's routes, on a clock that stands still.</summary>
-    private async Task<WebApplication> ServeAsync()
+    private async Task<WebApplication> ServeAsync(FakeTimeProvider? time = null)
     {
-        FakeTimeProvider time = new();
+        time ??= new();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
