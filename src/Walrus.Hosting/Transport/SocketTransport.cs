@@ -90,7 +90,6 @@ public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposab
     private static void UseTls(ListenOptions listener, NetworkKey key, string host)
     {
         SslStreamCertificateContext certificate = key.CreateCertificate(host);
-        listener.Use(new HandshakeLimit(TimeProvider.System).Guard);
         listener.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = _ => new(new SslServerAuthenticationOptions { ServerCertificateContext = certificate }),
