@@ -125,7 +125,8 @@ internal sealed class CrossingRecovery(
         Dictionary<ObjectId, bool> isSuspect = committee.Members
             .Where(node => !_excluded.Contains(node.NodeId) && clients.For(node).Bundles.OffersSymbols)
             .ToDictionary(static node => node.NodeId, reputation.IsSuspect);
-        return from index in SliverIndices.Between(0, Parameters.Shards)
+        return
+            from index in SliverIndices.Between(0, Parameters.Shards)
             let holder = fetcher.HolderOf(index, axis).NodeId
             where isSuspect.TryGetValue(holder, out bool suspect) && (asksSuspects || !suspect)
             orderby isSuspect[holder]
