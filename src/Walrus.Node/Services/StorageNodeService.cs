@@ -137,10 +137,10 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     async ValueTask<IMemoryOwner<byte>?> IBundleNode.GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken)
     {
-        if (_node.Store is not IPartialReads store)
-            return null;
         SliverKey[] keys = [.. request.Pairs.Select(pair => KeyOf(request.Blob, pair, request.Axis))];
         await HoldAsync(request.Blob, cancellationToken);
+        if (_node.Store is not IPartialReads store)
+            return null;
         if (await _registrations.IsServedAsync(request.Blob, cancellationToken)
             && keys.Select(_node.Store.FindSliverLength).FirstOrDefault(static length => length is not null) is { } length)
             return await new SymbolBundleRead(request, Parameters, length).RunAsync(store, keys, _held, cancellationToken);

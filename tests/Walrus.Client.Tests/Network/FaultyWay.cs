@@ -4,7 +4,7 @@ using System.Net;
 namespace Walrus.Client.Tests.Network;
 
 /// <summary>The way to one node, with a switch for faults.</summary>
-internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(inner)
+internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : DelegatingHandler(inner)
 {
     private int _hanging;
     private int _requests;
@@ -20,8 +20,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
     /// <summary>The paths of all requests for slivers, single or bundled.</summary>
     public ConcurrentQueue<string> SliverRequests { get; } = new();
 
-    /// <summary>What every request waits for first.</summary>
-    public Func<CancellationToken, Task>? Delay { get; set; }
+    /// <summary>How long every request waits first, by the network's clock.</summary>
+    public TimeSpan Latency { get; set; }
 
     public int Requests => _requests;
 
@@ -32,7 +32,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
         bool isBundle = path.EndsWith("/bundle", StringComparison.Ordinal) || path.EndsWith("/symbols", StringComparison.Ordinal);
         if (path.Contains("/slivers/", StringComparison.Ordinal))
             SliverRequests.Enqueue(path);
-        await (Delay?.Invoke(cancellationToken) ?? Task.CompletedTask);
+        if (Latency > TimeSpan.Zero)
+            await Task.Delay(Latency, time, cancellationToken);
         switch (Fault)
         {
             case NodeFault.NoBundles when isBundle:

@@ -123,7 +123,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
         NodeHost host = await NodeHost.StartAsync(node, Time);
         _hosts.Add(host);
         Uri url = new($"http://node-{index}.test/");
-        FaultyWay way = new(host.Handler);
+        FaultyWay way = new(host.Handler, Time);
         _byUrl.Add(url, way);
         Nodes.Add(node);
         Ways.Add(way);

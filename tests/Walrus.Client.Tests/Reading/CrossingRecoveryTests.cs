@@ -62,7 +62,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     public async Task A_late_helper_that_nobody_can_replace_is_waited_for()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
-        Network.Ways[HolderOf(Blob, 9)].Delay = token => Task.Delay(1.5 * Options.SlowAfter, Network.Time, token);
+        Network.Ways[HolderOf(Blob, 9)].Latency = 1.5 * Options.SlowAfter;
         Assert.Equal((RowBytes, false), await Network.PumpAsync(CostOfAsync(new ByteRange(6 * RowBytes, RowBytes))));
     }
 

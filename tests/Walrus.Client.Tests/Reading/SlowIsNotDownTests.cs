@@ -17,7 +17,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     public async Task When_all_nodes_are_late_none_is_reported_and_the_next_read_waits_for_them()
     {
         EncodedBlob blob = Stored(100_000);
-        Network.Ways.ForEach(way => way.Delay = token => Task.Delay(TimeSpan.FromSeconds(2), Network.Time, token));
+        Network.Ways.ForEach(way => way.Latency = TimeSpan.FromSeconds(2));
         Assert.Equal(blob.Bytes, await Network.PumpAsync(ReadAsync(blob)));
         await using BlobRead second =
             await Network.PumpAsync(Reader.OpenAsync(blob.Id, Network.Committee, range: null, ConsistencyCheck.Default, Test));
@@ -33,10 +33,10 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     {
         EncodedBlob blob = Stored(1000);
         StorageNodeClient node = Network.Clients.For(Network.Committee.Members[0]);
-        Network.Ways[0].Delay = token => Task.Delay(timeouts * RequestTimeout, Network.Time, token);
+        Network.Ways[0].Latency = timeouts * RequestTimeout;
         Task<PooledBytes> queued = node.GetMetadataAsync(blob.Id, Test);
         await Network.PumpUntilAsync(static () => true);
-        Network.Ways[0].Delay = token => Task.Delay(RequestTimeout / 2, Network.Time, token);
+        Network.Ways[0].Latency = RequestTimeout / 2;
         while (!queued.IsCompleted)
             (await Network.PumpAsync(node.GetMetadataAsync(blob.Id, Test))).Dispose();
         if (succeeds)
