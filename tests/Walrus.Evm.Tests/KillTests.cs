@@ -31,6 +31,10 @@ public sealed class KillTests
         await using (ServerProcessHandle server = await StartAsync(rig, ServerKillPoint.Certified))
             await server.WaitForExitAsync();
         await KillAtAsync(rig, Send, isAfter: false);
+
+        // The chain now stands still for two starts, and refuses a proof that is dated more than a minute after its last block.
+        await rig.Anvil.CallAsync("evm_increaseTime", 180);
+        await rig.Anvil.CallAsync("evm_mine");
         await rig.Anvil.CallAsync("evm_setAutomine", false);
         await KillAtAsync(rig, Send, isAfter: true);
 
