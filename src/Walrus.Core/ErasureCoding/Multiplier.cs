@@ -21,15 +21,6 @@ internal readonly ref struct Multiplier
         _images = storage[..Bits];
     }
 
-    /// <summary>Product of the factor and <paramref name="value"/>.</summary>
-    public ushort Apply(int value)
-    {
-        int product = 0;
-        for (int bit = 0; bit < Bits; bit++)
-            product ^= -(value >> bit & 1) & _images[bit];
-        return (ushort)product;
-    }
-
     /// <summary>
     /// The part of the map from one byte of the value to one byte of the product as an 8×8 bit matrix in the order of the
     /// affine instruction: byte 7 - i holds the input bits that output bit i is the parity of.

@@ -48,7 +48,7 @@ public sealed class CantorFieldTests
             Assert.Equal(a, CantorField.Divide(CantorField.Multiply(a, b), b));
             int sum = CantorField.Multiply(a, b) ^ CantorField.Multiply(c, b);
             Assert.Equal(sum, CantorField.Multiply((ushort)(a ^ c), b));
-            Assert.Equal(CantorField.Multiply(a, b), new Multiplier(b, stackalloc ushort[Multiplier.Bits]).Apply(a));
+            Assert.Equal(CantorField.Multiply(a, b), MultiplyByTables(a, b));
         });
 
     [Fact]
@@ -57,4 +57,18 @@ public sealed class CantorFieldTests
             Assert.Equal(CantorField.Multiply(factor, (ushort)(value >> 8)), CantorField.Multiply(factor, value) >> 8));
 
     private static string Sha256(ReadOnlySpan<ushort> table) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(table)));
+
+    private static ushort MultiplyByTables(int value, ushort factor)
+    {
+        Span<byte> tables = stackalloc byte[128];
+        new Multiplier(factor, stackalloc ushort[Multiplier.Bits]).WriteNibbleTables(tables);
+        int product = 0;
+        for (int nibble = 0; nibble < 4; nibble++)
+        {
+            int entry = (16 * nibble) + ((value >> (4 * nibble)) & 15);
+            product ^= tables[entry] | (tables[64 + entry] << 8);
+        }
+
+        return (ushort)product;
+    }
 }
