@@ -1,6 +1,9 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Grains.Contracts.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Node.Pending;
 using Walrus.Node.Tests.Support;
@@ -36,6 +39,32 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         Assert.Equal("\"stored\"", await MetadataStatusAsync(node, blob));
         foreach ((string path, byte[] sliver) in SliversOf(blob))
             Assert.Equal(sliver, (await node.Api.GetAsync(path)).Body);
+    }
+
+    [Fact]
+    public async Task A_registration_that_arrives_during_the_confirmation_counts()
+    {
+        TestBlob blob = fixture.NewBlob();
+        TaskCompletionSource answered = new();
+        INodeGrain real = fixture.NodeOf(fixture.Member).Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<INodeGrain>(fixture.Member.Name);
+        IGrainFactory grains = Always.Create<IGrainFactory>(() => Always.Create<INodeGrain>(RegisterAndConfirmAsync));
+        await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), pending: Keeping, grains: grains);
+        Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
+        foreach ((string path, byte[] sliver) in SliversOf(blob))
+            Assert.Equal(202, (await node.Api.PutAsync($"{path}?pending=true", sliver)).Code);
+
+        node.Store.Before = _ => answered.Task;
+        Assert.Equal(200, (await node.Api.GetAsync($"/v1/blobs/{blob.Id}/confirmation/permanent")).Code);
+
+        async Task<ConfirmationReply> RegisterAndConfirmAsync()
+        {
+            if (!answered.Task.IsCompleted)
+                await fixture.RegisterAsync(blob);
+            ConfirmationReply reply = await real.ConfirmAsync(blob.Id, deletableObject: null);
+            answered.TrySetResult();
+            return reply;
+        }
     }
 
     [Fact]
@@ -150,4 +179,19 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         from pair in fixture.Committee.PairsOf(fixture.Member, blob.Id)
         from axis in Enum.GetValues<Axis>()
         select (NodeApi.Sliver(blob.Id, pair, axis), blob.SliverBytes(pair, axis));
+
+    /// <summary>Stands in for an interface, and answers every call in the same way.</summary>
+    public class Always : DispatchProxy
+    {
+        private Func<object> _answer = null!;
+
+        internal static T Create<T>(Func<object> answer) where T : class
+        {
+            T proxy = Create<T, Always>();
+            ((Always)(object)proxy)._answer = answer;
+            return proxy;
+        }
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) => _answer();
+    }
 }

@@ -48,7 +48,7 @@ internal sealed class ServedNode : IAsyncDisposable
 
     public static async Task<ServedNode> StartAsync(
         WalrusTestNode original, StorageNodeApiOptions? options = null, TimeProvider? time = null,
-        PendingUploadOptions? pending = null, ReadPause? pause = null)
+        PendingUploadOptions? pending = null, ReadPause? pause = null, IGrainFactory? grains = null)
     {
         IServiceProvider services = original.Services;
         LocalNode local = services.GetRequiredService<LocalNodes>().Get(original.Name);
@@ -64,7 +64,7 @@ internal sealed class ServedNode : IAsyncDisposable
         };
         ConcurrentQueue<string> log = new();
         using ILoggerFactory loggers = LoggerFactory.Create(logging => logging.AddProvider(new Listener(log)));
-        IGrainFactory grains = services.GetRequiredService<IGrainFactory>();
+        grains ??= services.GetRequiredService<IGrainFactory>();
         StorageNodeService service = new(
             node, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(), grains,
             services.GetRequiredService<NodeHealers>().For(local), services.GetRequiredService<BoundedWork>(), time ?? TimeProvider.System,
