@@ -154,16 +154,44 @@ public sealed class OperatorsTests
     public async Task A_cluster_that_switches_votes_in_each_process_and_keeps_one_journal()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 13, Silos = 2 }, Cancellation);
-        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
-        await JointVote.AdoptAsync(nodes, new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), (node, command) =>
-            network.SubmitterOf(network.Keys.Account($"node-{nodes.IndexOf(node)}")).SubmitAsync(new TransactionBuilder().Add(command)));
-        await network.Clock.AdvanceEpochsAsync(2, Cancellation);
+        await SwitchToCommitteeAsync(network);
 
         StoredBlob blob = await network.Client.StoreAsync("decided"u8.ToArray(), epochs: 5);
         await network.Clock.AdvanceEpochsAsync(1, Cancellation);
 
         await network.AssertAvailableAsync(blob.BlobId);
         Assert.NotEmpty(network.Services(1).GetRequiredService<ConsensusWatch>().Describe()!.RecentBlocks);
+    }
+
+    [Fact]
+    public async Task A_request_at_the_moment_of_the_switch_waits_for_the_voters_of_its_process()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 13 }, Cancellation);
+        await SwitchToCommitteeAsync(network);
+        await network.Client.StoreAsync("decided"u8.ToArray(), epochs: 5);
+
+        // At that moment, the nodes cannot say how far they have voted. Nor can stopped ones.
+        await Task.WhenAll(network.Nodes.Select(static node => node.StopAsync()));
+        LocalVoters voters = ActivatorUtilities.CreateInstance<LocalVoters>(network.Services(0));
+        using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(network.Services(0), voters);
+
+        Task confirming = contact.ConfirmAsync(Cancellation);
+        await voters.LoadAsync(isFirstHeight: false, Cancellation);
+        network.Ledger.Read(machine =>
+        {
+            voters.Follow(machine);
+            return true;
+        });
+        await Task.WhenAll(network.Nodes.Select(static node => node.StartAsync()));
+        await confirming;
+    }
+
+    private static async Task SwitchToCommitteeAsync(WalrusNetwork network)
+    {
+        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
+        await JointVote.AdoptAsync(nodes, new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), (node, command) =>
+            network.SubmitterOf(network.Keys.Account($"node-{nodes.IndexOf(node)}")).SubmitAsync(new TransactionBuilder().Add(command)));
+        await network.Clock.AdvanceEpochsAsync(2, Cancellation);
     }
 
     private static ConsensusBody Status(WalrusNetwork network, WalrusTestOperator at) =>

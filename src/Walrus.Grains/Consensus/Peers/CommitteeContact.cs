@@ -65,6 +65,7 @@ internal sealed class CommitteeContact(
     /// <exception cref="IOException">Too few members answer.</exception>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
+        await voters.Found.WaitAsync(cancellationToken);
         ulong target = await FindTargetAsync(cancellationToken) ?? throw new IOException("Too few members of the committee answer.");
         await replica.WaitForHeightAsync(target, Timeout.InfiniteTimeSpan, clock.Underlying, cancellationToken);
     }
