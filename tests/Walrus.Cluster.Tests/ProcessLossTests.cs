@@ -20,17 +20,15 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
     }
 }
 
-/// <summary>The long form: ten nodes, any f of the weight away at once.</summary>
+/// <summary>The long form: ten nodes, any f of the weight away at once. The short form covers the other tables of members.</summary>
 [Suite(Suite.Crashes)]
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
-    [Theory]
-    [InlineData(Membership.Postgres)]
-    [InlineData(Membership.Redis)]
-    public async Task Two_hundred_blobs_outlive_killed_nodes_and_the_killed_orderer(Membership membership)
+    [Fact]
+    public async Task Two_hundred_blobs_outlive_killed_nodes_and_the_killed_orderer()
     {
         await using ServerCluster cluster =
-            await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 10, Shards: 100), postgres, redis);
+            await ServerCluster.StartAsync(new ClusterPlan(Membership.Postgres, Nodes: 10, Shards: 100), postgres, redis);
         LossPlan plan = new() { Blobs = 200, LargestBlob = 20_000_000, AtOnce = 3, Uploads = 4, Kills = 12, Seed = 5 };
         using LossCampaign campaign = new(cluster, plan, output);
         await campaign.RunAsync();
