@@ -32,6 +32,8 @@ internal sealed partial class Publisher(
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
     private const int MaxPlans = 10;
 
+    private static readonly TimeSpan BlockWait = TimeSpan.FromSeconds(3);
+
     private readonly AccountSubmitter _submitter = submitters.For(options.Account);
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
@@ -128,6 +130,7 @@ internal sealed partial class Publisher(
         {
             await store.RequireCaughtUpAsync(cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
+            Task nextBlock = replica.NextMove();
             PaymentFence fence = new(store.Blob, replica.Position);
             StoreStep? step = replica.Read(machine => new StorePlanner(machine, store).Plan());
             if (step is StoreStep.Extend extension)
@@ -136,11 +139,15 @@ internal sealed partial class Publisher(
                 step = await RegisterAsync(store, registration, fence);
             if (step is StoreStep.Certify certification)
                 step = await UploadAndCertifyAsync(store, certification, send, cancellationToken);
-            if (step is not StoreStep.Done(PublishOutcome outcome))
-                continue;
-            if (store.Burns && outcome is PublishOutcome.NewlyCreated created)
-                await BurnAsync(created.Blob.Id);
-            return outcome;
+            if (step is StoreStep.Done(PublishOutcome outcome))
+            {
+                if (store.Burns && outcome is PublishOutcome.NewlyCreated created)
+                    await BurnAsync(created.Blob.Id);
+                return outcome;
+            }
+
+            // The other store's payment may still wait for its block. Until then, every new plan is refused too.
+            await nextBlock.WaitAsync(BlockWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         throw new RefusalException(

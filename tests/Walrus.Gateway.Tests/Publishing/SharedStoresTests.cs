@@ -66,7 +66,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         using CancellationTokenSource client = new();
         byte[] bytes = GatewayFixture.Bytes(64, Size);
         Task<PublishOutcome> left = publisher.StoreAsync(bytes, client: client.Token);
-        await uploads.Begun;
+        await await Task.WhenAny(uploads.Begun, left);
         ulong paid = balance - publisher.Balance;
         await client.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
@@ -99,7 +99,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         using CancellationTokenSource client = new();
         byte[] bytes = GatewayFixture.Bytes(601, Size);
         Task<PublishOutcome> left = first.StoreAsync(bytes, client: client.Token);
-        await uploads.Begun;
+        await await Task.WhenAny(uploads.Begun, left);
         ulong balance = first.Balance;
         Task<PublishOutcome> waiting = second.StoreAsync(bytes);
         await client.CancelAsync();
@@ -116,8 +116,10 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher[] gateways = [.. Enumerable.Range(0, 2).Select(
             index => new TestPublisher(
                 fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
-        PublishOutcome[] outcomes =
-            await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
+        Task<PublishOutcome>[] stores = [.. gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size)))];
+        // If one fails, the other never leaves the rendezvous.
+        await await Task.WhenAny(stores);
+        PublishOutcome[] outcomes = await Task.WhenAll(stores);
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);
         Assert.Single(fixture.Network.Ledger.Read(machine => machine.FindBlob(outcomes[0].BlobId)!.Objects));
 
@@ -132,6 +134,21 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
                 return both.Task;
             };
         }
+    }
+
+    [Fact]
+    public async Task A_store_that_meets_another_payment_waits_for_a_block_before_it_plans_again()
+    {
+        TaskCompletionSource<long> refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TestPublisher publisher = new(fixture.Network)
+        {
+            IsStale = fence => refused.TrySetResult(fence.PlannedAt) || refused.Task.Result == fence.PlannedAt,
+        };
+        Task<PublishOutcome> store = publisher.StoreAsync(GatewayFixture.Bytes(606, 100));
+        await await Task.WhenAny(refused.Task, store);
+        await new TestPublisher(fixture.Network).StoreAsync(GatewayFixture.Bytes(607, 100));
+        Created(await store);
+        Assert.InRange(publisher.Registrations, 2, 3);
     }
 
     [Theory]

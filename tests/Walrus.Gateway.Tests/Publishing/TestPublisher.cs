@@ -90,6 +90,9 @@ internal sealed class TestPublisher : ILedgerOrderer
     /// <summary>Runs before a registration reaches the ledger.</summary>
     public Func<Task>? BeforeRegistration { get; init; }
 
+    /// <summary>Says whether to refuse a payment, as the ledger does while another one for the blob waits for its block.</summary>
+    public Func<PaymentFence, bool>? IsStale { get; init; }
+
     /// <summary>Publishers that differ in this reach different grains, as if the grain had been lost or activated twice.</summary>
     public string Activation { get; init; } = "";
 
@@ -105,6 +108,8 @@ internal sealed class TestPublisher : ILedgerOrderer
             await (BeforeRegistration?.Invoke() ?? Task.CompletedTask);
         }
 
+        if (submission.Fence is { } fence && IsStale?.Invoke(fence) == true)
+            return new SubmissionReply(SubmissionRefusals.StalePlan, null, fence.PlannedAt);
         if (transaction.HasCertificates && Interlocked.Increment(ref _certificates) == 1)
             await (BeforeCertificate?.Invoke() ?? Task.CompletedTask);
         return await _ledger.SubmitAsync(submission);
