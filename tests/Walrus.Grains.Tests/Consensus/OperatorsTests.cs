@@ -170,7 +170,7 @@ public sealed class OperatorsTests
         await SwitchToCommitteeAsync(network);
         await network.Client.StoreAsync("decided"u8.ToArray(), epochs: 5);
 
-        // At that moment, the nodes cannot say how far they have voted. Nor can stopped ones.
+        // Stopped nodes stand in for nodes whose voters do not exist yet.
         await Task.WhenAll(network.Nodes.Select(static node => node.StopAsync()));
         LocalVoters voters = ActivatorUtilities.CreateInstance<LocalVoters>(network.Services(0));
         using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(network.Services(0), voters);

@@ -65,8 +65,17 @@ internal sealed class CommitteeContact(
     /// <exception cref="IOException">Too few members answer.</exception>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
-        await voters.Found.WaitAsync(cancellationToken);
-        ulong target = await FindTargetAsync(cancellationToken) ?? throw new IOException("Too few members of the committee answer.");
+        await voters.Ready.WaitAsync(cancellationToken);
+        HeightClaims claims = await GatherClaimsAsync(cancellationToken);
+
+        // Right after the switch to the committee, members answer before they have read their records.
+        while (claims is { Target: null, HasQuorum: true })
+        {
+            await Task.Delay(Spacing, clock.Underlying, cancellationToken);
+            claims = await GatherClaimsAsync(cancellationToken);
+        }
+
+        ulong target = claims.Target ?? throw new IOException("Too few members of the committee answer.");
         await replica.WaitForHeightAsync(target, Timeout.InfiniteTimeSpan, clock.Underlying, cancellationToken);
     }
 
@@ -125,7 +134,7 @@ internal sealed class CommitteeContact(
     private async Task FollowHeightAsync(CancellationToken stopping)
     {
         if (!IsConfirmed || IsBehind || fetcher.IsBehind)
-            await FindTargetAsync(stopping);
+            await GatherClaimsAsync(stopping);
     }
 
     private async Task FollowVotersAsync(CancellationToken stopping)
@@ -135,7 +144,7 @@ internal sealed class CommitteeContact(
     }
 
     /// <summary>Waits briefly for a quorum of answers, and then makes do with more than a third.</summary>
-    private async Task<ulong?> FindTargetAsync(CancellationToken cancellationToken)
+    private async Task<HeightClaims> GatherClaimsAsync(CancellationToken cancellationToken)
     {
         (List<Seat> seats, HeightClaims claims) = ReadSeats();
         Dictionary<Task, Seat> asked = claims.EndAt(Head + 1) ? [] : seats.Where(static seat => seat.Own is null).ToDictionary(AskAny);
@@ -148,7 +157,7 @@ internal sealed class CommitteeContact(
         }
 
         Learn(claims);
-        return claims.Target;
+        return claims;
 
         Task AskAny(Seat seat) => AskAsync(seat);
     }

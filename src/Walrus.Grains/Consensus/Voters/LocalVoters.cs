@@ -20,11 +20,11 @@ internal sealed partial class LocalVoters(
     private readonly Dictionary<string, SigningRecordFile> _records = [];
     private readonly HashSet<string> _usedPermits = [];
     private readonly HashSet<Voter> _ranBefore = [];
-    private readonly TaskCompletionSource _found = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Voter[] _ofNodes = [];
 
     /// <summary>Completes when the records are read and the voters exist, a moment after the committee has begun to order.</summary>
-    public Task Found => _found.Task;
+    public Task Ready => _ready.Task;
 
     public Voter Observer => field ??= NewVoter(default, node: null);
 
@@ -59,7 +59,7 @@ internal sealed partial class LocalVoters(
             _ofNodes = [.. _ofNodes, .. FindRegistered(machine)];
         if (!IsHeadSinceStart(machine))
             _ranBefore.UnionWith(_ofNodes.Where(voter => machine.FindNode(voter.Id.ToObjectId())!.LastSyncDone.Value > 0));
-        _found.TrySetResult();
+        _ready.TrySetResult();
     }
 
     /// <summary>Lets nodes without a record vote if they have a permit, and uses a permit up once its node has a record on disk.</summary>
