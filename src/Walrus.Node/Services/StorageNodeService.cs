@@ -299,12 +299,14 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     private async ValueTask<ConfirmationReply> AskToConfirmAsync(BlobId blob, ObjectId? deletable)
     {
+        if (_replica.Read(machine => machine.IsRegistered(blob)))
+            await _intake.Pending.StoreAsync(blob);
         bool wasPending = _intake.Pending.Find(blob) is not null;
         ConfirmationReply reply = await Grain.ConfirmAsync(blob, deletable);
         if (!wasPending || reply.Refusal != ConfirmationRefusal.MissingSlivers)
             return reply;
 
-        // This refusal shows that the blob is registered. A look at the ledger before the call could miss that.
+        // The registration has arrived during the call.
         await _intake.Pending.StoreAsync(blob);
         return await Grain.ConfirmAsync(blob, deletable);
     }

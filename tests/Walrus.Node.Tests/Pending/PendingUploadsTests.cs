@@ -48,7 +48,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         TaskCompletionSource answered = new();
         INodeGrain real = fixture.NodeOf(fixture.Member).Services.GetRequiredService<IGrainFactory>()
             .GetGrain<INodeGrain>(fixture.Member.Name);
-        IGrainFactory grains = Always.Create<IGrainFactory>(() => Always.Create<INodeGrain>(RegisterAndConfirmAsync));
+        IGrainFactory grains = FixedAnswer.Create<IGrainFactory>(() => FixedAnswer.Create<INodeGrain>(RegisterAndConfirmAsync));
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), pending: Keeping, grains: grains);
         Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
         foreach ((string path, byte[] sliver) in SliversOf(blob))
@@ -181,14 +181,14 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         select (NodeApi.Sliver(blob.Id, pair, axis), blob.SliverBytes(pair, axis));
 
     /// <summary>Stands in for an interface, and answers every call in the same way.</summary>
-    public class Always : DispatchProxy
+    public class FixedAnswer : DispatchProxy
     {
         private Func<object> _answer = null!;
 
         internal static T Create<T>(Func<object> answer) where T : class
         {
-            T proxy = Create<T, Always>();
-            ((Always)(object)proxy)._answer = answer;
+            T proxy = Create<T, FixedAnswer>();
+            ((FixedAnswer)(object)proxy)._answer = answer;
             return proxy;
         }
 
