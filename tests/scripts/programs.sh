@@ -80,7 +80,7 @@ run_reporting() {
   elif [ $status = 8 ]; then
     echo "FAILED $report selected no test" >"$results/$report.failure"
   else
-    echo "FAILED $report ended with exit code $status" >"$results/$report.failure"
+    { echo "FAILED $report ended with exit code $status"; explain_end "$results/$report.log"; } >"$results/$report.failure"
   fi
   if [ $status = 0 ]; then echo "Passed: $report"; else cat "$results/$report.log"; fi
 }

@@ -40,6 +40,11 @@ list_failures() {
   find "$results" -name '*.failure' -exec cat {} +
 }
 
+# explain_end LOG: the tests that hung, or the crash, or else the last lines.
+explain_end() {
+  { grep -aE -m1 -A11 'tests were still running|Unhandled exception|Fatal error' "$1" || tail -n 12 "$1"; } | cut -c1-300 | sed 's/^/  /'
+}
+
 # count COUNTER...: adds these up over all reports.
 count() {
   find "$results" -name '*.trx' -exec cat {} + | awk -v names="$*" '
