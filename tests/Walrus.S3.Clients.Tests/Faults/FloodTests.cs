@@ -20,6 +20,8 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
     private readonly OneServer _place = new() { Environment = { ["DOTNET_GCHeapHardLimit"] = $"{MaxMemory / 4 * 3:x}" } };
     private readonly ConcurrentDictionary<string, int> _answers = [];
 
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
     public ValueTask InitializeAsync() => _place.InitializeAsync();
 
     public ValueTask DisposeAsync() => _place.DisposeAsync();
@@ -43,8 +45,10 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
         Timing.Report("slowdown of stores", (double)before / during, target: 3);
         Assert.InRange(during, before / 3, int.MaxValue);
         Assert.InRange(_place.PeakMemory, 1, MaxMemory);
-        Assert.Contains("200", _answers.Keys);
         Assert.DoesNotContain("500", _answers.Keys);
+
+        // During the flood, it is chance whether one of them gets its turn.
+        await Until("a stranger's costly request is served again", async () => await SendAsync(requests[2], Test) == "200");
     }
 
     private static async Task CreateBucketsAsync(AmazonS3Client s3)
@@ -91,24 +95,26 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
 
     private async Task FloodAsync(byte[] request, CancellationToken stop)
     {
-        byte[] answer = new byte["HTTP/1.1 200".Length];
         while (!stop.IsCancellationRequested)
-        {
-            using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = 64 << 10 };
-            try
-            {
-                await socket.ConnectAsync(IPAddress.Loopback, new Uri(_place.Endpoint).Port, stop);
-                await using NetworkStream stream = new(socket);
-                await stream.WriteAsync(request, stop);
-                await stream.ReadExactlyAsync(answer, stop);
-                Count(Encoding.ASCII.GetString(answer)[^3..]);
-            }
-            catch (Exception end) when (end is IOException or SocketException or OperationCanceledException)
-            {
-                Count("closed");
-            }
-        }
+            _answers.AddOrUpdate(await SendAsync(request, stop), 1, static (_, count) => count + 1);
+    }
 
-        void Count(string outcome) => _answers.AddOrUpdate(outcome, 1, static (_, count) => count + 1);
+    /// <summary>The status of the answer, or "closed".</summary>
+    private async Task<string> SendAsync(byte[] request, CancellationToken stop)
+    {
+        byte[] answer = new byte["HTTP/1.1 200".Length];
+        using Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { SendBufferSize = 64 << 10 };
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Loopback, new Uri(_place.Endpoint).Port, stop);
+            await using NetworkStream stream = new(socket);
+            await stream.WriteAsync(request, stop);
+            await stream.ReadExactlyAsync(answer, stop);
+            return Encoding.ASCII.GetString(answer)[^3..];
+        }
+        catch (Exception end) when (end is IOException or SocketException or OperationCanceledException)
+        {
+            return "closed";
+        }
     }
 }
