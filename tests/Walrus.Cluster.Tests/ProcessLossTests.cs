@@ -20,7 +20,7 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
     }
 }
 
-/// <summary>The long form: ten nodes, any f of the weight away at once. The short form covers the other tables of members.</summary>
+/// <summary>The long form: ten nodes, any f of the weight away at once. The short form covers the other membership stores.</summary>
 [Suite(Suite.Crashes)]
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
