@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using Microsoft.Win32.SafeHandles;
@@ -14,6 +15,12 @@ internal abstract class OutageSide(ThinS3Client client, string bucket, int proce
     public ThinS3Client Client => client;
 
     public string Bucket => bucket;
+
+    /// <summary>What the server has read from the disk since its start, without hits in the page cache.</summary>
+    public long DiskBytes => File.ReadLines($"/proc/{processId}/io")
+        .Select(static line => line.Split(':'))
+        .Where(static field => field[0] == "read_bytes")
+        .Sum(static field => long.Parse(field[1], CultureInfo.InvariantCulture));
 
     /// <summary>Switches a node or a drive off, or on again.</summary>
     public abstract Task SwitchAsync(int index, bool isOn);

@@ -146,10 +146,11 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
     {
         var times = new TimeSpan[load.Reads.Length];
         side.Uncache();
+        long readBefore = side.DiskBytes;
         ServerCost cost = await side.MeasureAsync(() => Ratios.RepeatAsync(times.Length, load.InFlight, TimeAsync));
         double processorMs = cost.Cpu.TotalMilliseconds / times.Length, rate = times.Length / cost.Wall.TotalSeconds;
         double value = load.Unit switch { Unit.Median => S3Benchmark.MedianMs(times), Unit.Rate => rate, _ => processorMs };
-        return new Figure(value, processorMs);
+        return new Figure(value, processorMs, (double)(side.DiskBytes - readBefore) / Megabyte / times.Length);
 
         async Task TimeAsync(int index) => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side));
     }
@@ -214,8 +215,8 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
             $"{Name}, {Unit switch { Unit.Median => "median ms", Unit.Rate => "a second", _ => "processor ms" }}";
     }
 
-    private readonly record struct Figure(double Value, double ProcessorMs)
+    private readonly record struct Figure(double Value, double ProcessorMs, double DiskMegabytes)
     {
-        public override string ToString() => $"{Value:F1} ({ProcessorMs:F1} ms of processor time)";
+        public override string ToString() => $"{Value:F1} ({ProcessorMs:F1} ms of processor time, {DiskMegabytes:F1} MB from the disk)";
     }
 }
