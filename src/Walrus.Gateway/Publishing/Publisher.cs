@@ -30,9 +30,10 @@ internal sealed partial class Publisher(
     TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
 {
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
-    private const int MaxPlans = 10;
+    private const int MinPlans = 10;
 
-    private static readonly TimeSpan BlockWait = TimeSpan.FromSeconds(3);
+    // Another store's payment can wait ten seconds in the pool, while any number of blocks pass.
+    private static readonly TimeSpan PlanningTime = TimeSpan.FromSeconds(15), BlockWait = TimeSpan.FromSeconds(1);
 
     private readonly AccountSubmitter _submitter = submitters.For(options.Account);
     private readonly CommitteeWork _committeeWork = new(replica, committees);
@@ -126,7 +127,8 @@ internal sealed partial class Publisher(
     /// <summary>The leader's work. Each step returns null if the ledger has overtaken its plan.</summary>
     private async Task<PublishOutcome> RunAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
     {
-        for (int plans = 0; plans < MaxPlans; plans++)
+        long started = time.GetTimestamp();
+        for (int plans = 0; plans < MinPlans || time.GetElapsedTime(started) < PlanningTime; plans++)
         {
             await store.RequireCaughtUpAsync(cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Gateway.Publishing;
@@ -137,18 +138,20 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_meets_another_payment_waits_for_a_block_before_it_plans_again()
+    public async Task A_store_that_meets_another_payment_plans_again_after_each_block()
     {
-        TaskCompletionSource<long> refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        TestPublisher publisher = new(fixture.Network)
-        {
-            IsStale = fence => refused.TrySetResult(fence.PlannedAt) || refused.Task.Result == fence.PlannedAt,
-        };
-        Task<PublishOutcome> store = publisher.StoreAsync(GatewayFixture.Bytes(606, 100));
-        await await Task.WhenAny(refused.Task, store);
-        await new TestPublisher(fixture.Network).StoreAsync(GatewayFixture.Bytes(607, 100));
+        const int Blocks = 12;
+        long clearsAt = fixture.Network.Ledger.Position + Blocks;
+        TestPublisher waiting = new(fixture.Network, time: new FakeTimeProvider()) { IsStale = fence => fence.PlannedAt < clearsAt };
+        TestPublisher other = new(fixture.Network);
+        Task<PublishOutcome> store = waiting.StoreAsync(GatewayFixture.Bytes(606, 100));
+        await Until("its payment is refused", () => waiting.Registrations > 0);
+        while (fixture.Network.Ledger.Position < clearsAt)
+            await other.SubmitAsync(new BurnWal(1));
         Created(await store);
-        Assert.InRange(publisher.Registrations, 2, 3);
+
+        // A block that arrives while it plans costs one more plan.
+        Assert.InRange(waiting.Registrations, 2, 2 * Blocks + 1);
     }
 
     [Theory]

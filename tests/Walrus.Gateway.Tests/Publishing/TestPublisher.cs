@@ -31,7 +31,8 @@ internal sealed class TestPublisher : ILedgerOrderer
     private int _certificates;
 
     public TestPublisher(
-        WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null)
+        WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null,
+        TimeProvider? time = null)
     {
         _network = network;
         IServiceProvider services = network.Services(0);
@@ -57,7 +58,7 @@ internal sealed class TestPublisher : ILedgerOrderer
             services.GetRequiredService<AccountSubmitters>(),
             uploader,
             Limiters.Create(8, waiting: int.MaxValue),
-            TimeProvider.System,
+            time ?? TimeProvider.System,
             NullLogger<Publisher>.Instance);
     }
 
