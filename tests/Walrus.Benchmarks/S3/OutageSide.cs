@@ -19,8 +19,8 @@ internal abstract class OutageSide(ThinS3Client client, string bucket, int proce
     /// <summary>What the server has read from the disk since its start, without hits in the page cache.</summary>
     public long DiskBytes => File.ReadLines($"/proc/{processId}/io")
         .Select(static line => line.Split(':'))
-        .Where(static field => field[0] == "read_bytes")
-        .Sum(static field => long.Parse(field[1], CultureInfo.InvariantCulture));
+        .Where(static pair => pair[0] == "read_bytes")
+        .Sum(static pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
 
     /// <summary>Switches a node or a drive off, or on again.</summary>
     public abstract Task SwitchAsync(int index, bool isOn);
