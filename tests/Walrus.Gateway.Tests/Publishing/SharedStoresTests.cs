@@ -5,7 +5,10 @@ using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Gateway.Publishing;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Http;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
@@ -143,15 +146,36 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         const int Blocks = 12;
         long clearsAt = fixture.Network.Ledger.Position + Blocks;
         TestPublisher waiting = new(fixture.Network, time: new FakeTimeProvider()) { IsStale = fence => fence.PlannedAt < clearsAt };
-        TestPublisher other = new(fixture.Network);
         Task<PublishOutcome> store = waiting.StoreAsync(GatewayFixture.Bytes(606, 100));
         await Until("its payment is refused", () => waiting.Registrations > 0);
         while (fixture.Network.Ledger.Position < clearsAt)
-            await other.SubmitAsync(new BurnWal(1));
+            await AddBlockAsync();
         Created(await store);
 
         // A block that arrives while it plans costs one more plan.
         Assert.InRange(waiting.Registrations, 2, 2 * Blocks + 1);
+    }
+
+    [Theory]
+    [InlineData(1, 15)]
+    [InlineData(5, 10)]
+    public async Task A_store_that_is_always_overtaken_gives_up_after_ten_plans_and_fifteen_seconds(int secondsPerPlan, int plans)
+    {
+        FakeTimeProvider time = new();
+        TestPublisher overtaken = new(fixture.Network, time: time) { IsStale = TakeTimeAndRefuse };
+        Task<PublishOutcome> store = overtaken.StoreAsync(GatewayFixture.Bytes(607, 100));
+        while (!store.IsCompleted)
+            await AddBlockAsync();
+
+        RefusalException refusal = await Assert.ThrowsAsync<RefusalException>(() => store);
+        Assert.Contains("keep overtaking this one", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(plans, overtaken.Registrations);
+
+        bool TakeTimeAndRefuse(PaymentFence fence)
+        {
+            time.Advance(TimeSpan.FromSeconds(secondsPerPlan));
+            return true;
+        }
     }
 
     [Theory]
@@ -200,6 +224,9 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     private static PublishOutcome.NewlyCreated Created(PublishOutcome outcome) => Assert.IsType<PublishOutcome.NewlyCreated>(outcome);
+
+    /// <summary>Another account sends it. One of the publisher's would wait behind the nonce of a refused payment.</summary>
+    private Task<TransactionEffects> AddBlockAsync() => fixture.Network.Holder.SubmitAsync(new BurnWal(1));
 
     /// <summary>Counts the slivers on their way to the nodes, and can hold them up.</summary>
     private sealed class SliverUploads(bool hold = false)

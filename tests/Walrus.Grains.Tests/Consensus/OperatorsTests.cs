@@ -1,8 +1,11 @@
 using System.Diagnostics;
 using System.Net;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
@@ -186,6 +189,23 @@ public sealed class OperatorsTests
         await confirming;
     }
 
+    [Fact]
+    public async Task A_request_waits_for_members_that_have_not_read_their_records()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
+        await StoreAsync(network.Operators[0], "decided");
+        IServiceProvider services = network.Services(0);
+        StartingMembers members = new(services.GetRequiredService<IStorageNodeConnector>()) { EarlyAnswers = 9 };
+        StorageNodeClients clients = new(members, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
+        CommitteeProbe probe = ActivatorUtilities.CreateInstance<CommitteeProbe>(services, clients);
+        using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(services, probe);
+
+        await contact.ConfirmAsync(Cancellation);
+
+        Assert.True(contact.IsConfirmed);
+        Assert.True(members.Answers > members.EarlyAnswers);
+    }
+
     private static async Task SwitchToCommitteeAsync(WalrusNetwork network)
     {
         List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
@@ -204,7 +224,7 @@ public sealed class OperatorsTests
         using HttpResponseMessage response = await http.PutAsync("/v1/blobs?epochs=5", content, Cancellation);
         string body = await response.Content.ReadAsStringAsync(Cancellation);
         Assert.True(response.IsSuccessStatusCode, $"{(int)response.StatusCode} {body}");
-        return (string)System.Text.Json.Nodes.JsonNode.Parse(body)!["newlyCreated"]!["blobObject"]!["blobId"]!;
+        return (string)JsonNode.Parse(body)!["newlyCreated"]!["blobObject"]!["blobId"]!;
     }
 
     private static async Task<string> RefuseStoreAsync(WalrusTestOperator at)
@@ -240,5 +260,33 @@ public sealed class OperatorsTests
             await WaitAsync(each, $"has block {height}", machine => machine.Head.Height >= height);
         Assert.NotNull(Assert.Single(network.Operators.Select(each => each.Ledger.Headers.Find(height)).Distinct()));
         await network.AssertConservedAsync();
+    }
+
+    /// <summary>The first answers about health say that the member does not vote yet.</summary>
+    private sealed class StartingMembers(IStorageNodeConnector inner) : IStorageNodeConnector
+    {
+        private int _answers;
+
+        public int EarlyAnswers { get; init; }
+
+        public int Answers => _answers;
+
+        public HttpMessageHandler HandlerFor(Uri nodeUrl) => new Rewriter(this, inner.HandlerFor(nodeUrl));
+
+        private sealed class Rewriter(StartingMembers members, HttpMessageHandler inner) : DelegatingHandler(inner)
+        {
+            protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+            {
+                HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+                if (Interlocked.Increment(ref members._answers) > members.EarlyAnswers)
+                    return response;
+                JsonNode body = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellationToken))!;
+                JsonObject health = body["success"]!["data"]!.AsObject();
+                health.Remove("votedHeight");
+                health["problems"] = new JsonArray(NodeHandicaps.NotVoting);
+                response.Content = new StringContent(body.ToJsonString(), response.Content.Headers.ContentType);
+                return response;
+            }
+        }
     }
 }
