@@ -28,7 +28,7 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     private const uint Lifetime = 50;
 
     // Processes start meanwhile, and need some of the processor.
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<int, BlobId> _stored = new();
     private readonly ConcurrentQueue<FailedAttempt> _failed = new();

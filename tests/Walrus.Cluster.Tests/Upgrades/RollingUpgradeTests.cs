@@ -5,47 +5,39 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Upgrades from release 1.0.0.</summary>
+/// <summary>Replaces a cluster's processes with this release one by one, while clients store and read and epochs end.</summary>
+/// <remarks>Nothing runs beside these tests: two clusters under load overload two processors, and gateways then refuse requests.</remarks>
 [Suite(Suite.Upgrades)]
-public sealed class LastReleaseUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
-    : RollingUpgradeTests(postgres, redis, output)
+[CollectionDefinition(nameof(RollingUpgradeTests), DisableParallelization = true), Collection(nameof(RollingUpgradeTests))]
+public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
-    private const string Release = "cdbf60f0";
+    private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
-    [Fact]
-    public Task Nodes_first() => UpgradeAsync(Release, Membership.Postgres, gatewaysFirst: false);
-
-    [Fact]
-    public Task Gateways_first() => UpgradeAsync(Release, Membership.Redis, gatewaysFirst: true);
-
-    /// <summary>The release before it had no TLS.</summary>
-    [Theory]
-    [InlineData(Release)]
-    [InlineData("3e60afb")]
-    public Task And_then_to_TLS(string release) => UpgradeToTlsAsync(release);
-}
-
-/// <summary>Upgrades from the three builds of 0.1.0.</summary>
-[Suite(Suite.Upgrades)]
-public sealed class EarlyReleaseUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
-    : RollingUpgradeTests(postgres, redis, output)
-{
+    /// <summary>The first three commits are builds of 0.1.0, and the last is release 1.0.0.</summary>
     [Theory]
     [InlineData("bfb3fe5", Membership.Postgres, false)]
     [InlineData("bfb3fe5", Membership.Redis, false)]
     [InlineData("ced25bd", Membership.Postgres, false)]
     [InlineData("ced25bd", Membership.Redis, true)]
     [InlineData("3e60afb", Membership.Redis, true)]
-    public Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst) =>
-        UpgradeAsync(release, membership, gatewaysFirst);
-}
+    [InlineData("cdbf60f0", Membership.Postgres, false)]
+    [InlineData("cdbf60f0", Membership.Redis, true)]
+    public async Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst)
+    {
+        // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
+        await using ServerCluster cluster = await StartAsync(release, membership, sharesAccount: gatewaysFirst);
+        RollingRestart restart = new(cluster, output);
+        await (gatewaysFirst ? restart.ReplaceGatewaysAsync() : restart.ReplaceNodesAsync());
+        await (gatewaysFirst ? restart.ReplaceNodesAsync() : restart.ReplaceGatewaysAsync());
+        await restart.EndAsync();
+        await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
+    }
 
-/// <summary>Replaces a cluster's processes with this release one by one, while clients store and read and epochs end.</summary>
-public abstract class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
-{
-    private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
-
-    protected async Task UpgradeToTlsAsync(string release)
+    /// <summary>The earlier of these releases had no TLS.</summary>
+    [Theory]
+    [InlineData("3e60afb")]
+    [InlineData("cdbf60f0")]
+    public async Task And_then_to_TLS(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);
         RollingRestart restart = new(cluster, output);
@@ -61,17 +53,6 @@ public abstract class RollingUpgradeTests(PostgresServer postgres, RedisServer r
         // Silos with and without mutual TLS cannot talk to each other.
         cluster.Environment["Walrus__ClusterSecret"] = SecretCluster.NewSecret();
         await restart.RestartAllAtOnceAsync();
-        await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
-    }
-
-    protected async Task UpgradeAsync(string release, Membership membership, bool gatewaysFirst)
-    {
-        // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
-        await using ServerCluster cluster = await StartAsync(release, membership, sharesAccount: gatewaysFirst);
-        RollingRestart restart = new(cluster, output);
-        await (gatewaysFirst ? restart.ReplaceGatewaysAsync() : restart.ReplaceNodesAsync());
-        await (gatewaysFirst ? restart.ReplaceNodesAsync() : restart.ReplaceGatewaysAsync());
-        await restart.EndAsync();
         await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
     }
 
