@@ -32,7 +32,7 @@ internal sealed partial class Publisher(
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
     private const int MinPlans = 10;
 
-    // Another store's payment can wait ten seconds in the pool, while any number of blocks pass.
+    // Another store's payment can wait ten seconds behind a missing nonce, while any number of blocks pass.
     private static readonly TimeSpan PlanningTime = TimeSpan.FromSeconds(15), BlockWait = TimeSpan.FromSeconds(1);
 
     private readonly AccountSubmitter _submitter = submitters.For(options.Account);
@@ -128,7 +128,7 @@ internal sealed partial class Publisher(
     private async Task<PublishOutcome> RunAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        for (int plans = 0; plans < MinPlans || time.GetElapsedTime(started) < PlanningTime; plans++)
+        for (int plans = 1; ; plans++)
         {
             await store.RequireCaughtUpAsync(cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
@@ -147,6 +147,9 @@ internal sealed partial class Publisher(
                     await BurnAsync(created.Blob.Id);
                 return outcome;
             }
+
+            if (plans >= MinPlans && time.GetElapsedTime(started) >= PlanningTime)
+                break;
 
             // The other store's payment may still wait for its block. Until then, every new plan is refused too.
             await nextBlock.WaitAsync(BlockWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

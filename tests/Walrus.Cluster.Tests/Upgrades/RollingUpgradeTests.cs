@@ -6,7 +6,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Cluster.Tests.Upgrades;
 
 /// <summary>Replaces a cluster's processes with this release one by one, while clients store and read and epochs end.</summary>
-/// <remarks>Nothing runs beside these tests: two clusters under load overload two processors, and gateways then refuse requests.</remarks>
+/// <remarks>These run one at a time: two clusters under load overload two processors, and gateways then refuse requests.</remarks>
 [Suite(Suite.Upgrades)]
 [CollectionDefinition(nameof(RollingUpgradeTests), DisableParallelization = true), Collection(nameof(RollingUpgradeTests))]
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)

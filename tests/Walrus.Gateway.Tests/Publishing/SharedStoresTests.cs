@@ -156,6 +156,21 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         Assert.InRange(waiting.Registrations, 2, 2 * Blocks + 1);
     }
 
+    [Fact]
+    public async Task A_store_that_meets_another_payment_plans_again_if_no_block_comes()
+    {
+        FakeTimeProvider time = new();
+        int payments = 0;
+        TestPublisher waiting = new(fixture.Network, time: time) { IsStale = _ => ++payments == 1 };
+        Task<PublishOutcome> store = waiting.StoreAsync(GatewayFixture.Bytes(608, 100));
+        await Until("it has planned again", () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            return waiting.Registrations > 1;
+        });
+        Created(await store);
+    }
+
     [Theory]
     [InlineData(1, 15)]
     [InlineData(5, 10)]
@@ -164,12 +179,12 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         FakeTimeProvider time = new();
         TestPublisher overtaken = new(fixture.Network, time: time) { IsStale = TakeTimeAndRefuse };
         Task<PublishOutcome> store = overtaken.StoreAsync(GatewayFixture.Bytes(607, 100));
-        while (!store.IsCompleted)
+        while (!store.IsCompleted && overtaken.Registrations <= plans)
             await AddBlockAsync();
 
+        Assert.Equal(plans, overtaken.Registrations);
         RefusalException refusal = await Assert.ThrowsAsync<RefusalException>(() => store);
         Assert.Contains("keep overtaking this one", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(plans, overtaken.Registrations);
 
         bool TakeTimeAndRefuse(PaymentFence fence)
         {

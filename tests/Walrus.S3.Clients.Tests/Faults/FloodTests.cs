@@ -47,7 +47,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.InRange(_place.PeakMemory, 1, MaxMemory);
         Assert.DoesNotContain("500", _answers.Keys);
 
-        // During the flood, it is chance whether one of them gets its turn.
+        // During the flood, one of their requests may never get its turn.
         await Until("a stranger's costly request is served again", async () => await SendAsync(requests[2], Test) == "200");
     }
 

@@ -68,10 +68,11 @@ internal sealed class CommitteeContact(
         await voters.Ready.WaitAsync(cancellationToken);
         HeightClaims claims = await GatherClaimsAsync(cancellationToken);
 
-        // Right after the switch to the committee, members answer before they have read their records.
-        while (claims is { Target: null, HasQuorum: true })
+        // Right after the switch to the committee, members answer before they have read their records. Those that have lost theirs answer
+        // the same way for much longer, so the pauses grow.
+        for (TimeSpan pause = Spacing; claims is { Target: null, HasQuorum: true }; pause *= 2)
         {
-            await Task.Delay(Spacing, clock.Underlying, cancellationToken);
+            await Task.Delay(pause, clock.Underlying, cancellationToken);
             claims = await GatherClaimsAsync(cancellationToken);
         }
 
