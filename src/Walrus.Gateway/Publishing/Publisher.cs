@@ -32,7 +32,7 @@ internal sealed partial class Publisher(
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
     private const int MinPlans = 10;
 
-    // Another store's payment can wait ten seconds behind a missing nonce, while any number of blocks pass.
+    // Another store's payment can wait ten seconds for the fee to fall, while any number of blocks pass.
     private static readonly TimeSpan PlanningTime = TimeSpan.FromSeconds(15), BlockWait = TimeSpan.FromSeconds(1);
 
     private readonly AccountSubmitter _submitter = submitters.For(options.Account);

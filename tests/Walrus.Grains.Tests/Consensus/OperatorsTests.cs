@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
@@ -11,6 +12,7 @@ using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
@@ -195,15 +197,19 @@ public sealed class OperatorsTests
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         await StoreAsync(network.Operators[0], "decided");
         IServiceProvider services = network.Services(0);
-        StartingMembers members = new(services.GetRequiredService<IStorageNodeConnector>()) { EarlyAnswers = 9 };
+        StartingMembers members = new(services.GetRequiredService<IStorageNodeConnector>()) { EarlyAnswers = 24 };
         StorageNodeClients clients = new(members, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
         CommitteeProbe probe = ActivatorUtilities.CreateInstance<CommitteeProbe>(services, clients);
-        using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(services, probe);
+        RecordingTime time = new();
+        using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(services, probe, new NetworkClock(time));
 
         await contact.ConfirmAsync(Cancellation);
 
         Assert.True(contact.IsConfirmed);
         Assert.True(members.Answers > members.EarlyAnswers);
+
+        // The pauses double up to 200 ms. Each round also waits 700 ms for a quorum.
+        Assert.Equal([10, 20, 40, 80, 160, 200, 700], time.WaitsMs.Distinct().Order());
     }
 
     private static async Task SwitchToCommitteeAsync(WalrusNetwork network)
@@ -260,6 +266,18 @@ public sealed class OperatorsTests
             await WaitAsync(each, $"has block {height}", machine => machine.Head.Height >= height);
         Assert.NotNull(Assert.Single(network.Operators.Select(each => each.Ledger.Headers.Find(height)).Distinct()));
         await network.AssertConservedAsync();
+    }
+
+    private sealed class RecordingTime : TimeProvider
+    {
+        public ConcurrentBag<int> WaitsMs { get; } = [];
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime != Timeout.InfiniteTimeSpan)
+                WaitsMs.Add((int)dueTime.TotalMilliseconds);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 
     /// <summary>The first answers about health say that the member does not vote yet.</summary>

@@ -26,7 +26,7 @@ internal sealed class CommitteeContact(
     private static readonly TimeSpan SlowBlock = TimeSpan.FromSeconds(3), LostBlock = TimeSpan.FromSeconds(30);
 
     // A stranger who asks for missing blobs must not keep the members busy.
-    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10), LongestPause = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<ObjectId, Task<ProbeResult>> _queued = [];
@@ -69,10 +69,12 @@ internal sealed class CommitteeContact(
         HeightClaims claims = await GatherClaimsAsync(cancellationToken);
 
         // Right after the switch to the committee, members answer before they have read their records. Those that have lost theirs answer
-        // the same way for much longer, so the pauses grow.
-        for (TimeSpan pause = Spacing; claims is { Target: null, HasQuorum: true }; pause *= 2)
+        // the same way for much longer, so the pauses grow. They stay short, because callers wait only two seconds.
+        TimeSpan pause = Spacing;
+        while (claims is { Target: null, HasQuorum: true })
         {
             await Task.Delay(pause, clock.Underlying, cancellationToken);
+            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             claims = await GatherClaimsAsync(cancellationToken);
         }
 
