@@ -13,23 +13,22 @@ namespace Walrus.Cluster.Tests.Operators;
 [Suite(Suite.Strangers)]
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
-    // All rounds together stay within the allowance of the fees.
-    private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 3, Rounds = 3, LoneInRound = 12;
+    // Both releases keep getting faster for about six rounds, while their code is compiled.
+    private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 6, Rounds = 5, LoneInRound = 12;
 
     [Fact]
     public async Task Four_operators_are_no_slower_than_those_of_release_1_0()
     {
         await using OperatorNetwork current = await OperatorNetwork.CreateAsync(output), old = await OperatorNetwork.CreateAsync(output);
         Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildFirstAsync())];
+        await MeasureInTurnsAsync(loads, WarmUpRounds);
         foreach (int roundTripMs in new[] { 0, 100 })
         {
             // A link with any delay, even none, passes through two more processes.
             TimeSpan delay = TimeSpan.FromMilliseconds(roundTripMs) / 4;
             if (roundTripMs > 0)
                 await Task.WhenAll(current.Hosts.Hosts.Concat(old.Hosts.Hosts).Select(host => host.SetDelayAsync(delay)));
-            List<(Figures Now, Figures Then)> rounds = [];
-            while (rounds.Count < Rounds)
-                rounds.Add((await loads[0].MeasureAsync(), await loads[1].MeasureAsync()));
+            List<(Figures Now, Figures Then)> rounds = await MeasureInTurnsAsync(loads, Rounds);
 
             Report("the time for all transfers", static figures => 1 / figures.PerSecond);
             Report("processor time for a transfer", static figures => figures.ProcessorMs);
@@ -39,6 +38,20 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             void Report(string what, Func<Figures, double> time) => Timing.Report(
                 $"{what} at {roundTripMs} ms, against 1.0", Median(rounds.Select(round => time(round.Now) / time(round.Then))), target: 1);
         }
+    }
+
+    /// <summary>Each release goes first in every other round, so a machine that speeds up or slows down favours neither.</summary>
+    private static async Task<List<(Figures Now, Figures Then)>> MeasureInTurnsAsync(Load[] loads, int count)
+    {
+        List<(Figures, Figures)> rounds = [];
+        while (rounds.Count < count)
+        {
+            int first = rounds.Count % 2;
+            Figures earlier = await loads[first].MeasureAsync(), later = await loads[1 - first].MeasureAsync();
+            rounds.Add(first == 0 ? (earlier, later) : (later, earlier));
+        }
+
+        return rounds;
     }
 
     private static double Median(IEnumerable<double> values) => values.Order().ElementAt(values.Count() / 2);
@@ -65,11 +78,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
                 await new AccountClient(first.Ledger, payer).SubmitAsync(payments);
             }
 
-            Load load = new(network, accounts, await first.Ledger.GetInfoAsync());
-            // These rounds have the code compiled and the connections opened.
-            for (int round = 0; round < WarmUpRounds; round++)
-                await load.MeasureAsync();
-            return load;
+            return new Load(network, accounts, await first.Ledger.GetInfoAsync());
         }
 
         public async Task<Figures> MeasureAsync()
