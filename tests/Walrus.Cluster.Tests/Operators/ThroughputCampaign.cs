@@ -13,7 +13,7 @@ namespace Walrus.Cluster.Tests.Operators;
 [Suite(Suite.Strangers)]
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
-    // Both releases keep getting faster for about six rounds, while their code is compiled.
+    // Both releases get faster for three or four rounds, while their code is compiled. Six leave a margin.
     private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 6, Rounds = 5, LoneInRound = 12;
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Each release goes first in every other round, so a machine that speeds up or slows down favours neither.</summary>
+    /// <summary>Each release goes first in every other round, because the machine speeds up and slows down.</summary>
     private static async Task<List<(Figures Now, Figures Then)>> MeasureInTurnsAsync(Load[] loads, int count)
     {
         List<(Figures, Figures)> rounds = [];
