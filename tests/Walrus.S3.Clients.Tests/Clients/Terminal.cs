@@ -41,6 +41,9 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
         new Random(size).NextBytes(bytes);
         Directory.CreateDirectory(Path.GetDirectoryName(PathOf(name))!);
         File.WriteAllBytes(PathOf(name), bytes);
+
+        // Listings have whole seconds, so a file that is uploaded in the second of its creation would look newer than its object.
+        File.SetLastWriteTimeUtc(PathOf(name), File.GetLastWriteTimeUtc(PathOf(name)).AddMinutes(-1));
     }
 
     /// <summary>Runs a script after <c>profile.sh</c>. The first command that fails ends the test.</summary>
