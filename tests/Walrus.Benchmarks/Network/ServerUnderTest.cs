@@ -58,6 +58,9 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     public int ProcessId => _process.Id;
 
+    /// <summary>What it has printed, restarts included.</summary>
+    public string Log => string.Join('\n', _said);
+
     /// <summary>The time until it said <c>ready</c>.</summary>
     public TimeSpan StartTime { get; private set; }
 
@@ -167,7 +170,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         }
         catch
         {
-            Console.Error.WriteLine(string.Join('\n', _said));
+            Console.Error.WriteLine(Log);
             throw;
         }
 

@@ -44,7 +44,7 @@ internal static class S3Benchmark
             try
             {
                 await using S3UnderTest s3 = await S3UnderTest.StartAsync(options.Server, folder.FullName, options.Port, options);
-                await Rows[row](s3);
+                await RunAsync(row, s3);
             }
             finally
             {
@@ -59,6 +59,19 @@ internal static class S3Benchmark
         Console.WriteLine($"| {subject} | {measured} | {beside} | {goal} | {(goal.Length == 0 ? "" : isMet ? "met" : "missed")} |");
 
     public static double MedianMs(IReadOnlyCollection<TimeSpan> times) => times.Order().ElementAt(times.Count / 2).TotalMilliseconds;
+
+    private static async Task RunAsync(string row, S3UnderTest s3)
+    {
+        try
+        {
+            await Rows[row](s3);
+        }
+        catch
+        {
+            await Console.Error.WriteLineAsync(s3.Server.Log);
+            throw;
+        }
+    }
 
     private static async Task MeasureSmallAsync(S3UnderTest s3)
     {
