@@ -37,6 +37,9 @@ public sealed class PooledBytes : IMemoryOwner<byte>
         return new PooledBytes(array, length);
     }
 
+    /// <summary>A stream over the bytes, valid until this is disposed.</summary>
+    internal Stream AsStream() => new MemoryStream(_array ?? throw new ObjectDisposedException(nameof(PooledBytes)), 0, _length);
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -71,7 +71,7 @@ public sealed class BlobRead : IAsyncDisposable
     public ServedTally Served => _fetcher.Served;
 
     /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
-    internal IBlobSource? Rebuilt => _rebuilt?.Bytes;
+    internal NativeBlobTarget? Rebuilt => _rebuilt?.Bytes;
 
     /// <summary>Whether a rebuild is shared with the reads of other ranges.</summary>
     private bool IsShared => Length < Metadata.UnencodedLength && Metadata.UnencodedLength >= SharedRebuilds.MinBlobBytes;

@@ -2,7 +2,8 @@ namespace Walrus.Core.Buffers;
 
 /// <summary>Keeps the most recently used values, up to a total weight. Safe for concurrent use.</summary>
 /// <param name="capacity">The maximum total weight: a count when every value weighs 1, otherwise usually bytes.</param>
-internal sealed class LruCache<TKey, TValue>(long capacity)
+/// <param name="removed">Is called with each value that leaves the cache, under the cache's lock.</param>
+internal sealed class LruCache<TKey, TValue>(long capacity, Action<TValue>? removed = null)
     where TKey : notnull
     where TValue : class
 {
@@ -59,6 +60,7 @@ internal sealed class LruCache<TKey, TValue>(long capacity)
         _byKey.Remove(node.Value.Key);
         _byUse.Remove(node);
         _weight -= node.Value.Weight;
+        removed?.Invoke(node.Value.Value);
     }
 
     private readonly record struct Entry(TKey Key, TValue Value, long Weight);

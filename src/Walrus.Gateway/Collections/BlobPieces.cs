@@ -1,7 +1,6 @@
-using System.Buffers;
+using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
-using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -15,43 +14,28 @@ namespace Walrus.Gateway.Collections;
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator)
 {
-    private const int CacheBytes = 64 << 20;
+    private const int CacheBytes = 64 << 20, MaxLoadBytes = 2 << 20;
     private const int MinPieceBytes = 32 << 10, MaxPieceBytes = 1 << 20;
 
-    private readonly LruCache<(BlobId, long), byte[]> _pieces = new(CacheBytes);
-    private readonly KeyedTurns<(BlobId, long)> _loads = new(64);
+    private readonly PieceCache _pieces = new(CacheBytes);
+    private readonly KeyedTurns<PieceKey> _loads = new(64);
 
+    /// <summary>The bytes of a range, which the caller disposes.</summary>
     /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
     /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
-    {
-        List<ReadOnlyMemory<byte>> parts = await ReadPartsAsync(blob, range, cancellationToken);
-        if (parts is [var only])
-            return only;
-        ArrayBufferWriter<byte> joined = new((int)range.Length);
-        parts.ForEach(part => joined.Write(part.Span));
-        return joined.WrittenMemory;
-    }
-
-    /// <summary>The same without a copy: the range as it lies in the pieces.</summary>
-    /// <inheritdoc cref="ReadAsync"/>
-    public async ValueTask<List<ReadOnlyMemory<byte>>> ReadPartsAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
+    public async ValueTask<PooledBytes> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await FindAsync(blob, range, cancellationToken);
         await aggregator.WaitForChallengeAsync(blob, cancellationToken);
-        (long index, long skipped) = Math.DivRem(range.Offset, PieceBytesOf(metadata));
-        List<ReadOnlyMemory<byte>> parts = new(capacity: 1);
-        for (long left = range.Length; left > 0 || parts.Count == 0; left -= parts[^1].Length, index++, skipped = 0)
-        {
-            byte[] piece = await GetAsync(metadata, index, cancellationToken);
-            parts.Add(piece.AsMemory((int)skipped, (int)Math.Min(piece.Length - skipped, left)));
-        }
-
-        return parts;
+        using PooledBytes bytes = PooledBytes.Rent((int)range.Length);
+        for (int done = 0; done < range.Length;)
+            done += await CopyNextAsync(metadata, range.Offset + done, bytes.Memory[done..], cancellationToken);
+        return bytes.Shorten((int)range.Length);
     }
 
     /// <summary>The metadata of a blob that has this range.</summary>
-    /// <inheritdoc cref="ReadAsync"/>
+    /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
+    /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
     public async ValueTask<VerifiedBlobMetadata> FindAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, cancellationToken);
@@ -64,43 +48,57 @@ internal sealed class BlobPieces(Aggregator aggregator)
         return Math.Min((MinPieceBytes + sliver - 1) / sliver * sliver, MaxPieceBytes);
     }
 
-    private static ByteRange RangeOf(VerifiedBlobMetadata metadata, long index)
+    /// <summary>Fills the start of the destination, and returns the number of bytes.</summary>
+    private async ValueTask<int> CopyNextAsync(
+        VerifiedBlobMetadata metadata, long offset, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        int skipped = (int)(offset % PieceBytesOf(metadata));
+        PieceKey key = new(metadata.BlobId, offset - skipped);
+        return _pieces.TryCopy(key, skipped, destination.Span) ?? await _loads.RunAsync(key, LoadOnceAsync, cancellationToken);
+
+        async Task<int> LoadOnceAsync()
+        {
+            if (_pieces.TryCopy(key, skipped, destination.Span) is { } copied)
+                return copied;
+            ByteRange missing = MissingFrom(metadata, key, wantedEnd: offset + destination.Length);
+            using PooledBytes loaded = await LoadAsync(metadata, missing, cancellationToken);
+            int count = Math.Min(loaded.Memory.Length - skipped, destination.Length);
+            loaded.Memory.Slice(skipped, count).CopyTo(destination);
+            return count;
+        }
+    }
+
+    /// <summary>A missing piece and the missing ones after it. With their node down, neighbours cost little more to recover.</summary>
+    private ByteRange MissingFrom(VerifiedBlobMetadata metadata, PieceKey first, long wantedEnd)
     {
         int size = PieceBytesOf(metadata);
-        return new ByteRange(index * size, Math.Min(size, metadata.UnencodedLength - index * size));
+        long end = first.Offset + size;
+        while (end < wantedEnd && end + size <= first.Offset + MaxLoadBytes && !_pieces.Contains(first with { Offset = end }))
+            end += size;
+        return new ByteRange(first.Offset, Math.Min(end, metadata.UnencodedLength) - first.Offset);
     }
 
-    private async ValueTask<byte[]> GetAsync(VerifiedBlobMetadata metadata, long index, CancellationToken cancellationToken)
+    /// <summary>Reads whole pieces from the nodes, and caches them.</summary>
+    private async Task<PooledBytes> LoadAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
     {
-        (BlobId, long) key = (metadata.BlobId, index);
-        return _pieces.Find(key) ?? await _loads.RunAsync(key, LoadOnceAsync, cancellationToken);
-
-        async Task<byte[]> LoadOnceAsync() => _pieces.Find(key) ?? await LoadAsync(metadata, index, cancellationToken);
-    }
-
-    private async Task<byte[]> LoadAsync(VerifiedBlobMetadata metadata, long index, CancellationToken cancellationToken)
-    {
-        ByteRange range = RangeOf(metadata, index);
-        byte[] piece = new byte[range.Length];
         await using BlobRead read = await aggregator.OpenAsync(metadata, range, ConsistencyCheck.Default, cancellationToken);
-        using MemoryStream destination = new(piece);
+        using PooledBytes bytes = PooledBytes.Rent((int)range.Length);
+        await using Stream destination = bytes.AsStream();
         await read.CopyToAsync(destination, cancellationToken);
+
+        // With many nodes down, the blob's other pieces would each cost another decoding.
         if (read.Rebuilt is { Length: <= CacheBytes / 2 } whole)
-            KeepAll(metadata, whole);
-        return _pieces.GetOrAdd((metadata.BlobId, index), piece, piece.Length);
+            Keep(metadata, offset: 0, whole.Slice(0, (int)whole.Length).Span);
+        else
+            Keep(metadata, range.Offset, bytes.Memory.Span);
+        return bytes.Shorten((int)range.Length);
     }
 
-    /// <summary>With nodes down, the blob's other pieces would each cost another decoding.</summary>
-    private void KeepAll(VerifiedBlobMetadata metadata, IBlobSource whole)
+    private void Keep(VerifiedBlobMetadata metadata, long offset, ReadOnlySpan<byte> bytes)
     {
-        for (long index = 0; RangeOf(metadata, index) is { Length: > 0 } range; index++)
-        {
-            if (_pieces.Find((metadata.BlobId, index)) is not null)
-                continue;
-            byte[] piece = new byte[range.Length];
-            whole.Read(range.Offset, piece);
-            _pieces.GetOrAdd((metadata.BlobId, index), piece, piece.Length);
-        }
+        int size = PieceBytesOf(metadata);
+        for (int start = 0; start < bytes.Length; start += size)
+            _pieces.Add(new PieceKey(metadata.BlobId, offset + start), bytes.Slice(start, Math.Min(size, bytes.Length - start)));
     }
 }
 

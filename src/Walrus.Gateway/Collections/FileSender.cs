@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
@@ -92,10 +93,9 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
             // Nodes are paid for what they serve, so a paid read goes to them.
             if (range.Length <= MaxCachedBytes && paid == PaidRead.Free)
             {
-                List<ReadOnlyMemory<byte>> parts = await pieces.ReadPartsAsync(blob, range, aborted);
+                using PooledBytes bytes = await pieces.ReadAsync(blob, range, aborted);
                 Begin(index);
-                foreach (ReadOnlyMemory<byte> bytes in parts)
-                    await http.Response.BodyWriter.WriteAsync(bytes, aborted);
+                await http.Response.BodyWriter.WriteAsync(bytes.Memory, aborted);
                 aborted.ThrowIfCancellationRequested();
                 continue;
             }

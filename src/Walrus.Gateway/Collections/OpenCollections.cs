@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Reading;
@@ -68,10 +69,10 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));
         // The first bytes tell most other blobs apart, so those are not read whole.
         if (length is 0 or > ManifestRoot.MaxBytes
-            || !(await pieces.ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
+            || !(await ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
             throw new InvalidManifestException("the blob is not a collection");
 
-        var root = ManifestRoot.Parse((await pieces.ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);
+        var root = ManifestRoot.Parse((await ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);
         return _roots.GetOrAdd(id, new Manifest(id, root, FetchAsync, _pages), EntryBytes + RootGrowth * length);
     }
 
@@ -90,6 +91,12 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         return fetched;
     }
 
-    private async Task<ReadOnlyMemory<byte>> ReadAsync(Chunk chunk, CancellationToken cancellationToken) =>
-        await pieces.ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
+    private Task<ReadOnlyMemory<byte>> ReadAsync(Chunk chunk, CancellationToken cancellationToken) =>
+        ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
+
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
+    {
+        using PooledBytes bytes = await pieces.ReadAsync(blob, range, cancellationToken);
+        return bytes.Memory.ToArray();
+    }
 }

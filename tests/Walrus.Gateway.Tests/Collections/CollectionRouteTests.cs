@@ -31,6 +31,24 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
+    public async Task Ranges_are_right_whichever_of_their_pieces_are_cached()
+    {
+        byte[] file = GatewayFixture.Bytes(2, 1_700_000);
+        BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", file)])).Id;
+        Random random = new(1);
+
+        // Short ranges leave cached pieces, which the longer ones must join with what they load.
+        for (int length = 1; length < 1 << 20; length *= 3)
+        {
+            foreach (int first in new[] { random.Next(file.Length - length), file.Length - length })
+            {
+                Answer part = await GetAsync($"/v1/collections/{id}/a", $"Range: bytes={first}-{first + length - 1}");
+                Assert.Equal(file[first..(first + length)], part.Body);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_file_of_scattered_bytes_is_refused_before_it_is_read()
     {
         WalrusClient walrus = fixture.Network.Walrus;
