@@ -1,4 +1,3 @@
-using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -50,9 +49,7 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
             StorageNodeClient node = nodes.For(member.Url, member.NetworkKey);
             return (member.Shards.Length, await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
         }
-        // A question that is no longer needed may end as a broken connection, too.
-        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException
-            || (ConnectionFailure.IsBroken(failed) && cancellationToken.IsCancellationRequested))
+        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException)
         {
             return (member.Shards.Length, null);
         }

@@ -195,8 +195,10 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         {
             return await read();
         }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception)
         {
+            cancellationToken.ThrowIfCancellationRequested();
+
             // The reader repeats the read over HTTP, which logs the failure and answers with its cause.
             return null;
         }

@@ -66,6 +66,11 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
         {
             await Release.Task.WaitAsync(cancellation);
         }
+        catch (OperationCanceledException)
+        {
+            // The worst ending: the connection fails just as its caller gives up, and HttpClient passes that failure on.
+            throw new IOException("connection reset");
+        }
         finally
         {
             Interlocked.Decrement(ref _hanging);
