@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
@@ -14,28 +15,42 @@ namespace Walrus.Gateway.Collections;
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator)
 {
-    private const int CacheBytes = 64 << 20, MaxLoadBytes = 2 << 20;
+    private const int CacheBytes = 64 << 20, MaxLoadBytes = 2 << 20, SliceBytes = 128 << 10;
     private const int MinPieceBytes = 32 << 10, MaxPieceBytes = 1 << 20;
 
     private readonly PieceCache _pieces = new(CacheBytes);
     private readonly KeyedTurns<PieceKey> _loads = new(64);
 
-    /// <summary>The bytes of a range, which the caller disposes.</summary>
     /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
     /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
-    public async ValueTask<PooledBytes> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
+    public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await FindAsync(blob, range, cancellationToken);
         await aggregator.WaitForChallengeAsync(blob, cancellationToken);
-        using PooledBytes bytes = PooledBytes.Rent((int)range.Length);
-        for (int done = 0; done < range.Length;)
-            done += await CopyNextAsync(metadata, range.Offset + done, bytes.Memory[done..], cancellationToken);
-        return bytes.Shorten((int)range.Length);
+        byte[] bytes = new byte[range.Length];
+        await FillAsync(metadata, range, bytes, cancellationToken);
+        return bytes;
+    }
+
+    /// <summary>The same in slices, so that a slow client holds little memory. Each is valid until the next is taken.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadSlicesAsync(
+        BlobId blob, ByteRange range, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = await FindAsync(blob, range, cancellationToken);
+        await aggregator.WaitForChallengeAsync(blob, cancellationToken);
+        using PooledBytes buffer = PooledBytes.Rent((int)Math.Min(range.Length, SliceBytes));
+        for (long done = 0; done < range.Length; done += SliceBytes)
+        {
+            ByteRange rest = new(range.Offset + done, range.Length - done);
+            Memory<byte> slice = buffer.Memory[..(int)Math.Min(rest.Length, SliceBytes)];
+            await FillAsync(metadata, rest, slice, cancellationToken);
+            yield return slice;
+        }
     }
 
     /// <summary>The metadata of a blob that has this range.</summary>
-    /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
-    /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
+    /// <inheritdoc cref="ReadAsync"/>
     public async ValueTask<VerifiedBlobMetadata> FindAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, cancellationToken);
@@ -48,9 +63,17 @@ internal sealed class BlobPieces(Aggregator aggregator)
         return Math.Min((MinPieceBytes + sliver - 1) / sliver * sliver, MaxPieceBytes);
     }
 
-    /// <summary>Fills the start of the destination, and returns the number of bytes.</summary>
+    /// <summary>Fills the destination with the start of a range. A load takes the rest of the range along.</summary>
+    private async ValueTask FillAsync(
+        VerifiedBlobMetadata metadata, ByteRange wanted, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        for (int done = 0; done < destination.Length;)
+            done += await CopyNextAsync(metadata, wanted.Offset + done, wanted.End, destination[done..], cancellationToken);
+    }
+
+    /// <summary>Copies from one piece or one load, and returns the number of bytes.</summary>
     private async ValueTask<int> CopyNextAsync(
-        VerifiedBlobMetadata metadata, long offset, Memory<byte> destination, CancellationToken cancellationToken)
+        VerifiedBlobMetadata metadata, long offset, long wantedEnd, Memory<byte> destination, CancellationToken cancellationToken)
     {
         int skipped = (int)(offset % PieceBytesOf(metadata));
         PieceKey key = new(metadata.BlobId, offset - skipped);
@@ -60,15 +83,16 @@ internal sealed class BlobPieces(Aggregator aggregator)
         {
             if (_pieces.TryCopy(key, skipped, destination.Span) is { } copied)
                 return copied;
-            ByteRange missing = MissingFrom(metadata, key, wantedEnd: offset + destination.Length);
-            using PooledBytes loaded = await LoadAsync(metadata, missing, cancellationToken);
+            ByteRange missing = MissingFrom(metadata, key, wantedEnd);
+            using PooledBytes loaded = PooledBytes.Rent((int)missing.Length);
+            await LoadAsync(metadata, missing, loaded, cancellationToken);
             int count = Math.Min(loaded.Memory.Length - skipped, destination.Length);
             loaded.Memory.Slice(skipped, count).CopyTo(destination);
             return count;
         }
     }
 
-    /// <summary>A missing piece and the missing ones after it. With their node down, neighbours cost little more to recover.</summary>
+    /// <summary>A missing piece and the missing ones after it. One read of them all costs less, above all with nodes down.</summary>
     private ByteRange MissingFrom(VerifiedBlobMetadata metadata, PieceKey first, long wantedEnd)
     {
         int size = PieceBytesOf(metadata);
@@ -79,10 +103,9 @@ internal sealed class BlobPieces(Aggregator aggregator)
     }
 
     /// <summary>Reads whole pieces from the nodes, and caches them.</summary>
-    private async Task<PooledBytes> LoadAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
+    private async Task LoadAsync(VerifiedBlobMetadata metadata, ByteRange range, PooledBytes bytes, CancellationToken cancellationToken)
     {
         await using BlobRead read = await aggregator.OpenAsync(metadata, range, ConsistencyCheck.Default, cancellationToken);
-        using PooledBytes bytes = PooledBytes.Rent((int)range.Length);
         await using Stream destination = bytes.AsStream();
         await read.CopyToAsync(destination, cancellationToken);
 
@@ -91,7 +114,6 @@ internal sealed class BlobPieces(Aggregator aggregator)
             Keep(metadata, offset: 0, whole.Slice(0, (int)whole.Length).Span);
         else
             Keep(metadata, range.Offset, bytes.Memory.Span);
-        return bytes.Shorten((int)range.Length);
     }
 
     private void Keep(VerifiedBlobMetadata metadata, long offset, ReadOnlySpan<byte> bytes)

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
@@ -88,28 +87,33 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
     {
         CancellationToken aborted = http.RequestAborted;
         using PaidRead paid = await payments.AdmitAsync(http.Request, length, aborted);
-        foreach ((int index, (BlobId blob, ByteRange range)) in runs.Index())
+        bool hasBegun = false;
+        foreach ((BlobId blob, ByteRange range) in runs)
         {
             // Nodes are paid for what they serve, so a paid read goes to them.
             if (range.Length <= MaxCachedBytes && paid == PaidRead.Free)
             {
-                using PooledBytes bytes = await pieces.ReadAsync(blob, range, aborted);
-                Begin(index);
-                await http.Response.BodyWriter.WriteAsync(bytes.Memory, aborted);
+                await foreach (ReadOnlyMemory<byte> slice in pieces.ReadSlicesAsync(blob, range, aborted))
+                {
+                    Begin();
+                    await http.Response.BodyWriter.WriteAsync(slice, aborted);
+                }
+
                 aborted.ThrowIfCancellationRequested();
                 continue;
             }
 
             await using BlobRead read = paid.Count(
                 await aggregator.OpenAsync(await pieces.FindAsync(blob, range, aborted), range, ConsistencyCheck.Default, aborted));
-            Begin(index);
+            Begin();
             await read.CopyToAsync(http.Response.BodyWriter, aborted);
         }
 
-        void Begin(int index)
+        void Begin()
         {
-            if (index > 0)
+            if (hasBegun)
                 return;
+            hasBegun = true;
             announce();
             pass.Dispose();
         }

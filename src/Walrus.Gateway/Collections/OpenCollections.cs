@@ -1,5 +1,4 @@
 using System.Text;
-using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Reading;
@@ -69,10 +68,10 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));
         // The first bytes tell most other blobs apart, so those are not read whole.
         if (length is 0 or > ManifestRoot.MaxBytes
-            || !(await ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
+            || !(await pieces.ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
             throw new InvalidManifestException("the blob is not a collection");
 
-        var root = ManifestRoot.Parse((await ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);
+        var root = ManifestRoot.Parse((await pieces.ReadAsync(id, new ByteRange(0, length), cancellationToken)).Span);
         return _roots.GetOrAdd(id, new Manifest(id, root, FetchAsync, _pages), EntryBytes + RootGrowth * length);
     }
 
@@ -91,12 +90,6 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         return fetched;
     }
 
-    private Task<ReadOnlyMemory<byte>> ReadAsync(Chunk chunk, CancellationToken cancellationToken) =>
-        ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
-
-    private async Task<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
-    {
-        using PooledBytes bytes = await pieces.ReadAsync(blob, range, cancellationToken);
-        return bytes.Memory.ToArray();
-    }
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(Chunk chunk, CancellationToken cancellationToken) =>
+        await pieces.ReadAsync(chunk.Blob, new ByteRange(chunk.Offset, chunk.Length), cancellationToken);
 }

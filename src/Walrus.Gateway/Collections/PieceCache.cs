@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Collections;
 internal readonly record struct PieceKey(BlobId Blob, long Offset);
 
 /// <summary>
-/// Keeps the pieces that were used last, in pooled buffers. The garbage collector would let evicted arrays pile up to ten times the
+/// Keeps the pieces that were used last, in pooled buffers. The garbage collector would let evicted arrays pile up to many times the
 /// cache's size. Readers get copies, so a buffer can be reused at once. Safe for concurrent use.
 /// </summary>
 /// <param name="capacity">The bytes of all pieces together. Their buffers are up to twice as large.</param>
@@ -18,6 +18,7 @@ internal sealed class PieceCache(int capacity)
 
     private readonly LruCache<PieceKey, Piece> _pieces = new(capacity, static piece => piece.Release());
 
+    /// <summary>Whether the piece is here. That counts as a use.</summary>
     public bool Contains(PieceKey key) => _pieces.Find(key) is not null;
 
     public void Add(PieceKey key, ReadOnlySpan<byte> bytes)

@@ -42,6 +42,23 @@ public sealed class UnavailableTests : IAsyncLifetime
         await AggregatorTests.AssertErrorAsync(stored, HttpStatusCode.GatewayTimeout, "INSUFFICIENT_CONFIRMATIONS");
     }
 
+    [Fact]
+    public async Task A_collection_keeps_all_files_of_a_pack_that_it_had_to_decode()
+    {
+        byte[][] files = [.. Enumerable.Range(0, 8).Select(static seed => GatewayFixture.Bytes(seed, 100_000))];
+        PublishedCollection collection = await _network.Walrus.Collections.PublishAsync(
+            files.Select(static (file, index) => CollectionFile.FromBytes($"{index}", file)));
+        int[] gone = [0, 1, 3, 4, 6, 8];
+        foreach (int node in gone)
+            await _network.Nodes[node].StopAsync();
+
+        // These lie in the first three slivers, and no three neighbours are left.
+        for (int index = 0; index < 6; index++)
+            Assert.Equal(files[index], await ReadAsync($"/v1/collections/{collection.Id}/{index}"));
+        await _network.Nodes[2].StopAsync();
+        Assert.Equal(files[7], await ReadAsync($"/v1/collections/{collection.Id}/7"));
+    }
+
     private async Task StopAsync(int first, int end)
     {
         for (int node = first; node < end; node++)

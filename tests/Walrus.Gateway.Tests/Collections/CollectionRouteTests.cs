@@ -30,22 +30,21 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         Assert.Equal("application/json", (await GetAsync($"/v1/collections/{id}/7"))["Content-Type"]);
     }
 
-    [Fact]
-    public async Task Ranges_are_right_whichever_of_their_pieces_are_cached()
+    // With ten shards, this file has four pieces.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_read_joins_a_cached_piece_with_those_that_it_loads(int cached)
     {
-        byte[] file = GatewayFixture.Bytes(2, 1_700_000);
+        byte[] file = GatewayFixture.Bytes(100 + cached, 1_000_000);
         BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", file)])).Id;
-        Random random = new(1);
+        int middle = 125_000 + cached * 250_000;
 
-        // Short ranges leave cached pieces, which the longer ones must join with what they load.
-        for (int length = 1; length < 1 << 20; length *= 3)
-        {
-            foreach (int first in new[] { random.Next(file.Length - length), file.Length - length })
-            {
-                Answer part = await GetAsync($"/v1/collections/{id}/a", $"Range: bytes={first}-{first + length - 1}");
-                Assert.Equal(file[first..(first + length)], part.Body);
-            }
-        }
+        Assert.Equal([file[middle]], (await GetAsync($"/v1/collections/{id}/a", $"Range: bytes={middle}-{middle}")).Body);
+        Assert.Equal(file[7..], (await GetAsync($"/v1/collections/{id}/a", "Range: bytes=7-")).Body);
+        Assert.Equal(file, (await GetAsync($"/v1/collections/{id}/a")).Body);
     }
 
     [Fact]
