@@ -39,6 +39,7 @@ internal sealed class BlobPieces(Aggregator aggregator)
     {
         VerifiedBlobMetadata metadata = await FindAsync(blob, range, cancellationToken);
         await aggregator.WaitForChallengeAsync(blob, cancellationToken);
+        await LoadMissingAsync(metadata, range, cancellationToken);
         using PooledBytes buffer = PooledBytes.Rent((int)Math.Min(range.Length, SliceBytes));
         for (long done = 0; done < range.Length; done += SliceBytes)
         {
@@ -61,6 +62,14 @@ internal sealed class BlobPieces(Aggregator aggregator)
     {
         int sliver = metadata.SliverLength(Axis.Primary);
         return Math.Min((MinPieceBytes + sliver - 1) / sliver * sliver, MaxPieceBytes);
+    }
+
+    /// <summary>Caches all pieces of a range, so that a failure comes before the answer has started.</summary>
+    private async ValueTask LoadMissingAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
+    {
+        int size = PieceBytesOf(metadata);
+        for (long offset = range.Offset / size * size; offset < range.End; offset += size)
+            await CopyNextAsync(metadata, offset, range.End, Memory<byte>.Empty, cancellationToken);
     }
 
     /// <summary>Fills the destination with the start of a range. A load takes the rest of the range along.</summary>

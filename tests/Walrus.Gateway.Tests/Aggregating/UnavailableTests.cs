@@ -59,6 +59,18 @@ public sealed class UnavailableTests : IAsyncLifetime
         Assert.Equal(files[7], await ReadAsync($"/v1/collections/{collection.Id}/7"));
     }
 
+    [Fact]
+    public async Task A_small_file_whose_start_is_cached_is_refused_before_its_first_byte()
+    {
+        PublishedCollection collection = await _network.Walrus.Collections.PublishAsync(
+            [CollectionFile.FromBytes("a", GatewayFixture.Bytes(1, 10)), CollectionFile.FromBytes("b", GatewayFixture.Bytes(2, 900_000))]);
+        Assert.Equal(10, (await ReadAsync($"/v1/collections/{collection.Id}/a")).Length);
+        await StopAsync(0, 8);
+
+        using HttpResponseMessage answer = await GetAsync($"/v1/collections/{collection.Id}/b");
+        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.ServiceUnavailable, "BLOB_UNAVAILABLE");
+    }
+
     private async Task StopAsync(int first, int end)
     {
         for (int node = first; node < end; node++)
