@@ -62,17 +62,18 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
                 throw await RefusalAsync(response, either.Token).ConfigureAwait(false);
             return await read(response, either.Token).ConfigureAwait(false);
         }
-        catch (Exception broken) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(broken))
-        {
-            // The connection failed just as the caller gave up. HttpClient does not always report that as a cancellation.
-            throw new OperationCanceledException(broken.Message, broken, cancellationToken);
-        }
         catch (Exception e) when (TransportFailure.Of(e, cancellationToken, deadline.Token) is { } kind)
         {
             string message = kind == UnreachableKind.TimedOut
                 ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s."
                 : e.Message;
             throw new NodeUnreachableException(url, kind, message, e);
+        }
+        catch (Exception broken) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(broken))
+        {
+            // The connection failed just as the caller gave up. HttpClient does not always report that as a cancellation.
+            // This clause must come second: otherwise a cancellation between the two filters would match neither.
+            throw new OperationCanceledException(broken.Message, broken, cancellationToken);
         }
         finally
         {
