@@ -92,6 +92,10 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
     private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
         RefusalException refusal => refusal,
+        MemoryBudgetException { IsTransient: false } tooLarge => new(
+            StatusCodes.Status429TooManyRequests,
+            $"this read needs {tooLarge.Wanted} bytes of memory, but the aggregator's limit is {tooLarge.Limit}; "
+            + "a read needs that much when too many storage nodes are down, or with strict_consistency_check"),
         MemoryBudgetException =>
             new(StatusCodes.Status429TooManyRequests, "the aggregator has no memory left for this read; please try again later"),
         InconsistentBlobException or InconsistentSliverException => Refusals.BlobNotFound(failure.Message),
