@@ -65,6 +65,7 @@ internal sealed class BlobPieces(Aggregator aggregator)
     }
 
     /// <summary>Caches all pieces of a range, so that a failure comes before the answer has started.</summary>
+    /// <remarks>A slow client does not pin them. Evicted pieces are loaded again, and a failure then breaks the answer off.</remarks>
     private async ValueTask LoadMissingAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
     {
         int size = PieceBytesOf(metadata);
