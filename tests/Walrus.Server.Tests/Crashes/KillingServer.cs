@@ -47,7 +47,8 @@ internal static class KillingServer
             IReadOnlyList<Command> commands = SignedTransaction.FromBytes(submission.SignedTransaction).Transaction.Commands;
             bool registers = commands.Any(static command => command is RegisterBlob),
                 certifies = commands.Any(static command => command is CertifyBlob);
-            journal.Armed |= registers;
+            if (registers || certifies)
+                journal.Watched = submission.SignedTransaction;
             if (registers)
                 point.Pass(ServerKillPoint.Received);
             if (certifies)
@@ -65,8 +66,8 @@ internal static class KillingServer
 
     private sealed class KillingJournal(ILedgerJournal inner, ServerKillPoint point) : ILedgerJournal
     {
-        /// <summary>Set from the first blob on: what founds the network is none of the points.</summary>
-        public volatile bool Armed;
+        /// <summary>A blob's latest transaction. Only its block counts, because the network appends others at any time.</summary>
+        public volatile byte[]? Watched;
 
         public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>
             inner.AcquireWriterAsync(cancellationToken);
@@ -76,10 +77,11 @@ internal static class KillingServer
         public async ValueTask<long> AppendAsync(
             long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default)
         {
-            if (Armed)
+            bool isWatched = Watched is { } transaction && records.Any(record => record.Span.IndexOf(transaction) >= 0);
+            if (isWatched)
                 point.Pass(ServerKillPoint.Ordered);
             long head = await inner.AppendAsync(expectedPosition, records, cancellationToken);
-            if (Armed)
+            if (isWatched)
                 point.Pass(ServerKillPoint.Appended);
             return head;
         }
