@@ -44,15 +44,17 @@ internal sealed class SocketGateway : IAsyncDisposable
     /// <param name="look">Sees every request for blobs to the storage nodes; what it returns is answered in the node's place.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>
     /// <param name="keeper">Answers the keeper's routes.</param>
+    /// <param name="readMemory">The memory budget of the reads that <paramref name="look"/> sees.</param>
     public static async Task<SocketGateway> StartAsync(
         WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
-        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperDesk? keeper = null)
+        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperDesk? keeper = null,
+        long readMemory = 64 << 20)
     {
         IServiceProvider services = network.Services(0);
         if (change is not null)
             services = new Instead(services, change(services.GetRequiredService<GatewayOptions>()));
         if (look is not null)
-            services = new Instead(services, ReaderThatSees(look, network));
+            services = new Instead(services, ReaderThatSees(look, network, readMemory));
         if (find is not null)
             services = new Instead(services, find);
         if (keeper is not null)
@@ -68,13 +70,13 @@ internal sealed class SocketGateway : IAsyncDisposable
         await _gateway.DisposeAsync();
     }
 
-    private static BlobReader ReaderThatSees(Func<HttpRequestMessage, HttpResponseMessage?> look, WalrusNetwork network)
+    private static BlobReader ReaderThatSees(Func<HttpRequestMessage, HttpResponseMessage?> look, WalrusNetwork network, long memory)
     {
         IServiceProvider services = network.Services(0);
         WatchedConnector way = new(services.GetRequiredService<IStorageNodeConnector>(), request => Task.FromResult(look(request)));
         StorageNodeClients nodes = new(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
         return new BlobReader(
-            nodes, new MemoryBudget(64 << 20, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
+            nodes, new MemoryBudget(memory, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
     }
 
     /// <summary>The services of a network, one of which is another.</summary>

@@ -74,15 +74,15 @@ public sealed class UnavailableTests : IAsyncLifetime
     [Fact]
     public async Task A_blob_that_is_too_large_to_decode_is_refused_with_the_cause()
     {
-        StoredBlob blob = await _network.Client.StoreAsync(GatewayFixture.Bytes(3, 40_000_000), epochs: 5);
-        await using SocketGateway gateway = await SocketGateway.StartAsync(_network, look: RefuseSlivers);
+        StoredBlob blob = await _network.Client.StoreAsync(GatewayFixture.Bytes(3, 1_000_000), epochs: 5);
+        await using SocketGateway gateway = await SocketGateway.StartAsync(_network, look: RefuseSlivers, readMemory: 1_500_000);
 
         using HttpResponseMessage answer =
             await gateway.Http.GetAsync(new Uri($"/v1/blobs/{blob.BlobId}", UriKind.Relative), TestContext.Current.CancellationToken);
 
         Assert.Equal(HttpStatusCode.TooManyRequests, answer.StatusCode);
         Assert.Matches(
-            @"needs \d+ bytes of memory, but the aggregator's limit is 67108864; .* nodes are down",
+            @"needs \d+ bytes of memory, but the aggregator's limit is 1500000; .* nodes are down",
             await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
 
         static HttpResponseMessage? RefuseSlivers(HttpRequestMessage request) =>
