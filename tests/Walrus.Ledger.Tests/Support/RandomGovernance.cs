@@ -3,6 +3,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Execution;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
@@ -37,7 +38,11 @@ internal static class RandomGovernance
     private static void OthersFirst(TestLedger ledger, Func<ObjectId, Command> command)
     {
         for (int node = 2; node < ledger.NodeAccounts.Count; node++)
-            ledger.Run(ledger.NodeAccounts[node], command(ledger.NodeId(node)));
+        {
+            // Where blocks charge fees, a free vote that would abort is left out of the block.
+            TransactionOutcome outcome = ledger.Outcome(ledger.Sign(ledger.NodeAccounts[node], command(ledger.NodeId(node))));
+            Assert.True(outcome is { Kind: OutcomeKind.Included } or { RefusalReason: "EDutyFailed" }, outcome.RefusalReason);
+        }
     }
 
     private static Command[] UpgradeVotes(TestLedger ledger, Ed25519Account account, int first, int second)

@@ -60,7 +60,7 @@ public sealed partial class TestLedger
     public TransactionEffects Run(Ed25519Account account, params IEnumerable<Command> commands)
     {
         TransactionOutcome outcome = Outcome(Sign(account, commands));
-        Assert.Equal(OutcomeKind.Included, outcome.Kind);
+        Assert.True(outcome.Kind == OutcomeKind.Included, $"The transaction was not included: {outcome.Kind} {outcome.RefusalReason}");
         return outcome.Effects!;
     }
 
