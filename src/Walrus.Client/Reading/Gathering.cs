@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Walrus.Client.StorageNodes;
 
 namespace Walrus.Client.Reading;
@@ -15,6 +16,9 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
 {
     private readonly List<T> _answers = [];
     private readonly HashSet<Task<T>> _running = [];
+
+    // Task.WhenAny would register with every running task again for each answer.
+    private readonly Channel<Task<T>> _ended = Channel.CreateUnbounded<Task<T>>(new() { AllowSynchronousContinuations = true });
     private int _standIns;
 
     /// <summary>The errors of the candidates that failed.</summary>
@@ -32,7 +36,8 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
         bool complete = false;
         try
         {
-            _running.UnionWith(StartFirst(stop.Token));
+            foreach (Task<T> request in StartFirst(stop.Token))
+                Watch(request);
             Ask(waiting, Math.Min(parallel, needed), stop.Token);
             while (_answers.Count < needed && _running.Count > 0)
                 await TakeNextAsync(waiting, stop.Token).ConfigureAwait(false);
@@ -48,12 +53,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
 
     private async Task TakeNextAsync(IEnumerator<Func<CancellationToken, Task<T>>> waiting, CancellationToken cancellationToken)
     {
-        Task<T> first;
-        try
-        {
-            first = await Task.WhenAny(_running).WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
+        if (await FindEndedAsync(cancellationToken).ConfigureAwait(false) is not { } first)
         {
             // Those under way may still answer. Twice as many stand in each time, because one silent node holds many candidates in a row.
             _standIns = Math.Min(parallel, Math.Max(needed - _answers.Count, 2 * _standIns));
@@ -77,7 +77,27 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     private void Ask(IEnumerator<Func<CancellationToken, Task<T>>> waiting, int upTo, CancellationToken cancellationToken)
     {
         while (_running.Count < upTo && waiting.MoveNext())
-            _running.Add(waiting.Current(cancellationToken));
+            Watch(waiting.Current(cancellationToken));
+    }
+
+    private void Watch(Task<T> request)
+    {
+        // Slivers that are skipped together share one failed task.
+        if (_running.Add(request))
+            _ = request.ContinueWith(_ended.Writer.TryWrite, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    /// <summary>The next request that has ended; null if none ends in time.</summary>
+    private async ValueTask<Task<T>?> FindEndedAsync(CancellationToken cancellationToken)
+    {
+        if (!_ended.Reader.TryPeek(out _))
+        {
+            Task next = _ended.Reader.WaitToReadAsync(CancellationToken.None).AsTask();
+            await next.WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return _ended.Reader.TryRead(out Task<T>? ended) ? ended : null;
     }
 
     private async Task AbandonAsync(bool keepAnswers)
