@@ -26,7 +26,7 @@ internal static class S3Services
             _ => setup.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(setup.Folder));
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
-        services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>();
+        services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>();
 
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();

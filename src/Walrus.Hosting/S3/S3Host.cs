@@ -112,7 +112,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             sockets.MaxReadBufferSize = 256 << 10;
 
             // Room for two flushes, so that one is decrypted while the other is sent. The default is 64 KiB.
-            sockets.MaxWriteBufferSize = 512 << 10;
+            sockets.MaxWriteBufferSize = 1 << 20;
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);

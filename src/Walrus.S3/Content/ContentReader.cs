@@ -11,7 +11,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
-internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, NetworkClock clock)
+internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, Relay relay, NetworkClock clock)
 {
     private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
 
@@ -24,20 +24,18 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
     /// it is locked: a lock must hold even against an intruder who has its key and runs a node.
     /// </summary>
     public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
-        new(setup, catalog, network, clock) { TrustsTags = !isLocked, Borrow = borrow };
+        new(setup, catalog, network, relay, clock) { TrustsTags = !isLocked, Borrow = borrow };
 
-    public async Task CopyToAsync(
-        IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
+    public Task CopyToAsync(IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
     {
         DateTimeOffset located = clock.GetUtcNow();
-        foreach ((Segment segment, Extent extent) in content)
-        {
-            // A long download may outlast the quilt from which an extent has moved.
-            bool isStale = clock.GetUtcNow() - located > BlobNetwork.GracePeriod / 2;
-            Extent? moved = isStale ? (await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]))).SingleOrDefault() : null;
-            Extent current = moved is null ? extent : moved with { SealedKey = extent.SealedKey };
-            await CopyToAsync(current, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
-        }
+        (Segment Segment, Extent Extent)[] pieces = [.. content];
+        return pieces is [var only]
+            ? CopySegmentAsync(only.Segment, only.Extent, located, sink, cancellationToken)
+            : relay.RunAsync(pieces.Select(piece => (piece.Segment.Length, CopyOf(piece.Segment, piece.Extent))), sink, cancellationToken);
+
+        Relay.Copy CopyOf(Segment segment, Extent extent) =>
+            (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, located, inTurn, stop);
     }
 
     /// <summary>
@@ -94,6 +92,23 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             await sink(found.Data.AsMemory(lacksBytes ? 0 : (int)range.Offset, (int)range.Length));
         else
             await network.ReadAsync(found, range, sink, cancellationToken);
+    }
+
+    /// <summary>The answer's memory belongs to the segment whose turn it is.</summary>
+    private ContentReader BorrowingAfter(Task turn) => new(setup, catalog, network, relay, clock)
+    {
+        TrustsTags = TrustsTags,
+        Borrow = length => turn.IsCompletedSuccessfully && Borrow is not null ? Borrow(length) : default,
+    };
+
+    private async Task CopySegmentAsync(
+        Segment segment, Extent extent, DateTimeOffset located, ByteSink sink, CancellationToken cancellationToken)
+    {
+        // A long download may outlast the quilt from which an extent has moved.
+        bool isStale = clock.GetUtcNow() - located > BlobNetwork.GracePeriod / 2;
+        Extent? moved = isStale ? (await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]))).SingleOrDefault() : null;
+        Extent current = moved is null ? extent : moved with { SealedKey = extent.SealedKey };
+        await CopyToAsync(current, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
     }
 
     /// <summary>Returns how many bytes were copied before the first sign of a lie.</summary>

@@ -52,6 +52,29 @@ public sealed class LyingNodeTests(Networks networks)
     }
 
     [Fact]
+    public async Task Parts_that_start_early_keep_their_order_while_a_node_lies()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        byte[][] parts = [TestBucket.Bytes(5 << 20, seed: 1), TestBucket.Bytes(5 << 20, seed: 2), TestBucket.Bytes(500_000, seed: 3)];
+        string upload = await bucket.StartUploadAsync("file");
+        List<(int, string)> stored = [];
+        foreach ((int index, byte[] part) in parts.Index())
+            stored.Add((index + 1, (await bucket.PutAsync($"file?uploadId={upload}&partNumber={index + 1}", part)).Headers["ETag"]));
+        (await bucket.CompleteAsync("file", upload, [.. stored])).Is("200");
+
+        foreach (WalrusTestNode liar in network.Nodes.Take(4))
+        {
+            await liar.InjectAsync(new NodeFault(NodeFaultKind.Lie, Rate: 1, Seed: liar.Index));
+            await bucket.AssertHoldsAsync("file", [.. parts.SelectMany(static part => part)]);
+            await liar.HealAsync();
+        }
+
+        PeerObservations seen = bucket.Service<PeerObservations>();
+        Assert.Contains(network.Nodes, node => seen.Count(node.Name, NodeObservationKind.Wrong) > 0);
+    }
+
+    [Fact]
     public async Task A_lie_in_a_later_frame_does_not_repeat_or_drop_bytes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);

@@ -19,7 +19,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
 internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader)
 {
-    private const int FlushBytes = 256 << 10;
+    private const int FlushBytes = 512 << 10;
 
     private static readonly string[] Attributes = ["ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize"];
 

@@ -1,0 +1,139 @@
+using System.Collections.Concurrent;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Tests.Content;
+
+public sealed class RelayTests
+{
+    private readonly Relay _relay = new();
+    private readonly ConcurrentQueue<int> _written = [];
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_segment_starts_near_the_end_of_the_one_before_and_writes_after_it()
+    {
+        Segment first = new(1, Length: Relay.LeadBytes + 2), second = new(2), third = new(3);
+        second.Finish.SetResult();
+        third.Finish.SetResult();
+        Task copy = RunAsync(first, second, third);
+        Assert.Equal(0, second.Starts);
+
+        first.Continue.SetResult();
+        await Until("the second segment has started", () => second.Starts == 1);
+        second.Continue.SetResult();
+        third.Continue.SetResult();
+        Assert.Equal([1, 1], _written);
+        Assert.Equal(0, third.Starts);
+
+        first.Finish.SetResult();
+        await copy;
+        Assert.Equal([1, 1, 2, 2, 3, 3], _written);
+    }
+
+    [Fact]
+    public async Task Only_a_few_downloads_start_segments_early()
+    {
+        for (int round = 0; round < 2; round++)
+        {
+            List<(Segment First, Segment Second, Task Copy)> downloads = [];
+            for (int i = 0; i <= Relay.MaxEarlyStarts; i++)
+            {
+                Segment first = new(1), second = new(2);
+                downloads.Add((first, second, RunAsync(first, second)));
+                if (i < Relay.MaxEarlyStarts)
+                    await Until("the second segment has started", () => second.Starts == 1);
+            }
+
+            foreach ((Segment first, Segment second, Task copy) in downloads.AsEnumerable().Reverse())
+            {
+                first.End();
+                second.End();
+                await copy;
+            }
+
+            Assert.Equal([true, true, false], downloads.Select(static download => download.Second.WasEarly));
+        }
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task A_segment_that_fails_before_its_turn_is_tried_once_more(int failures, bool succeeds)
+    {
+        Segment first = new(1), second = new(2) { Failures = failures };
+        second.End();
+        Task copy = RunAsync(first, second);
+        await Until("the second segment has failed", () => second.Starts == 1);
+        first.End();
+
+        Assert.Equal(succeeds, await Record.ExceptionAsync(() => copy) is not IOException);
+        Assert.Equal(succeeds ? [1, 1, 2, 2] : [1, 1], _written);
+    }
+
+    [Fact]
+    public async Task A_failure_ends_the_next_segment_before_it_writes()
+    {
+        Segment first = new(1), second = new(2) { Opens = new TaskCompletionSource().Task };
+        Task copy = RunAsync(first, second);
+        await Until("the second segment has started", () => second.Starts == 1);
+        first.Continue.SetException(new InvalidDataException());
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => copy);
+        Assert.True(second.HasEnded);
+        Assert.Equal([1], _written);
+    }
+
+    private Task RunAsync(params Segment[] segments) => _relay.RunAsync(
+        segments.Select(static segment => (segment.Length, (Relay.Copy)segment.CopyAsync)),
+        bytes =>
+        {
+            _written.Enqueue(bytes.Span[0]);
+            return ValueTask.CompletedTask;
+        },
+        Test);
+
+    /// <summary>Writes its number twice, and waits after each write.</summary>
+    private sealed record Segment(byte Number, long Length = 2)
+    {
+        public TaskCompletionSource Continue { get; } = new();
+
+        public TaskCompletionSource Finish { get; } = new();
+
+        public Task Opens { get; init; } = Task.CompletedTask;
+
+        public int Failures { get; init; }
+
+        public int Starts { get; private set; }
+
+        public bool WasEarly { get; private set; }
+
+        public bool HasEnded { get; private set; }
+
+        public void End()
+        {
+            Continue.SetResult();
+            Finish.SetResult();
+        }
+
+        public async Task CopyAsync(ByteSink sink, Task turn, CancellationToken cancellationToken)
+        {
+            WasEarly = !turn.IsCompleted;
+            if (++Starts <= Failures)
+                throw new IOException();
+            try
+            {
+                await Opens.WaitAsync(cancellationToken);
+                await sink(new[] { Number });
+                await Continue.Task;
+                await sink(new[] { Number });
+                await Finish.Task;
+            }
+            finally
+            {
+                HasEnded = true;
+            }
+        }
+    }
+}
