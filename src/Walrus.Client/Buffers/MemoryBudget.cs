@@ -55,6 +55,9 @@ public sealed class MemoryBudget
         }
     }
 
+    /// <summary>Whether most of it is free, so that a read may take more than it needs in order to be faster.</summary>
+    internal bool IsAmple => FreeBytes > TotalBytes / 2;
+
     /// <summary>Whether any request waits.</summary>
     internal bool HasWaiters
     {

@@ -17,28 +17,16 @@ internal sealed class ColumnFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, SliverFetcher fetcher, SliverRecoverer recoverer,
     MemoryBudget memory, BlobReaderOptions options, TimeProvider time)
 {
-    private int _prefetched;
-
     /// <summary>Bytes of a column.</summary>
     public int ColumnBytes => metadata.SliverLength(Axis.Secondary);
 
     /// <summary>How many bytes to fetch at a time.</summary>
-    public int WindowBytes => fetcher.WindowBytes(options.WindowBytes);
+    public int WindowBytes => fetcher.WindowBytes(options.WindowBytes, memory.IsAmple);
 
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served => fetcher.Served;
 
     private CrossingRecovery Crossings => field ??= fetcher.CreateRecovery(time);
-
-    /// <summary>Says that the columns from <paramref name="next"/> on are read in order, up to <paramref name="end"/>.</summary>
-    public void Prefetch(int next, int end)
-    {
-        if (end - next < 2)
-            return;
-        (next, end) = (Math.Max(next, _prefetched), Math.Min(end, next + fetcher.PrefetchWidth(Axis.Secondary)));
-        if (end > next)
-            fetcher.Prefetch(SliverIndices.Between(next, _prefetched = end), Axis.Secondary);
-    }
 
     /// <summary>A run of columns that starts at <paramref name="first"/>.</summary>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>

@@ -92,7 +92,6 @@ public sealed class QuiltFileRead : IDisposable
         _batchStart = column;
         SliverIndex first = new(_columns.Start.Value + column);
         int last = (int)((_start + Length - 1) / _fetcher.ColumnBytes);
-        _fetcher.Prefetch(first.Value, end: _columns.Start.Value + last + 1);
         _batch = await _fetcher.FetchAsync(first, Math.Min(_width, last - column + 1), cancellationToken).ConfigureAwait(false);
         return _batch;
     }

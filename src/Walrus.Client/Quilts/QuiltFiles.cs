@@ -96,8 +96,6 @@ public sealed class QuiltFiles(
         reader.RequirePlace(columns);
         ColumnFetcher fetcher = FetcherFor(metadata, committee, skipsRoots);
         int window = Math.Clamp(Math.Max(fetcher.WindowBytes, 2 * QuiltPatchHead.MaxBytes) / fetcher.ColumnBytes, 1, columns.Count);
-        if (!isPart)
-            fetcher.Prefetch(columns.Start.Value, end: columns.Start.Value + columns.Count);
         for (int width = isPart ? 1 : window; ; width = window)
         {
             ColumnBatch first = await fetcher.FetchAsync(columns.Start, width, cancellationToken).ConfigureAwait(false);

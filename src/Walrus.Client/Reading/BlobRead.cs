@@ -36,7 +36,7 @@ public sealed class BlobRead : IAsyncDisposable
     private SliverWindow? _window;
     private SharedRebuilds.Share? _share;
     private RebuiltBlob? _rebuilt;
-    private int _rowsAhead;
+    private bool _readsAhead;
     private long _position;
 
     internal BlobRead(
@@ -85,7 +85,7 @@ public sealed class BlobRead : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(destination);
         if (_rebuilt is null && _position < Range.End)
         {
-            await (_rowsAhead > 0 ? CopyAheadAsync(destination, cancellation) : CopySliversAsync(destination, cancellation))
+            await (_readsAhead ? CopyAheadAsync(destination, cancellation) : CopySliversAsync(destination, cancellation))
                 .ConfigureAwait(false);
             if (_position < Range.End)
                 await RebuildAsync(cancellation).ConfigureAwait(false);
@@ -138,16 +138,25 @@ public sealed class BlobRead : IAsyncDisposable
     private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellationToken)
     {
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
-        int maxWidth = Math.Min(_options.WindowSlivers, last.Value - first.Value + 1);
+        bool isMemoryAmple = _rebuilds.IsMemoryAmple;
+        int windowBytes = _fetcher.WindowBytes(_options.WindowBytes, isMemoryAmple);
+        int width = Math.Clamp(windowBytes / _rowBytes, 1, Math.Min(_options.WindowSlivers, last.Value - first.Value + 1));
+        bool isRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols;
+        if (isRebuildCheaper && SliverIndices.Between(first.Value, last.Value + 1).Any(row => _fetcher.Skips(row, Axis.Primary)))
+        {
+            // The disks then read systematic and parity slivers at the same time.
+            await RebuildAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
 
-        // Nodes of this process are read on the caller's thread. So a long read starts small, and goes on with a thread of its own.
-        _rowsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal ? _options.WindowBytes / 2 / _rowBytes : 0;
-        int width = Math.Clamp((_rowsAhead > 0 ? PieceBytes : _fetcher.WindowBytes(_options.WindowBytes)) / _rowBytes, 1, maxWidth);
-        int rows = Math.Max(width, _rowsAhead) + _rowsAhead + 1;
+        // Nodes of this process copy cached slivers on the caller's thread, so a long read gets its own thread and a second window.
+        _readsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal && _rowBytes <= windowBytes && isMemoryAmple;
+        int rows = (_readsAhead ? 2 * width : width) + 1;
         _lease = await TakeMemoryAsync((long)_rowBytes * rows, cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding)
         {
-            IsRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols,
+            IsRebuildCheaper = isRebuildCheaper,
+            MayOverfill = _readsAhead,
         };
         if (!await _window.FillAsync(cancellationToken).ConfigureAwait(false))
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
@@ -174,7 +183,7 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The same while another thread fetches and recovers the next slivers.</summary>
     private async Task CopyAheadAsync(Stream destination, CancellationToken cancellationToken)
     {
-        await foreach (FetchedSliver next in _window!.TakeAheadAsync(_rowsAhead, cancellationToken).ConfigureAwait(false))
+        await foreach (FetchedSliver next in _window!.TakeAheadAsync(cancellationToken).ConfigureAwait(false))
         {
             using (next)
                 await WriteAsync(destination, NextBytesOf(next), cancellationToken).ConfigureAwait(false);

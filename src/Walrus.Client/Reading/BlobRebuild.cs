@@ -55,7 +55,6 @@ internal sealed class BlobRebuild(
         SliverIndex[] absent = [.. SliverIndices.Between(0, Parameters.Shards)
             .Where(index => !present.Contains(index.Value))
             .OrderBy(index => fetcher.IsSuspect(index, axis))];
-        fetcher.Prefetch(absent.Take(needed), axis);
         SliverIndex[][] bundles = [.. fetcher.Group(absent.Take(needed).Where(index => !fetcher.IsSuspect(index, axis)), axis)
             .Where(static group => group.Length > 1)
             .Take(inBundles ? options.GatheringRequests : 0)];

@@ -23,8 +23,8 @@ internal sealed class CrossingRecovery(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
     SliverFetcher fetcher, TimeProvider time)
 {
-    /// <summary>The bytes that are recovered at a time. More would leave the processor's cache, and save few requests.</summary>
-    public const int BatchBytes = 4 << 20;
+    // The bytes that are recovered at a time. Each batch costs a disk read for every crossing, however few slivers it has.
+    private const int BatchBytes = 8 << 20;
 
     // Bytes a second at which a whole blob is rebuilt, roughly.
     private const double RebuildRate = 100e6;

@@ -49,6 +49,10 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         return time.GetElapsedTime(at) >= options.Retrial && _unreachableAt.TryUpdate(node.Url, time.GetTimestamp(), at);
     }
 
+    /// <summary>Whether a node could not be reached a moment ago, and is not due for another try.</summary>
+    public bool IsDown(CommitteeMember node) =>
+        IsSuspect(node) && _unreachableAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Retrial;
+
     /// <summary>A request begins; when the watch is disposed late, the node was slow.</summary>
     public Watch Begin(CommitteeMember node, int bytes) => new(this, node, bytes);
 

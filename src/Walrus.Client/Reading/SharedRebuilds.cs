@@ -34,6 +34,9 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     private readonly Dictionary<(BlobId Blob, bool IsVerified), Share> _shares = [];
     private readonly List<Share> _idle = [];
 
+    /// <inheritdoc cref="MemoryBudget.IsAmple"/>
+    public bool IsMemoryAmple => memory.IsAmple;
+
     /// <summary>Joins a finished rebuild. A running one may fail or take long, and this read may not need it.</summary>
     public Share? TryJoinFinished(BlobId blob, bool skipsRoots)
     {

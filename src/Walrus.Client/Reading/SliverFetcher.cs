@@ -24,10 +24,11 @@ internal sealed class SliverFetcher(
     // A fraction of a reader's window, so that one bundle is verified while the next is on its way.
     private const int BundleBytes = 1 << 20;
 
-    // With nothing to wait for and nothing to hash, slivers are best used while they are in the processor's cache.
-    private const int CachedWindowBytes = 1 << 20;
+    // Within a process, a request costs little more than its read from the disk. This is just under the longest read of a store.
+    private const int LocalBundleBytes = 2030 << 10;
 
-    private const int PrefetchBytes = 8 << 20;
+    // The smallest windows at which reads within a process are still efficient. Recovery gains more from a wide one.
+    private const int NarrowWindowBytes = 1 << 20, NarrowRecoveryBytes = 4 << 20;
 
     private const string Unasked = "It has entries that were not asked for.";
 
@@ -42,7 +43,7 @@ internal sealed class SliverFetcher(
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served { get; } = new();
 
-    public bool IsLocal => clients.AreLocal(committee);
+    public bool IsLocal { get; } = clients.AreLocal(committee);
 
     private RedStuffParameters Parameters => metadata.Parameters;
 
@@ -52,22 +53,23 @@ internal sealed class SliverFetcher(
     public bool IsSuspect(SliverIndex index, Axis axis) =>
         _failed.ContainsKey((index, axis)) || reputation.IsSuspect(HolderOf(index, axis));
 
+    /// <summary>Whether <see cref="FetchGroup"/> would skip this sliver, because its node is down.</summary>
+    public bool Skips(SliverIndex index, Axis axis) => committee.Fallback is null && reputation.IsDown(HolderOf(index, axis));
+
     /// <summary>Time after which the answer for this sliver is slow.</summary>
     public TimeSpan SlowAfter(SliverIndex index, Axis axis) => SlowAfter(axis) / (IsSuspect(index, axis) ? SuspectTimeoutDivisor : 1);
 
     /// <summary>Time after which an answer with a sliver of this axis is slow.</summary>
     public TimeSpan SlowAfter(Axis axis) => reputation.SlowAfter(metadata.SliverLength(axis));
 
-    /// <summary>How many bytes to fetch ahead, up to a limit.</summary>
-    public int WindowBytes(int limit) => SkipsRoots && IsLocal
-        ? Math.Min(limit, committee.Members.All(IsInProcess) ? CachedWindowBytes : CrossingRecovery.BatchBytes)
+    /// <summary>How many bytes to fetch ahead, up to a limit. With nothing to hash and no network to wait for, a few will do.</summary>
+    public int WindowBytes(int limit, bool isMemoryAmple) => SkipsRoots && IsLocal && !isMemoryAmple
+        ? Math.Min(limit, committee.Members.All(IsInProcess) ? NarrowWindowBytes : NarrowRecoveryBytes)
         : limit;
 
-    /// <summary>How many slivers of this axis the disks should be ahead of the reader.</summary>
-    public int PrefetchWidth(Axis axis) => Math.Max(1, PrefetchBytes / metadata.SliverLength(axis));
-
     /// <summary>The number of slivers of this axis that one request carries at most.</summary>
-    public int SliversPerRequest(Axis axis) => Math.Clamp(BundleBytes / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
+    public int SliversPerRequest(Axis axis) =>
+        Math.Clamp((IsLocal ? LocalBundleBytes : BundleBytes) / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
     /// <summary>Sorts slivers into groups that one request to one node can fetch.</summary>
     public IEnumerable<SliverIndex[]> Group(IEnumerable<SliverIndex> indices, Axis axis) => indices
@@ -96,13 +98,6 @@ internal sealed class SliverFetcher(
     /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) =>
         FetchAsync(index, axis, bundle: null, 0, cancellationToken);
-
-    /// <summary>Tells the nodes of this process which slivers come next, so that their disks work while earlier ones are sent.</summary>
-    public void Prefetch(IEnumerable<SliverIndex> indices, Axis axis)
-    {
-        foreach (IGrouping<CommitteeMember, SliverIndex> share in indices.GroupBy(index => HolderOf(index, axis)))
-            clients.For(share.Key).FindInProcess()?.Prefetch(Blob, axis, share.Select(index => Parameters.PairOf(index, axis)));
-    }
 
     /// <summary>The recovery of this read's missing slivers.</summary>
     public CrossingRecovery CreateRecovery(TimeProvider time) => new(metadata, committee, clients, work, reputation, this, time);

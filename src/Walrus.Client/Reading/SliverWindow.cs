@@ -10,9 +10,10 @@ internal sealed class SliverWindow : IAsyncDisposable
     private readonly SliverFetcher _fetcher;
     private readonly TimeProvider _time;
     private readonly SliverIndex _last;
+    private readonly int _width;
     private readonly Queue<Fetch> _ahead = new();
     private Fetch? _held;
-    private int _width, _next, _prefetched;
+    private int _next;
 
     /// <summary>A window over the slivers from <paramref name="first"/> to <paramref name="last"/>; fetching starts at once.</summary>
     /// <param name="fetcher">Where they come from.</param>
@@ -27,7 +28,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         _time = time;
         _last = last;
         _width = width;
-        _next = _prefetched = first.Value;
+        _next = first.Value;
         FetchAhead();
         if (holdLast)
             _held = _next > last.Value ? _ahead.Last() : Start([last]).Single();
@@ -43,6 +44,9 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     /// <summary>When most rows of a short blob are here, a few parity slivers cost less than symbols of two thirds of all.</summary>
     public bool IsRebuildCheaper { get; init; }
+
+    /// <summary>Whether a recovery may add slivers beyond the window's width.</summary>
+    public bool MayOverfill { get; init; }
 
     /// <summary>Waits for everything under way.</summary>
     /// <returns>Whether everything has come or has been recovered.</returns>
@@ -81,14 +85,11 @@ internal sealed class SliverWindow : IAsyncDisposable
         return await head.Sliver.ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// The slivers up to the first that cannot be had. Another thread takes <paramref name="count"/> in advance, and fetches as many.
-    /// </summary>
-    public async IAsyncEnumerable<FetchedSliver> TakeAheadAsync(int count, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>The slivers up to the first that cannot be had. Another thread takes as many in advance as the window has.</summary>
+    public async IAsyncEnumerable<FetchedSliver> TakeAheadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _width = Math.Max(_width, count);
-        Channel<FetchedSliver> ready = Channel.CreateBounded<FetchedSliver>(count);
+        Channel<FetchedSliver> ready = Channel.CreateBounded<FetchedSliver>(_width);
         Task taking = Task.Run(() => TakeIntoAsync(ready.Writer, stop.Token), CancellationToken.None);
         try
         {
@@ -170,6 +171,8 @@ internal sealed class SliverWindow : IAsyncDisposable
         if (IsRebuildCheaper)
             return false;
         int end = first.Value + Recovery.BatchWidth(Axis.Primary);
+        if (MayOverfill && first.Value < _next)
+            AddKnownLosses(end);
         Fetch[] lost = Array.FindAll(UnderWay(), fetch => !fetch.HasCome && fetch.Index >= first && fetch.Index.Value < end);
         SliverIndex[] rows = Array.ConvertAll(lost, static fetch => fetch.Index);
         if (await Recovery.TryRecoverAsync(rows, Axis.Primary, cancellationToken).ConfigureAwait(false) is not { } recovered)
@@ -179,13 +182,20 @@ internal sealed class SliverWindow : IAsyncDisposable
         return true;
     }
 
+    /// <summary>Adds the next slivers beyond the window while their node is down, so that one batch recovers them all.</summary>
+    private void AddKnownLosses(int end)
+    {
+        Task<FetchedSliver> skipped = Task.FromCanceled<FetchedSliver>(new CancellationToken(canceled: true));
+        for (end = Math.Min(end, _last.Value); _next < end && _fetcher.Skips(new SliverIndex(_next), Axis.Primary); _next++)
+            _ahead.Enqueue(new Fetch(new SliverIndex(_next), skipped, new CancellationTokenSource()));
+    }
+
     private void FetchAhead()
     {
         int remaining = _last.Value + 1 - _next, count = Math.Min(_width - _ahead.Count, remaining);
         // Waits for room for a whole bundle; otherwise every sliver that is taken would cause a request of its own.
-        if (count == 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
+        if (count <= 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
             return;
-        Prefetch(_next + count);
         Fetch? held = count == remaining ? _held : null;
         int toFetch = held is null ? count : count - 1;
         foreach (Fetch fetch in Start(SliverIndices.Between(_next, _next + toFetch)))
@@ -193,13 +203,6 @@ internal sealed class SliverWindow : IAsyncDisposable
         if (held is not null)
             _ahead.Enqueue(held);
         _next += count;
-    }
-
-    private void Prefetch(int fetched)
-    {
-        int end = Math.Min(_last.Value + 1, fetched + _fetcher.PrefetchWidth(Axis.Primary));
-        _fetcher.Prefetch(SliverIndices.Between(_prefetched, end), Axis.Primary);
-        _prefetched = end;
     }
 
     private Fetch[] Start(IEnumerable<SliverIndex> indices) =>

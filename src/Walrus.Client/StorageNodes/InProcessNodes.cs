@@ -24,9 +24,6 @@ internal interface IInProcessNode
     /// <summary>The answer to a <see cref="SymbolBundle"/>, which the caller disposes.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken);
 
-    /// <summary>Says that these slivers will be borrowed soon, so that the disk can begin.</summary>
-    void Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs);
-
     /// <summary>Stores a bundle with the metadata and the node's whole share, and confirms it. It copies the pieces at once.</summary>
     Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
 }

@@ -18,7 +18,9 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     /// <summary>A block is freed when it has been idle for between one and two times this.</summary>
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(15);
 
-    private const int HugePage = 2 << 20;
+    /// <summary>On Linux, blocks of at least this size start at a multiple of it, and ask for huge pages.</summary>
+    public const int HugePage = 2 << 20;
+
     private const int AdviseUnneeded = 4, AdviseHugePages = 14;
 
     private static readonly NativePool Shared = new(

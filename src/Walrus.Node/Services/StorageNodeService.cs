@@ -151,14 +151,6 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendAsync(SymbolBundle request, CancellationToken cancellationToken) =>
         TryLendAsync(() => ((IBundleNode)this).GetSymbolsAsync(request, cancellationToken), cancellationToken);
 
-    void IInProcessNode.Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs)
-    {
-        // Filling the page cache is a fifth of a download, so another processor does it. If the store fails, the read reports that.
-        SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
-        if (_node.Store is IPartialReads store)
-            Task.Run(() => store.Prefetch(keys)).Ignore();
-    }
-
     ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
         TryLendAsync<IMemoryOwner<byte>>(async () => await GetMetadataAsync(blob, cancellationToken), cancellationToken);
 

@@ -144,9 +144,6 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _reader.ReadPartsAsync(keys, offset, targets, cancellationToken);
 
     /// <inheritdoc/>
-    public void Prefetch(IReadOnlyList<SliverKey> keys) => _reader.Prefetch(keys);
-
-    /// <inheritdoc/>
     public bool ContainsMetadata(BlobId blob) => Index.Find(EntryKey.Metadata(blob)) is not null;
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Index;
 using Walrus.Storage.Slivers.Log;
 
@@ -11,8 +12,8 @@ internal sealed class StoreReader(StoreWriter writer)
     // Skipping fewer bytes than this is cheaper than another read.
     private const int MinSeekBytes = 16 << 10;
 
-    // Neighbours share a read and a buffer up to this size; longer slivers gain nothing from that.
-    private const int MaxRunBytes = 64 << 10;
+    // Neighbours share a read and a buffer up to this size. Rounded to pages of 4 KiB, that fits in one huge page.
+    private const int MaxRunBytes = (2 << 20) - (8 << 10);
 
     // Linux cuts longer advice off at the size of the disk's largest request.
     private const int MaxPrefetchBytes = 1 << 20;
@@ -68,16 +69,23 @@ internal sealed class StoreReader(StoreWriter writer)
     {
         List<WantedSliver> wanted = Locate(keys);
         List<LogRange> ranges = wanted.ConvertAll(static sliver => sliver.Location.Range);
+        List<Task> reads = [];
         for (int first = 0, next; first < wanted.Count; first = next)
         {
             LogRange run = RunFrom(ranges, first, MaxRunBytes, out next);
-            Memory<byte> buffer = slivers.Allocate(run.Length);
-            if (!await TryFillAsync(run.Segment, run.Start.Offset, buffer, cancellationToken))
-                continue;
-            for (int i = first; i < next; i++)
+            reads.Add(ReadRunAsync(run, wanted[first..next]));
+        }
+
+        await Task.WhenAll(reads);
+
+        async Task ReadRunAsync(LogRange run, List<WantedSliver> neighbours)
+        {
+            if (await TryReadAsync(run.Segment, file => file.ReadRunAsync(run.Start.Offset, run.Length, cancellationToken)) is not { } read)
+                return;
+            slivers.Own(read);
+            foreach ((int index, LogLocation location) in neighbours)
             {
-                (int index, LogLocation location) = wanted[i];
-                Memory<byte> bytes = buffer.Slice((int)(location.Record.Offset - run.Start.Offset), location.Range.Length);
+                Memory<byte> bytes = read.Memory.Slice((int)(location.Record.Offset - run.Start.Offset), location.Range.Length);
                 if (LogRecords.IsIntact(bytes.Span, EntryKey.Sliver(keys[index]), location, writer.Log.Seed))
                     slivers.Set(index, bytes[location.HeaderLength..]);
             }
@@ -107,11 +115,13 @@ internal sealed class StoreReader(StoreWriter writer)
         List<WantedSliver> wanted = Locate(keys);
         wanted.RemoveAll(sliver => offset + targets[sliver.Position].Length > sliver.Location.Length);
 
-        // The disk then works on all parts at once.
-        Prefetch([.. wanted.Select(sliver => PartOf(sliver.Location, offset, targets[sliver.Position].Length))]);
         bool[] isRead = new bool[keys.Count];
-        foreach ((int index, LogLocation location) in wanted)
-            isRead[index] = await TryFillAsync(location.Segment, location.Offset + offset, targets[index], cancellationToken);
+        foreach (IGrouping<uint, WantedSliver> segment in wanted.GroupBy(static sliver => sliver.Location.Segment))
+        {
+            (long, Memory<byte>)[] parts = [.. segment.Select(sliver => ((long)sliver.Location.Offset + offset, targets[sliver.Position]))];
+            foreach ((WantedSliver sliver, bool isFilled) in segment.Zip(await FillAllAsync(segment.Key, parts, cancellationToken)))
+                isRead[sliver.Position] = isFilled;
+        }
 
         // Bytes leave the disk only after the index has forgotten them.
         foreach (WantedSliver moved in wanted.Except(Locate(keys)))
@@ -119,11 +129,22 @@ internal sealed class StoreReader(StoreWriter writer)
         return isRead;
     }
 
-    /// <inheritdoc cref="IPartialReads.Prefetch"/>
-    public void Prefetch(IReadOnlyList<SliverKey> keys) => Prefetch(Locate(keys).ConvertAll(static sliver => sliver.Location.Range));
+    /// <summary>Returns whether each part was read. The disk works on all of them at once.</summary>
+    private async ValueTask<bool[]> FillAllAsync(
+        uint segment, (long Offset, Memory<byte> Target)[] parts, CancellationToken cancellationToken)
+    {
+        bool[] isFilled = new bool[parts.Length];
+        if (await TryReadAsync(segment, file => file.TryReadScatteredAsync(parts)))
+        {
+            Array.Fill(isFilled, true);
+            return isFilled;
+        }
 
-    private static LogRange PartOf(LogLocation sliver, int offset, int length) =>
-        new(new LogPoint(sliver.Segment, (uint)(sliver.Offset + offset)), length);
+        Prefetch([.. parts.Select(part => new LogRange(new LogPoint(segment, (uint)part.Offset), part.Target.Length))]);
+        for (int i = 0; i < parts.Length; i++)
+            isFilled[i] = await TryFillAsync(segment, parts[i].Offset, parts[i].Target, cancellationToken);
+        return isFilled;
+    }
 
     private void Prefetch(List<LogRange> ranges)
     {
@@ -185,16 +206,20 @@ internal sealed class StoreReader(StoreWriter writer)
         return next.Segment == run.Segment && gap < MinSeekBytes && length <= maxBytes ? run with { Length = (int)length } : null;
     }
 
-    private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
+        await TryReadAsync(segment, file => file.ReadAsync(offset, buffer, cancellationToken)) == buffer.Length;
+
+    /// <summary>The result of a read from a segment; the default value if it fails.</summary>
+    private async ValueTask<T?> TryReadAsync<T>(uint segment, Func<IStorageFile, ValueTask<T>> read)
     {
         try
         {
-            return writer.Log.Find(segment) is { } found && await found.File.ReadAsync(offset, buffer, cancellationToken) == buffer.Length;
+            return writer.Log.Find(segment) is { } found ? await read(found.File) : default;
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
             // Reading each sliver whole and alone tells damage from a segment that was removed.
-            return false;
+            return default;
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Walrus.Storage.Devices;
 
 /// <summary>An open file of an <see cref="IStorageDevice"/>, read and written by position. Safe for concurrent use.</summary>
@@ -15,6 +17,28 @@ public interface IStorageFile : IDisposable
     /// <summary>Reads up to the length of <paramref name="buffer"/>; less than asked only at the end of the file.</summary>
     /// <returns>How many bytes were read.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
+
+    /// <summary>Reads bytes that are seldom read again, into memory of the file's choice. They may bypass the system's cache.</summary>
+    /// <returns>The bytes, which the caller disposes; null if the file ends before them.</returns>
+    async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        RunBuffer run = RunBuffer.Rent(length);
+        bool isWhole = false;
+        try
+        {
+            isWhole = await ReadAsync(offset, run.Memory, cancellationToken) == length;
+            return isWhole ? run : null;
+        }
+        finally
+        {
+            if (!isWhole)
+                run.Dispose();
+        }
+    }
+
+    /// <summary>Reads many pieces at once and bypasses the system's cache, if that is cheaper than reading them one by one.</summary>
+    /// <returns>False if the caller has to read them. The targets may have been overwritten even then.</returns>
+    ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) => ValueTask.FromResult(false);
 
     /// <summary>Says that a range will be read soon: the system may begin to read it now. Only advice.</summary>
     void Prefetch(long offset, long length) { }

@@ -11,6 +11,8 @@ public sealed class LocalDevice : IStorageDevice
     // errno EAGAIN on Linux and macOS; sharing and lock violation on Windows.
     private static readonly int[] LockedErrors = [11, 35, 32, 33];
 
+    private readonly DiskReader _reader = new();
+
     /// <summary>The folder is created when it does not exist.</summary>
     /// <exception cref="IOException">It cannot be created.</exception>
     public LocalDevice(string folder)
@@ -31,13 +33,10 @@ public sealed class LocalDevice : IStorageDevice
     }
 
     /// <inheritdoc/>
-    public IStorageFile Create(string name) =>
-        new LocalFile(
-            name, File.OpenHandle(PathOf(name), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+    public IStorageFile Create(string name) => Open(name, FileMode.CreateNew, FileAccess.ReadWrite);
 
     /// <inheritdoc/>
-    public IStorageFile Open(string name, FileAccess access) =>
-        new LocalFile(name, File.OpenHandle(PathOf(name), FileMode.Open, access, FileShare.ReadWrite | FileShare.Delete));
+    public IStorageFile Open(string name, FileAccess access) => Open(name, FileMode.Open, access);
 
     /// <inheritdoc/>
     public void Delete(string name) => PortableFile.Delete(PathOf(name));
@@ -64,6 +63,9 @@ public sealed class LocalDevice : IStorageDevice
             throw;
         }
     }
+
+    private LocalFile Open(string name, FileMode mode, FileAccess access) =>
+        new(name, File.OpenHandle(PathOf(name), mode, access, FileShare.ReadWrite | FileShare.Delete), _reader);
 
     private SafeFileHandle OpenExclusively(string path)
     {

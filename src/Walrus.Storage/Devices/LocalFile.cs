@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
@@ -5,7 +6,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Storage.Devices;
 
 /// <summary>A file of the local file system, read and written by position without a lock or a seek.</summary>
-internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFile
+internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader reader) : IStorageFile
 {
     // Below this a read from the page cache is cheaper than a hop to another thread.
     private const int ReadInPlaceBytes = 256 << 10;
@@ -34,6 +35,12 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
         }
         return total;
     }
+
+    public ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken) =>
+        reader.ReadRunAsync(handle, offset, length);
+
+    public ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) =>
+        reader.TryReadScatteredAsync(handle, pieces);
 
     public void Prefetch(long offset, long length) => SystemCalls.AdviseNeeded(handle, offset, length);
 

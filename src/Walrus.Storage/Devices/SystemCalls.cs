@@ -79,6 +79,22 @@ internal static partial class SystemCalls
             _ = Advise(handle, offset, length, WillNeed);
     }
 
+    /// <summary>Whether all of a range is in the page cache; null where the system does not say.</summary>
+    public static bool? IsCached(SafeFileHandle handle, long offset, int length)
+    {
+        const int NoAccess = 0, Shared = 1;
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+            return null;
+        int page = Environment.SystemPageSize, head = (int)(offset % page), count = (head + length + page - 1) / page;
+        nint mapping = Map(0, head + length, NoAccess, Shared, handle, offset - head);
+        if (mapping == -1)
+            return null;
+        Span<byte> pages = count <= 1024 ? stackalloc byte[count] : new byte[count];
+        bool isKnown = FindCachedPages(mapping, head + length, pages) == 0;
+        _ = Unmap(mapping, head + length);
+        return isKnown ? !pages.Contains((byte)0) : null;
+    }
+
     /// <summary>Asks the system to start writing a range back, without waiting. It may refuse, and nothing depends on it.</summary>
     public static void BeginWriteBack(SafeFileHandle handle, long offset, long length)
     {
@@ -111,6 +127,22 @@ internal static partial class SystemCalls
     /// <summary>One write to a handle from <see cref="TryOpenDirect"/>. Returns the bytes written: none after an error.</summary>
     public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) =>
         (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
+
+    /// <summary>One read from such a handle. Returns the bytes read: none after an error.</summary>
+    public static int TryRead(SafeFileHandle handle, Span<byte> bytes, long offset) =>
+        (int)Math.Max(ReadAt(handle, bytes, bytes.Length, offset), 0);
+
+    [LibraryImport("libc", EntryPoint = "pread")]
+    private static partial nint ReadAt(SafeFileHandle handle, Span<byte> bytes, nint length, long offset);
+
+    [LibraryImport("libc", EntryPoint = "mmap")]
+    private static partial nint Map(nint address, nint length, int protection, int flags, SafeFileHandle handle, long offset);
+
+    [LibraryImport("libc", EntryPoint = "mincore")]
+    private static partial int FindCachedPages(nint mapping, nint length, Span<byte> pages);
+
+    [LibraryImport("libc", EntryPoint = "munmap")]
+    private static partial int Unmap(nint mapping, nint length);
 
     [LibraryImport("libc", EntryPoint = "pwrite")]
     private static partial nint WriteAt(SafeFileHandle handle, ReadOnlySpan<byte> bytes, nint length, long offset);

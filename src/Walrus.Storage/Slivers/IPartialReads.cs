@@ -13,7 +13,4 @@ public interface IPartialReads
     /// <returns>For each sliver, whether its part was read.</returns>
     ValueTask<bool[]> ReadPartsAsync(
         IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken);
-
-    /// <summary>Says that these slivers will be read soon. It is only advice, and does not wait.</summary>
-    void Prefetch(IReadOnlyList<SliverKey> keys);
 }

@@ -57,9 +57,6 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
         ValueTask.FromResult(keys.Zip(targets, (key, target) => TryReadPart(key, offset, target.Span)).ToArray());
 
     /// <inheritdoc/>
-    public void Prefetch(IReadOnlyList<SliverKey> keys) { }
-
-    /// <inheritdoc/>
     public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         ValueTask.FromResult(Remove(() =>
         {

@@ -1,14 +1,10 @@
 using System.Buffers;
-using Walrus.Core.Buffers;
 
 namespace Walrus.Storage.Slivers;
 
 /// <summary>Slivers that were read together, verified, in the order of their keys. Their bytes are valid until this is disposed.</summary>
 public sealed class StoredSlivers : IDisposable
 {
-    // The shared pool keeps too few longer arrays for several downloads, and the rest would wait for a full collection.
-    private const int MaxManagedBytes = 64 << 10;
-
     private readonly Lock _gate = new();
     private readonly ReadOnlyMemory<byte>?[] _slivers;
     private readonly List<IDisposable> _buffers = [];
@@ -37,21 +33,8 @@ public sealed class StoredSlivers : IDisposable
         _buffers.Clear();
     }
 
-    /// <summary>Room for some of the slivers, valid until this is disposed.</summary>
-    internal Memory<byte> Allocate(int length)
-    {
-        if (length <= MaxManagedBytes)
-        {
-            var payload = new PooledPayload(length);
-            Own(payload);
-            return payload.Memory;
-        }
-        NativeMemoryBlock block = NativePool.Rent(length);
-        Own(block);
-        return block.Slice(0, length);
-    }
-
-    private void Own(IDisposable buffer)
+    /// <summary>Takes over a buffer in which some of the slivers lie.</summary>
+    internal void Own(IDisposable buffer)
     {
         lock (_gate)
             _buffers.Add(buffer);

@@ -11,10 +11,12 @@ public sealed class PassedOverNodesTests : ReadingNetwork
 
     private TimeSpan Retrial => Options.Retrial;
 
-    [Fact]
-    public async Task Is_tried_again_now_and_then_by_one_request()
+    [Theory]
+    [InlineData(28_000)]
+    [InlineData(1000)] // so short that it is decoded whole
+    public async Task Is_tried_again_now_and_then_by_one_request(int length)
     {
-        await ReadWithOneDownAsync();
+        await ReadWithOneDownAsync(length);
         for (int tries = 1; tries < 4; tries++)
         {
             // Slivers of another shard of the same node would count as well.
@@ -54,9 +56,9 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     }
 
     /// <summary>One try of the node that holds a row of the blob: it refuses.</summary>
-    private async Task ReadWithOneDownAsync()
+    private async Task ReadWithOneDownAsync(int length = 28_000)
     {
-        _blob = Stored(28_000); // four rows
+        _blob = Stored(length); // four rows
         _down = HolderOf(_blob, row: 1);
         Network.Break(NodeFault.Refuse, _down);
         Assert.Equal(_blob.Bytes, await ReadAsync(_blob));

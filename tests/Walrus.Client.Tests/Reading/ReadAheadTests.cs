@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Collections.Concurrent;
+using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Tests.Network;
@@ -12,6 +14,8 @@ namespace Walrus.Client.Tests.Reading;
 /// <summary>A long read from nodes of the same process, which fetches on a thread of its own.</summary>
 public sealed class ReadAheadTests : ReadingNetwork
 {
+    private readonly List<NodeThatLendsNothing> _nodes = [];
+
     private protected override BlobReaderOptions Options { get; } = new() { WindowBytes = 2 << 20 };
 
     protected override int Shards => 100;
@@ -31,6 +35,43 @@ public sealed class ReadAheadTests : ReadingNetwork
             Assert.True(blob.Bytes.AsSpan().SequenceEqual(bytes.ToArray()));
             Assert.Equal(isRebuilt, read.Rebuilt is not null);
         }
+    }
+
+    [Fact]
+    public async Task Neighbouring_slivers_of_nodes_that_are_down_are_recovered_in_one_batch()
+    {
+        (EncodedBlob blob, BlobRead first) = await StartAsync();
+        await first.DisposeAsync();
+
+        // The first window ends with row 6.
+        Network.Break(NodeFault.Refuse, Enumerable.Range(6, 3).Select(row => HolderOf(blob, row)));
+        await ReadAsync(blob);
+        _nodes.ForEach(static node => node.Batches.Clear());
+
+        byte[] bytes = await ReadAsync(blob);
+        Assert.True(blob.Bytes.AsSpan().SequenceEqual(bytes));
+        Assert.Equal(["16 17 18", "26 27 28", "6 7 8"], _nodes.SelectMany(static node => node.Batches).Distinct().Order());
+    }
+
+    [Theory]
+    [InlineData(0, false, 15)]
+    [InlineData(0, true, 15)]
+    [InlineData(32, false, 8)]
+    [InlineData(32, true, 4)]
+    public async Task A_read_holds_fewer_rows_when_half_of_the_memory_is_taken(int takenMiB, bool skipsRoots, int rows)
+    {
+        (EncodedBlob blob, BlobRead first) = await StartAsync();
+        await first.DisposeAsync();
+        using MemoryLease others = Memory.TryTake(takenMiB << 20)!;
+        long before = Memory.FreeBytes;
+
+        await using BlobRead read =
+            await Reader.OpenAsync(blob.Metadata, Network.Committee, range: null, ConsistencyCheck.Default, skipsRoots, Test);
+
+        Assert.Equal((long)rows * blob.Metadata.SliverLength(Axis.Primary), before - Memory.FreeBytes);
+        using MemoryStream bytes = new();
+        await read.CopyToAsync(bytes, Test);
+        Assert.True(blob.Bytes.AsSpan().SequenceEqual(bytes.ToArray()));
     }
 
     [Fact]
@@ -61,7 +102,8 @@ public sealed class ReadAheadTests : ReadingNetwork
 
     private async Task<(EncodedBlob, BlobRead)> StartAsync()
     {
-        Network.InProcess = [.. Network.Nodes.Select(static _ => new NodeThatLendsNothing())];
+        _nodes.AddRange(Network.Nodes.Select(static _ => new NodeThatLendsNothing()));
+        Network.InProcess = [.. _nodes];
         EncodedBlob blob = Stored(10_000_000);
         return (blob, await Reader.OpenAsync(blob.Metadata, Network.Committee, range: null, ConsistencyCheck.Default, Test));
     }
@@ -69,14 +111,19 @@ public sealed class ReadAheadTests : ReadingNetwork
     /// <summary>Reads count as local, but still take the ways that have fault switches.</summary>
     private sealed class NodeThatLendsNothing : IInProcessNode
     {
+        /// <summary>The missing rows of each request for symbols.</summary>
+        public ConcurrentQueue<string> Batches { get; } = [];
+
         public ValueTask<LentSlivers?> TryLendAsync(
             BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken) => default;
 
-        public ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken) => default;
+        public ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken)
+        {
+            Batches.Enqueue(string.Join(' ', request.Symbols));
+            return default;
+        }
 
         public ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) => default;
-
-        public void Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs) { }
 
         public Task<SignedMessage?> TryStoreAsync(
             VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence) => throw new NotSupportedException();

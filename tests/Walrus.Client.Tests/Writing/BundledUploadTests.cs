@@ -198,7 +198,5 @@ public sealed class BundledUploadTests : IAsyncLifetime
         public ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken) => default;
 
         public ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) => default;
-
-        public void Prefetch(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs) { }
     }
 }

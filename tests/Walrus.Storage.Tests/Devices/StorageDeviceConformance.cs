@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Storage.Devices;
 using Walrus.Support.Stores;
 
@@ -91,6 +92,24 @@ public abstract class StorageDeviceConformance
         using IStorageFile file = Device.Create("file");
         await file.WriteAsync(0, [expected]);
         Assert.Equal(expected, await ReadAsync(file, 0, expected.Length));
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(4095, 70_000)]
+    [InlineData(8192, 2 << 20)]
+    [InlineData(77, 2_999_923)]
+    public async Task A_run_is_read_whole_or_not_at_all(int offset, int length)
+    {
+        byte[] expected = Bytes.Random(4, offset + length);
+        using IStorageFile file = Device.Create("file");
+        await file.WriteAsync(0, [expected]);
+        await file.SyncAsync();
+        file.Uncache(0, expected.Length);
+        Assert.Null(await file.ReadRunAsync(offset, length + 1, Cancel));
+        file.Uncache(0, expected.Length);
+        using IMemoryOwner<byte>? run = await file.ReadRunAsync(offset, length, Cancel);
+        Assert.Equal(expected.AsSpan(offset), run!.Memory.Span);
     }
 
     [Fact]

@@ -97,7 +97,6 @@ public abstract class SliverStoreConformance : IAsyncLifetime
             return;
         SliverKey[] keys = [Bytes.Key(2), Bytes.Key(4), Bytes.Key(3), Bytes.Key(1)];
         byte[][] parts = Array.ConvertAll(keys, static _ => new byte[100]);
-        store.Prefetch(keys);
         bool[] isRead = await store.ReadPartsAsync(keys, offset: 500, [.. parts.Select(static part => part.AsMemory())], Cancel);
         Assert.Equal([true, false, false, true], isRead);
         Assert.Equal([second[500..], first[500..600]], [parts[0], parts[3]]);

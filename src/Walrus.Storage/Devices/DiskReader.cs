@@ -1,0 +1,127 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Win32.SafeHandles;
+
+namespace Walrus.Storage.Devices;
+
+/// <summary>
+/// Reads slivers from the files of one disk. Cached bytes are copied at once. Others wait for the disk on a thread of their own, and
+/// usually bypass the page cache: filling it takes ten times the processor time, and most large files are read once.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore needs no disposal unless its wait handle is used.")]
+internal sealed class DiskReader
+{
+    /// <summary>Reads of up to this many bytes always go through the cache.</summary>
+    public const int MaxShortRead = 64 << 10;
+
+    /// <summary>One in so many long reads goes through the cache too, so popular bytes end up there without any bookkeeping.</summary>
+    public const int LongReadsPerCaching = 32;
+
+    // The reads that the disk gets at a time. Each occupies a thread.
+    private const int MaxUnderWay = 8;
+
+    private static readonly int Page = Environment.SystemPageSize;
+
+    private readonly SemaphoreSlim _turns = new(MaxUnderWay);
+    private uint _longReads;
+
+    /// <inheritdoc cref="IStorageFile.ReadRunAsync"/>
+    public async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(SafeFileHandle file, long offset, int length)
+    {
+        bool? isCached = SystemCalls.IsCached(file, offset, length);
+        if (isCached ?? length <= MaxShortRead)
+            return ReadThroughCache(file, offset, length);
+
+        // If a direct read fails, the ordinary one either succeeds or reports the cause.
+        bool isDirect = isCached == false && BypassesCache(length);
+        return await RunOnDiskThreadAsync(
+            () => (isDirect ? TryReadDirect(file, offset, length) : null) ?? ReadThroughCache(file, offset, length));
+    }
+
+    /// <inheritdoc cref="IStorageFile.TryReadScatteredAsync"/>
+    public async ValueTask<bool> TryReadScatteredAsync(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
+    {
+        // A direct read takes whole pages, which tiny pieces would waste.
+        int length = pieces.Sum(static piece => piece.Target.Length);
+        if (length <= MaxShortRead || length < (long)pieces.Count * Page)
+            return false;
+
+        // The pieces of one read enter the cache together, so checking the first is enough.
+        return SystemCalls.IsCached(file, pieces[0].Offset, pieces[0].Target.Length) == false
+            && BypassesCache(length)
+            && await RunOnDiskThreadAsync(() => TryReadDirect(file, pieces));
+    }
+
+    private bool BypassesCache(int length) => length > MaxShortRead && Interlocked.Increment(ref _longReads) % LongReadsPerCaching != 0;
+
+    /// <summary>A read cannot be cancelled. If readers gave up on a busy disk, their recovery would only load it further.</summary>
+    private async ValueTask<T?> RunOnDiskThreadAsync<T>(Func<T> read)
+    {
+        await _turns.WaitAsync();
+        try
+        {
+            T? result = default;
+            await DiskThreads.Shared.RunAsync(() => result = read());
+            return result;
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    private static RunBuffer? ReadThroughCache(SafeFileHandle file, long offset, int length)
+    {
+        RunBuffer run = RunBuffer.Rent(length);
+        int done = 0;
+        try
+        {
+            while (done < length && RandomAccess.Read(file, run.Memory.Span[done..], offset + done) is > 0 and int read)
+                done += read;
+            return done == length ? run : null;
+        }
+        finally
+        {
+            if (done < length)
+                run.Dispose();
+        }
+    }
+
+    private static RunBuffer? TryReadDirect(SafeFileHandle file, long offset, int length)
+    {
+        using SafeFileHandle? direct = SystemCalls.TryOpenDirect(file);
+        if (direct is null)
+            return null;
+        (long start, int bytes) = PagesAround(offset, length);
+        RunBuffer pages = HugePages.Shared.Rent(bytes);
+        if (start + SystemCalls.TryRead(direct, pages.Memory.Span, start) >= offset + length)
+            return new RunBuffer(pages, pages.Memory.Slice((int)(offset - start), length));
+        pages.Dispose();
+        return null;
+    }
+
+    private static bool TryReadDirect(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
+    {
+        using SafeFileHandle? direct = SystemCalls.TryOpenDirect(file);
+        (long Offset, int Length)[] ranges = [.. pieces.Select(static piece => PagesAround(piece.Offset, piece.Target.Length))];
+        using RunBuffer pages = HugePages.Shared.Rent(ranges.Sum(static range => range.Length));
+        if (direct is null || BatchRead.TryRun(direct, ranges, pages.Memory.Span) is not { } read)
+            return false;
+        for (int i = 0, position = 0; i < ranges.Length; position += ranges[i++].Length)
+        {
+            (long offset, Memory<byte> target) = pieces[i];
+            int head = (int)(offset - ranges[i].Offset);
+            if (read[i] < head + target.Length)
+                return false;
+            pages.Memory.Slice(position + head, target.Length).CopyTo(target);
+        }
+
+        return true;
+    }
+
+    private static (long Offset, int Length) PagesAround(long offset, int length)
+    {
+        int head = (int)(offset % Page);
+        return (offset - head, (head + length + Page - 1) / Page * Page);
+    }
+}

@@ -1,0 +1,103 @@
+using System.Buffers;
+using Microsoft.Win32.SafeHandles;
+using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
+
+namespace Walrus.Storage.Tests.Devices;
+
+/// <summary>These need Linux and a real disk. The folder for temporary files may be in memory, so they use the program's own.</summary>
+[Trait("Needs", "Unix")]
+public sealed class DiskReaderTests : IDisposable
+{
+    private const int Long = 300_000;
+
+    private readonly byte[] _bytes = Bytes.Random(1, 5_000_003);
+    private readonly SafeFileHandle _file = File.OpenHandle(
+        Path.Combine(AppContext.BaseDirectory, Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite,
+        FileOptions.DeleteOnClose);
+
+    private readonly DiskReader _reader = new();
+
+    public DiskReaderTests()
+    {
+        RandomAccess.Write(_file, _bytes, 0);
+        RandomAccess.FlushToDisk(_file);
+        SystemCalls.AdviseUnneeded(_file, 0, 0);
+    }
+
+    [Theory]
+    [InlineData(0, Long)]
+    [InlineData(4095, Long)]
+    [InlineData(1, 2 << 20)]
+    [InlineData(1_000_000, 4_000_003)]
+    public async Task A_long_run_bypasses_the_cache(int offset, int length)
+    {
+        await AssertReadsAsync(offset, length);
+        Assert.False(SystemCalls.IsCached(_file, offset, 1));
+        Assert.False(SystemCalls.IsCached(_file, offset + length - 1, 1));
+    }
+
+    [Theory]
+    [InlineData(DiskReader.MaxShortRead, 1)]
+    [InlineData(Long, DiskReader.LongReadsPerCaching)]
+    public async Task A_short_or_popular_run_is_cached_and_then_read_without_waiting(int length, int reads)
+    {
+        for (int read = 0; read < reads; read++)
+        {
+            Assert.False(SystemCalls.IsCached(_file, 1000, length));
+            await AssertReadsAsync(1000, length);
+        }
+
+        Assert.True(SystemCalls.IsCached(_file, 1000, length));
+        Assert.True(AssertReadsAsync(1000, length).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task A_direct_read_sees_what_was_just_written()
+    {
+        _bytes[5000] ^= 1;
+        RandomAccess.Write(_file, _bytes.AsSpan(5000, 1), 5000);
+        await AssertReadsAsync(0, 4_000_000);
+    }
+
+    [Fact]
+    public Task Many_reads_at_once_keep_their_own_bytes() =>
+        Task.WhenAll(Enumerable.Range(0, 200).Select(read => AssertReadsAsync(read * 20_011, 70_000 + read * 3001)));
+
+    [Theory]
+    [InlineData(2, 70_000)]
+    [InlineData(70, 66_000)]
+    public async Task Scattered_pieces_bypass_the_cache(int count, int length)
+    {
+        (long Offset, Memory<byte> Target)[] pieces = Pieces(count, length);
+        Assert.True(await _reader.TryReadScatteredAsync(_file, pieces));
+        Assert.All(pieces, piece => Assert.Equal(_bytes.AsSpan((int)piece.Offset, length), piece.Target.Span));
+        Assert.False(SystemCalls.IsCached(_file, pieces[0].Offset, 1));
+    }
+
+    [Fact]
+    public async Task Tiny_popular_or_cached_pieces_are_left_to_the_caller()
+    {
+        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(70, 1000)));
+        for (int read = 1; read <= DiskReader.LongReadsPerCaching; read++)
+            Assert.Equal(read < DiskReader.LongReadsPerCaching, await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
+        RandomAccess.Read(_file, new byte[_bytes.Length], 0);
+        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
+    }
+
+    [Fact]
+    public async Task A_piece_beyond_the_end_fails_the_batch() =>
+        Assert.False(await _reader.TryReadScatteredAsync(_file, [(0, new byte[Long]), (_bytes.Length - Long + 1, new byte[Long])]));
+
+    public void Dispose() => _file.Dispose();
+
+    /// <summary>The last piece ends with the file.</summary>
+    private (long Offset, Memory<byte> Target)[] Pieces(int count, int length) =>
+        [.. Enumerable.Range(1, count).Select(index => (_bytes.Length - length - (count - index) * 70_001L, new byte[length].AsMemory()))];
+
+    private async Task AssertReadsAsync(int offset, int length)
+    {
+        using IMemoryOwner<byte>? run = await _reader.ReadRunAsync(_file, offset, length);
+        Assert.Equal(_bytes.AsSpan(offset, length), run!.Memory.Span);
+    }
+}
