@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Storage.Devices;
 
 /// <summary>
 /// Reads slivers from the files of one disk. Cached bytes are copied at once. Others wait for the disk on a thread of their own, and
-/// usually bypass the page cache: filling it takes ten times the processor time, and most large files are read once.
+/// a long first read bypasses the page cache: filling it takes ten times the processor time, and most large files are read once.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore needs no disposal unless its wait handle is used.")]
 internal sealed class DiskReader
@@ -14,8 +16,14 @@ internal sealed class DiskReader
     /// <summary>Reads of up to this many bytes always go through the cache.</summary>
     public const int MaxShortRead = 64 << 10;
 
-    /// <summary>One in so many long reads goes through the cache too, so popular bytes end up there without any bookkeeping.</summary>
-    public const int LongReadsPerCaching = 32;
+    /// <summary>
+    /// The second long read of the same bytes caches them. If the system drops them again, it is short of memory, so the next attempt
+    /// waits for this many reads.
+    /// </summary>
+    public const int ReadsBetweenAttempts = 32;
+
+    // Up to 2 GiB of the latest long reads.
+    private const int RememberedReads = 1024;
 
     // The reads that the disk gets at a time. Each occupies a thread.
     private const int MaxUnderWay = 8;
@@ -23,7 +31,7 @@ internal sealed class DiskReader
     private static readonly int Page = Environment.SystemPageSize;
 
     private readonly SemaphoreSlim _turns = new(MaxUnderWay);
-    private uint _longReads;
+    private readonly LruCache<(SafeFileHandle File, long Offset), StrongBox<uint>> _misses = new(RememberedReads);
 
     /// <inheritdoc cref="IStorageFile.ReadRunAsync"/>
     public async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(SafeFileHandle file, long offset, int length)
@@ -33,7 +41,7 @@ internal sealed class DiskReader
             return ReadThroughCache(file, offset, length);
 
         // If a direct read fails, the ordinary one either succeeds or reports the cause.
-        bool isDirect = isCached == false && BypassesCache(length);
+        bool isDirect = isCached == false && length > MaxShortRead && !IsPopular(file, offset);
         return await RunOnDiskThreadAsync(
             () => (isDirect ? TryReadDirect(file, offset, length) : null) ?? ReadThroughCache(file, offset, length));
     }
@@ -48,11 +56,13 @@ internal sealed class DiskReader
 
         // The pieces of one read enter the cache together, so checking the first is enough.
         return SystemCalls.IsCached(file, pieces[0].Offset, pieces[0].Target.Length) == false
-            && BypassesCache(length)
+            && !IsPopular(file, pieces[0].Offset)
             && await RunOnDiskThreadAsync(() => TryReadDirect(file, pieces));
     }
 
-    private bool BypassesCache(int length) => length > MaxShortRead && Interlocked.Increment(ref _longReads) % LongReadsPerCaching != 0;
+    /// <summary>Counts a long read that needs the disk, and returns whether it should fill the cache.</summary>
+    private bool IsPopular(SafeFileHandle file, long offset) =>
+        Interlocked.Increment(ref _misses.GetOrAdd((file, offset), new StrongBox<uint>()).Value) % ReadsBetweenAttempts == 2;
 
     /// <summary>A read cannot be cancelled. If readers gave up on a busy disk, their recovery would only load it further.</summary>
     private async ValueTask<T?> RunOnDiskThreadAsync<T>(Func<T> read)

@@ -18,7 +18,7 @@ public interface IStorageFile : IDisposable
     /// <returns>How many bytes were read.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
-    /// <summary>Reads bytes that are seldom read again, into memory of the file's choice. They may bypass the system's cache.</summary>
+    /// <summary>Reads consecutive bytes into memory of the file's choice. They may bypass the system's cache.</summary>
     /// <returns>The bytes, which the caller disposes; null if the file ends before them.</returns>
     async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken)
     {

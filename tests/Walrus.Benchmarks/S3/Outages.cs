@@ -13,6 +13,9 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
 
+    // A node's second read of the same bytes fills the page cache. Once that is dropped, later reads work like the first.
+    private const int UncountedRounds = 2;
+
     // There are more small objects than the server keeps metadata for.
     private static readonly ObjectSet Small = new(Megabyte, Count: 140, InFlight: 1);
     private static readonly ObjectSet Parts = new(8 * Mebibyte, Count: 24, InFlight: 8);
@@ -125,14 +128,13 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
         foreach (OutageSide side in sides)
             await WarmUpAsync(load.Reads[0].Set, side);
-        for (int round = 0; round <= Rounds; round++)
+        for (int round = 0; round < UncountedRounds + Rounds; round++)
         {
             foreach ((OutageSide side, List<Figure> results) in sides.Zip(figures))
                 results.Add(await MeasureAsync(load, side));
         }
 
-        // The first round warms up too.
-        return [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
+        return [.. figures.Select(static all => all.Skip(UncountedRounds).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
     }
 
     /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>These need Linux and a real disk. The folder for temporary files may be in memory, so they use the program's own.</summary>
+/// <summary>These need Linux and a real disk. <c>/tmp</c> may be in memory, so they use <c>/var/tmp</c>.</summary>
 [Trait("Needs", "Unix")]
 public sealed class DiskReaderTests : IDisposable
 {
@@ -13,7 +13,7 @@ public sealed class DiskReaderTests : IDisposable
 
     private readonly byte[] _bytes = Bytes.Random(1, 5_000_003);
     private readonly SafeFileHandle _file = File.OpenHandle(
-        Path.Combine(AppContext.BaseDirectory, Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite,
+        Path.Combine("/var/tmp", Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite,
         FileOptions.DeleteOnClose);
 
     private readonly DiskReader _reader = new();
@@ -39,7 +39,7 @@ public sealed class DiskReaderTests : IDisposable
 
     [Theory]
     [InlineData(DiskReader.MaxShortRead, 1)]
-    [InlineData(Long, DiskReader.LongReadsPerCaching)]
+    [InlineData(Long, 2)]
     public async Task A_short_or_popular_run_is_cached_and_then_read_without_waiting(int length, int reads)
     {
         for (int read = 0; read < reads; read++)
@@ -50,6 +50,21 @@ public sealed class DiskReaderTests : IDisposable
 
         Assert.True(SystemCalls.IsCached(_file, 1000, length));
         Assert.True(AssertReadsAsync(1000, length).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task A_run_that_the_system_drops_is_cached_again_only_now_and_then()
+    {
+        List<int> caching = [];
+        for (int read = 1; read <= 40; read++)
+        {
+            await AssertReadsAsync(0, _bytes.Length);
+            if (SystemCalls.IsCached(_file, 0, 1) == true)
+                caching.Add(read);
+            SystemCalls.AdviseUnneeded(_file, 0, 0);
+        }
+
+        Assert.Equal([2, 2 + DiskReader.ReadsBetweenAttempts], caching);
     }
 
     [Fact]
@@ -79,8 +94,8 @@ public sealed class DiskReaderTests : IDisposable
     public async Task Tiny_popular_or_cached_pieces_are_left_to_the_caller()
     {
         Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(70, 1000)));
-        for (int read = 1; read <= DiskReader.LongReadsPerCaching; read++)
-            Assert.Equal(read < DiskReader.LongReadsPerCaching, await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
+        Assert.True(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
+        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
         RandomAccess.Read(_file, new byte[_bytes.Length], 0);
         Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
     }
