@@ -15,10 +15,10 @@ public sealed class EmbeddedStoreBundleTests
     private readonly MemoryDevice _disk = new();
 
     [Theory]
-    [InlineData(200, 100, 1)]
-    [InlineData(2000, 100, 4)]
-    [InlineData(9, 1 << 20, 3)]
-    public async Task A_blob_takes_one_write_unless_it_is_large(int count, int length, int writes)
+    [InlineData(200, 100, 1, 1)]
+    [InlineData(2000, 100, 4, 1)]
+    [InlineData(9, 1 << 20, 3, 9)]
+    public async Task A_blob_takes_one_write_and_one_read_unless_it_is_large(int count, int length, int writes, int reads)
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
         List<DeviceOperationKind> seen = [];
@@ -33,7 +33,7 @@ public sealed class EmbeddedStoreBundleTests
         Assert.Equal(count, await store.PutTogetherAsync(keys, _ => payload));
         Assert.All(await store.ReadTogetherAsync(keys), read => Assert.True(payload.AsSpan().SequenceEqual(read)));
         Assert.Equal(writes, seen.Count(kind => kind == DeviceOperationKind.Write));
-        Assert.Equal(length > 100 ? count : writes, seen.Count(kind => kind == DeviceOperationKind.Read));
+        Assert.Equal(reads, seen.Count(kind => kind == DeviceOperationKind.Read));
     }
 
     [Fact]
