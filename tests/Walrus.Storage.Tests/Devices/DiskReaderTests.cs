@@ -12,18 +12,10 @@ public sealed class DiskReaderTests : IDisposable
     private const int Long = 300_000;
 
     private readonly byte[] _bytes = Bytes.Random(1, 5_000_003);
-    private readonly SafeFileHandle _file = File.OpenHandle(
-        Path.Combine("/var/tmp", Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite,
-        FileOptions.DeleteOnClose);
-
     private readonly DiskReader _reader = new();
+    private readonly SafeFileHandle _file;
 
-    public DiskReaderTests()
-    {
-        RandomAccess.Write(_file, _bytes, 0);
-        RandomAccess.FlushToDisk(_file);
-        SystemCalls.AdviseUnneeded(_file, 0, 0);
-    }
+    public DiskReaderTests() => _file = CreateUncachedFile();
 
     [Theory]
     [InlineData(0, Long)]
@@ -50,6 +42,30 @@ public sealed class DiskReaderTests : IDisposable
 
         Assert.True(SystemCalls.IsCached(_file, 1000, length));
         Assert.True(AssertReadsAsync(1000, length).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task Reads_of_another_offset_or_file_do_not_make_a_run_popular()
+    {
+        using SafeFileHandle other = CreateUncachedFile();
+        foreach ((SafeFileHandle file, long offset) in new[] { (_file, 0L), (_file, 3_000_000), (other, 0) })
+        {
+            using IMemoryOwner<byte>? run = await _reader.ReadRunAsync(file, offset, Long);
+            Assert.False(SystemCalls.IsCached(file, offset, 1));
+        }
+    }
+
+    [Theory]
+    [InlineData(1023, true)]
+    [InlineData(1024, false)]
+    public async Task A_read_is_forgotten_after_1024_others(int others, bool isRemembered)
+    {
+        await AssertReadsAsync(0, Long);
+        for (int read = 0; read < others; read++)
+            await AssertReadsAsync(3_000_000 + read, DiskReader.MaxShortRead + 1);
+
+        await AssertReadsAsync(0, Long);
+        Assert.Equal(isRemembered, SystemCalls.IsCached(_file, 0, Long));
     }
 
     [Fact]
@@ -105,6 +121,17 @@ public sealed class DiskReaderTests : IDisposable
         Assert.False(await _reader.TryReadScatteredAsync(_file, [(0, new byte[Long]), (_bytes.Length - Long + 1, new byte[Long])]));
 
     public void Dispose() => _file.Dispose();
+
+    private SafeFileHandle CreateUncachedFile()
+    {
+        string path = Path.Combine("/var/tmp", Path.GetRandomFileName());
+        SafeFileHandle file = File.OpenHandle(
+            path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite, FileOptions.DeleteOnClose);
+        RandomAccess.Write(file, _bytes, 0);
+        RandomAccess.FlushToDisk(file);
+        SystemCalls.AdviseUnneeded(file, 0, 0);
+        return file;
+    }
 
     /// <summary>The last piece ends with the file.</summary>
     private (long Offset, Memory<byte> Target)[] Pieces(int count, int length) =>
