@@ -17,8 +17,7 @@ public sealed class OverdueSyncTests
     public async Task The_network_goes_on_when_a_correct_node_has_attested()
     {
         await using WalrusNetwork network = await StartSyncAsync(silent: 5, seed: 66);
-        EpochReport waiting = await network.Cluster.Client.GetGrain<IEpochGrain>(2).WakeAsync();
-        Assert.Equal(new EpochReport(EpochStage.Syncing, network.Clock.Read().Now + Hour), waiting);
+        Assert.Equal(new EpochReport(EpochStage.Syncing, network.Clock.Read().Now + Hour), await WakeAsync(network));
         await PassAsync(network, Hour);
         await SyncEndsAsync(network);
 
@@ -66,14 +65,21 @@ public sealed class OverdueSyncTests
     }
 
     private static Task AttestedAsync(WalrusNetwork network, int weight) =>
-        Until($"{weight} nodes have attested", () => Status(network).Phase.SyncedWeight == weight);
+        Until($"{weight} nodes have attested", () => Status(network).Phase.SyncedWeight == weight, () => $"{Status(network)}");
 
     private static Task SyncEndsAsync(WalrusNetwork network) =>
         Until("the sync has ended", () => Status(network).Phase.Kind == EpochPhaseKind.ChangeDone);
 
     /// <summary>Lets time pass, whatever the epoch waits for.</summary>
-    private static async Task PassAsync(WalrusNetwork network, TimeSpan time) =>
+    private static async Task PassAsync(WalrusNetwork network, TimeSpan time)
+    {
+        // A grain that starts after the leap gives the nodes another minute, which never passes on this clock.
+        await WakeAsync(network);
         await network.Ledger.WaitForPositionAsync(await network.Services(0).GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(time));
+    }
+
+    private static Task<EpochReport> WakeAsync(WalrusNetwork network) =>
+        network.Cluster.Client.GetGrain<IEpochGrain>(Status(network).Epoch.Value).WakeAsync();
 
     private static EpochStatus Status(WalrusNetwork network) => network.Ledger.Read(static machine => machine.EpochStatus);
 
