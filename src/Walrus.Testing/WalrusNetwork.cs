@@ -65,7 +65,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         _options = options;
         _transport = options.Transport ?? new MemoryTransport();
         _keys = new KeyRing(folder: null, options.Seed);
-        _stores = [.. Enumerable.Range(0, options.Nodes + options.Newcomers).Select(static _ => new MemorySliverStore())];
+        _stores = [.. Enumerable.Range(0, options.Nodes + options.Newcomers).Select(_ => options.CreateStore())];
         _genesis = NetworkFounder.Found(
             new NetworkPlan
             {

@@ -3,6 +3,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Transport;
 using Walrus.S3;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Testing;
 
@@ -71,6 +72,9 @@ public sealed record WalrusNetworkOptions
 
     /// <summary>The encoded bytes that each node offers.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
+
+    /// <summary>Creates the disk of each node.</summary>
+    internal Func<ISliverStore> CreateStore { get; init; } = static () => new MemorySliverStore();
 
     /// <summary>A PostgreSQL database for the S3 catalog, instead of SQLite.</summary>
     internal string? S3Connection { get; init; }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
+using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
@@ -83,11 +84,18 @@ public sealed class LocalNode
     /// <summary>How far the clock is off by which it takes part in storage challenges (development controls).</summary>
     public TimeSpan ClockError { get; set; }
 
-    /// <summary>While set the node answers nothing and signs nothing (development controls).</summary>
+    /// <summary>Whether it is drained, or stopped by a development control. Then it answers nothing and signs nothing.</summary>
     public bool Stopped
     {
         get => _stopped;
         set => _stopped = value;
+    }
+
+    /// <summary>Call this right before signing: the node may have been stopped since the work began.</summary>
+    internal void ThrowIfStopped()
+    {
+        if (Stopped)
+            throw new NodeUnavailableException(Name);
     }
 
     /// <summary>The key that it signs with in an epoch, or now.</summary>

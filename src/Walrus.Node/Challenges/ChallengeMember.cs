@@ -165,8 +165,9 @@ public sealed partial class ChallengeMember(
         return again;
     }
 
-    private Task<TransactionEffects> SubmitAsync(Command command) =>
-        submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
+    /// <summary>A step may take minutes. A node that was stopped meanwhile takes it again when it resumes.</summary>
+    private Task SubmitAsync(Command command) =>
+        node.Stopped ? Task.CompletedTask : submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
 
     private static class State
     {

@@ -6,6 +6,7 @@ using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
+using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -27,13 +28,16 @@ public sealed partial class InconsistencyReporter(
     /// <summary>Returns when the ledger knows that the blob is invalid.</summary>
     /// <exception cref="InconsistencyNotCertifiedException">Too few nodes confirm it.</exception>
     /// <exception cref="LedgerRefusedException">The epoch ended before the certificate was submitted.</exception>
+    /// <exception cref="NodeUnavailableException">The node has been stopped.</exception>
     public async Task ReportAsync(LocalNode node, BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);
         CommitteeSnapshot committee = committees.Current;
+        node.ThrowIfStopped();
         Certificate? certificate = await CollectAsync(node, blob, proof, committee, cancellation);
         if (certificate is null || IsInvalid(blob))
             return;
+        node.ThrowIfStopped();
         await submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(new InvalidateBlobId(certificate)), cancellation);
         Log.Invalidated(logger, node.Name, blob);
     }

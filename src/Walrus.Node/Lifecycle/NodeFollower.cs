@@ -298,12 +298,15 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
 internal sealed partial class NodeAttester(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, ILogger logger)
 {
-    /// <summary>Submits the attestation. Nothing happens when it is not due.</summary>
+    /// <summary>Submits the attestation. Nothing happens when it is not due, or the node is stopped.</summary>
     public async Task AttestAsync(Epoch epoch)
     {
         if (committees.Find(node.Name) is not { } me || !IsDue(me, epoch))
             return;
         await node.Store.FlushAsync();
+        // The node may have been stopped since it was woken, even before this epoch began.
+        if (node.Stopped)
+            return;
         try
         {
             await submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(new EpochSyncDone(me.NodeId, epoch)));

@@ -63,8 +63,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         Epoch epoch;
         do
         {
-            if (_node.Stopped)
-                throw new NodeUnavailableException(_node.Name);
+            _node.ThrowIfStopped();
             (epoch, ConfirmationRefusal refusal) =
                 _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
             if (refusal != ConfirmationRefusal.None)
@@ -103,7 +102,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _following = true;
         try
         {
-            while (_isWoken)
+            while (_isWoken && !_node.Stopped)
             {
                 _isWoken = false;
                 await _follower.FollowAsync();

@@ -28,9 +28,7 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
             throw new StorageNodeRefusalException(StorageNodeReason.InvalidProof, invalid.Message);
         }
 
-        // As everything that the node signs: a request may outlast the node.
-        if (node.Stopped)
-            throw new NodeUnavailableException(node.Name);
+        node.ThrowIfStopped();
         Epoch epoch = replica.Read(static machine => machine.Epoch);
         return await work.RunAsync(
             () => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);

@@ -73,7 +73,7 @@ public sealed class OverdueSyncTests
     /// <summary>Lets time pass, whatever the epoch waits for.</summary>
     private static async Task PassAsync(WalrusNetwork network, TimeSpan time)
     {
-        // A grain that starts after the leap gives the nodes another minute, which never passes on this clock.
+        // An epoch's grain that starts after the leap gives the nodes another minute, which never passes on this clock.
         await WakeAsync(network);
         await network.Ledger.WaitForPositionAsync(await network.Services(0).GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(time));
     }

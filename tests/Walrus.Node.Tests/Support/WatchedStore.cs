@@ -10,6 +10,9 @@ internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
     /// <summary>Runs before each read and write of a sliver or of metadata.</summary>
     public Func<CancellationToken, Task> Before { get; set; } = static _ => Task.CompletedTask;
 
+    /// <summary>Runs before each flush.</summary>
+    public Func<Task> BeforeFlush { get; set; } = static () => Task.CompletedTask;
+
     public Guid StoreId => inner.StoreId;
 
     public bool ContainsMetadata(BlobId blob) => inner.ContainsMetadata(blob);
@@ -53,7 +56,11 @@ internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
         return await inner.ReadSliversAsync(keys, cancellationToken);
     }
 
-    public ValueTask FlushAsync(CancellationToken cancellationToken = default) => inner.FlushAsync(cancellationToken);
+    public async ValueTask FlushAsync(CancellationToken cancellationToken = default)
+    {
+        await BeforeFlush();
+        await inner.FlushAsync(cancellationToken);
+    }
 
     public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         inner.DeleteBlobAsync(blob, cancellationToken);

@@ -1,0 +1,118 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Recovery;
+using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger.Blocks;
+using Walrus.Node.Tests.Support;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Lifecycle;
+
+/// <summary>A node is stopped in the middle of its work, while it waits for its disk.</summary>
+public sealed class StoppedNodeTests : IAsyncLifetime
+{
+    private readonly TaskCompletionSource _diskAnswers = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _waitsForDisk;
+    private WalrusNetwork _network = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private WalrusTestNode Node => _network.Nodes[0];
+
+    private LocalNode Local => Node.Services.GetRequiredService<LocalNodes>().Get(Node.Name);
+
+    private WatchedStore Disk => (WatchedStore)Node.Store;
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await WalrusNetwork.StartAsync(
+            new() { Nodes = 4, Shards = 4, Epoch = TimeSpan.FromHours(1), CreateStore = () => new WatchedStore(new MemorySliverStore()) });
+        await FollowedAsync(epoch: 1);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _diskAnswers.TrySetResult();
+        return _network.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task It_attests_only_after_it_is_started_again()
+    {
+        ObjectId id = Node.Id;
+        await StopBeforeAttestationAsync();
+        _diskAnswers.SetResult();
+        await FollowedAsync(epoch: 2);
+        Assert.Equal(new Epoch(1), LastAttested());
+
+        await Node.StartAsync();
+        await Until("the node has attested", () => LastAttested() == new Epoch(2));
+
+        Epoch LastAttested() => _network.Ledger.Read(machine => machine.FindNode(id)!.LastSyncDone);
+    }
+
+    [Fact]
+    public async Task It_follows_the_ledger_only_after_it_is_started_again()
+    {
+        await StopBeforeAttestationAsync();
+        WalrusBlob blob = await _network.Walrus.StoreAsync("missed"u8.ToArray(), cancellationToken: Cancel);
+        await Node.Services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(Node.Name).WakeAsync();
+        _diskAnswers.SetResult();
+        await FollowedAsync(epoch: 2);
+        Assert.Equal(0, (await Node.ReportAsync()).Backlog);
+
+        await Node.StartAsync();
+        await Until("the node has healed the blob", () => Node.Store.ListSlivers(blob.BlobId).Count == 2);
+    }
+
+    [Fact]
+    public async Task It_does_not_commit_the_answers_that_it_was_computing()
+    {
+        WalrusBlob blob = await _network.Walrus.StoreAsync("challenged"u8.ToArray(), new() { Epochs = 3 }, Cancel);
+        await Until("the node holds the blob", () => Node.Store.ListSlivers(blob.BlobId).Count == 2);
+        Disk.Before = _ => WaitForDiskAsync();
+        Task passing = _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(59), Cancel);
+        await StopAtDiskAsync();
+        _diskAnswers.SetResult();
+        await passing;
+        Assert.Equal(
+            _network.Nodes.Skip(1).Select(static node => node.Id).ToHashSet(),
+            _network.Ledger.Read(static machine => machine.Challenge.Answered.Keys.ToHashSet()));
+    }
+
+    [Fact]
+    public async Task It_does_not_report_an_inconsistent_blob()
+    {
+        await Node.StopAsync();
+        await Assert.ThrowsAsync<NodeUnavailableException>(() => Node.Services.GetRequiredService<InconsistencyReporter>()
+            .ReportAsync(Local, new BlobId(new byte[32]), new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Cancel));
+    }
+
+    /// <summary>In a new epoch, a node flushes once after its sweep, and again before it attests.</summary>
+    private async Task StopBeforeAttestationAsync()
+    {
+        int flushes = 0;
+        Disk.BeforeFlush = () => Interlocked.Increment(ref flushes) == 2 ? WaitForDiskAsync() : Task.CompletedTask;
+        await _network.Clock.AdvanceEpochsAsync(1, Cancel);
+        await StopAtDiskAsync();
+    }
+
+    private async Task StopAtDiskAsync()
+    {
+        await Until("the node waits for its disk", () => _waitsForDisk);
+        await Node.StopAsync();
+    }
+
+    private Task WaitForDiskAsync()
+    {
+        _waitsForDisk = true;
+        return _diskAnswers.Task;
+    }
+
+    /// <summary>Moving the bookmark is the last thing that a node does on entering an epoch.</summary>
+    private Task FollowedAsync(uint epoch) => Until($"the node has followed the ledger into epoch {epoch}", async () =>
+        await Local.Bookmark.ReadAsync(Cancel) is { } place && BcsFormat.FromBytes<BlockHeader>(place.Span).Epoch.Value == epoch);
+}
