@@ -17,7 +17,7 @@ public interface INodeAdministration
     Task<bool> DrainAsync(int index, CancellationToken cancellation);
 
     /// <summary>A drained node takes requests again. False: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run.</exception>
+    /// <exception cref="NotSupportedException">The node's process does not run, or its port is taken.</exception>
     Task<bool> ResumeAsync(int index, CancellationToken cancellation);
 
     /// <summary>

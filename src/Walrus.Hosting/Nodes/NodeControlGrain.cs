@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
@@ -18,7 +19,7 @@ internal sealed class NodeControlGrain(
 
     public Task StopAsync() => RequireDevelopment().CloseAsync();
 
-    public Task StartAsync() => RequireDevelopment().OpenAsync(CancellationToken.None);
+    public Task StartAsync() => OpenAsync(RequireDevelopment());
 
     public async Task InjectAsync(string fault, double rate, int seed)
     {
@@ -31,7 +32,7 @@ internal sealed class NodeControlGrain(
 
     public Task DrainAsync() => Host.CloseAsync();
 
-    public Task ResumeAsync() => Host.OpenAsync(CancellationToken.None);
+    public Task ResumeAsync() => OpenAsync(Host);
 
     public Task ScrubAsync()
     {
@@ -44,6 +45,19 @@ internal sealed class NodeControlGrain(
     public Task<RehearsalReport> RehearseAsync() => challenges.For(Host.Hosted.Node).Answers.RehearseAsync(CancellationToken.None);
 
     public Task<ScrubState> ReadScrubAsync() => Task.FromResult(scrubs.Of(Host.Hosted.Node).State);
+
+    private static async Task OpenAsync(StorageNodeHost host)
+    {
+        try
+        {
+            await host.OpenAsync(CancellationToken.None);
+        }
+        catch (Exception failure) when (failure is IOException or SocketException)
+        {
+            throw new NotSupportedException(
+                $"Storage node '{host.Hosted.Node.Name}' cannot listen on {host.Hosted.Endpoint}: {failure.GetBaseException().Message}.");
+        }
+    }
 
     private StorageNodeHost RequireDevelopment() => development.IsOn
         ? Host

@@ -81,8 +81,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         {
             if (_application is not null)
                 return false;
-            _application = Build();
-            await _application.StartAsync(cancellationToken);
+            _application = await StartApplicationAsync(cancellationToken);
             hosted.Node.Stopped = false;
             _transport.Opened(hosted, _application.Services);
             return true;
@@ -118,6 +117,21 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     {
         await CloseAsync();
         _switch.Dispose();
+    }
+
+    private async Task<WebApplication> StartApplicationAsync(CancellationToken cancellationToken)
+    {
+        WebApplication application = Build();
+        try
+        {
+            await application.StartAsync(cancellationToken);
+            return application;
+        }
+        catch
+        {
+            await application.DisposeAsync();
+            throw;
+        }
     }
 
     private WebApplication Build()

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -14,6 +15,9 @@ internal sealed class ListeningNodes : INodeTransport, IDisposable
     private readonly SocketTransport _sockets = new();
     private readonly ConcurrentDictionary<Uri, IServiceProvider> _applications = new();
 
+    /// <summary>Where the next node to start will listen; null for a free port.</summary>
+    public IPEndPoint? NextEndpoint { get; set; }
+
     /// <summary>Where the node listens that the ledger knows by this URL.</summary>
     public Uri AddressOf(Uri nodeUrl) => LoopbackAddressOf(_applications[nodeUrl]);
 
@@ -22,7 +26,8 @@ internal sealed class ListeningNodes : INodeTransport, IDisposable
 
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => _sockets.HandlerFor(nodeUrl);
 
-    public void Configure(IWebHostBuilder web, HostedNode node) => _sockets.Configure(web, node);
+    public void Configure(IWebHostBuilder web, HostedNode node) =>
+        _sockets.Configure(web, node with { Endpoint = NextEndpoint ?? node.Endpoint });
 
     public void Opened(HostedNode node, IServiceProvider application) => _applications[node.Node.Url] = application;
 
