@@ -13,7 +13,7 @@ public interface INodeControls
     Task<bool> StopAsync(int index, CancellationToken cancellation);
 
     /// <summary>The node answers again. False: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run, or takes no controls.</exception>
+    /// <exception cref="NotSupportedException">The node's process does not run or takes no controls, or its port is taken.</exception>
     Task<bool> StartAsync(int index, CancellationToken cancellation);
 
     /// <summary>Damages what the node stores, or how it answers. False: there is no node of this index.</summary>

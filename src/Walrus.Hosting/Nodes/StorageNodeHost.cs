@@ -129,6 +129,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         }
         catch
         {
+            hosted.Node.Stopped = true;
             await application.DisposeAsync();
             throw;
         }

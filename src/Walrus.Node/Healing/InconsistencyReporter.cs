@@ -37,7 +37,6 @@ public sealed partial class InconsistencyReporter(
         Certificate? certificate = await CollectAsync(node, blob, proof, committee, cancellation);
         if (certificate is null || IsInvalid(blob))
             return;
-        node.ThrowIfStopped();
         await submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(new InvalidateBlobId(certificate)), cancellation);
         Log.Invalidated(logger, node.Name, blob);
     }

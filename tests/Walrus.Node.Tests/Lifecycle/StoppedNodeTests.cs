@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node is stopped in the middle of its work, while it waits for its disk.</summary>
+/// <summary>A stopped node signs nothing, even if it was stopped in the middle of its work.</summary>
 public sealed class StoppedNodeTests : IAsyncLifetime
 {
     private readonly TaskCompletionSource _diskAnswers = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -25,7 +25,8 @@ public sealed class TakenPortTests
         for (int attempt = 0; attempt < 2; attempt++)
         {
             NotSupportedException refused = await Assert.ThrowsAsync<NotSupportedException>(() => nodes.ResumeAsync(0, Cancel));
-            Assert.Matches("^Storage node 'node-0' cannot listen on .*: Address already in use", refused.Message);
+            Assert.StartsWith("Storage node 'node-0' cannot listen on ", refused.Message, StringComparison.Ordinal);
+            Assert.Contains(new SocketException((int)SocketError.AddressAlreadyInUse).Message, refused.Message, StringComparison.Ordinal);
         }
 
         transport.NextEndpoint = null;
