@@ -141,6 +141,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         await _network.UntilAsync($"epoch {epoch} is paid", async () => await FindAsync("EpochRewardsPaid") is not null);
         JsonElement paid = (await FindAsync("EpochRewardsPaid"))!.Value, settled = Assert.NotNull(await FindAsync("ChallengeSettled"));
         _network.Note($"{settled}\n{paid}");
+        await NoteChallengeStepsAsync();
         LedgerInfo info = await Witness.Ledger.GetInfoAsync();
         foreach (OperatorHost survivor in Survivors)
         {
@@ -155,6 +156,19 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
 
         async Task<JsonElement?> FindAsync(string kind) => (await Witness.GetEventsAsync(kind))
             .Where(fields => NumberOf(fields, "epoch") == epoch).Select(static fields => (JsonElement?)fields).SingleOrDefault();
+    }
+
+    /// <summary>The dates of the blocks show which step of a missed challenge came too late.</summary>
+    private async Task NoteChallengeStepsAsync()
+    {
+        string[] kinds = ["EpochChangeDone", "ChallengeNonceRevealed", "ChallengeOpened", "ChallengeAnswersCommitted"];
+        LedgerEventPage page = await Witness.Ledger.GetEventsAsync(from: 0, limit: 1000, kinds);
+        foreach (IGrouping<ulong, LedgerEventAnswer> block in page.Events.GroupBy(static step => step.Height))
+        {
+            ulong dateMs = (await Witness.Ledger.GetBlockAsync(block.Key)).Header.TimestampMs;
+            string steps = string.Join(", ", block.CountBy(static step => step.Kind).Select(static kind => $"{kind.Value} {kind.Key}"));
+            _network.Note($"Block {block.Key} of {DateTimeOffset.FromUnixTimeMilliseconds((long)dateMs):HH:mm:ss.fff} has {steps}.");
+        }
     }
 
     private async Task AssertOneLedgerAsync(OperatorHost[] operators)
