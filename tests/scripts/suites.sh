@@ -85,7 +85,7 @@ run_suite() {
   if [ "$suite" = seeds ]; then
     run_new_seeds "${projects[@]}"
   else
-    run_side_by_side "${projects[@]}" -- --filter-trait "Suite=$suite"
+    run_marked_tests "$suite" "${projects[@]}"
   fi
   [ "$suite" != packages ] || run_node npm-package test/package
   [ "$suite" != contracts ] || run_new_proofs
@@ -93,6 +93,14 @@ run_suite() {
   [ "$commit" = "$(this_commit)" ] || commit=${commit%-dirty}-dirty
   add_result "$suite" $result "$commit" $((SECONDS - started))
   [ $result = passed ]
+}
+
+# run_marked_tests SUITE PROJECT...: as in the gate, clusters of processes run last, because they have deadlines.
+run_marked_tests() {
+  local filter=(--filter-trait "Suite=$1") clusters=Walrus.Cluster.Tests others
+  read -ra others <<<"$(printf '%s\n' "${@:2}" | sed "/^$clusters$/d" | xargs)"
+  [ ${#others[@]} = 0 ] || run_side_by_side "${others[@]}" -- "${filter[@]}"
+  [[ " ${*:2} " != *" $clusters "* ]] || run $clusters $clusters "${filter[@]}"
 }
 
 # run_new_seeds PROJECT...: the classes that have properties, and all the codec's tests on the other processors.

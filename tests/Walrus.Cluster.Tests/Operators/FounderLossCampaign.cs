@@ -11,7 +11,9 @@ using Walrus.Testing;
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>Seven operators that share nothing outlive a crash of all, the absence of three, and the loss of their founder.</summary>
+/// <remarks>It runs alone, because a challenge has only 1.5 s to open in its short epochs.</remarks>
 [Suite(Suite.Operators)]
+[CollectionDefinition(nameof(FounderLossCampaign), DisableParallelization = true), Collection(nameof(FounderLossCampaign))]
 public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private OperatorNetwork _network = null!;
