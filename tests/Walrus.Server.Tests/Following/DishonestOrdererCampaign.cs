@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Http.Json;
 using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Following;
@@ -23,10 +25,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
     [Fact]
     public async Task It_cannot_end_a_blob_early_and_reads_need_none_of_its_gateways()
     {
-        string[] urls = [.. Enumerable.Range(0, 4).SelectMany(node => new[] { "--node-url", NodeUrl(node) })];
-        CommandRun genesis = await CommandRun.OfAsync(
-            ["genesis", "--out", In("genesis.bin"), "--keys", In("keys"), "--n-shards", $"{Shards}", "--development", .. urls]);
-        Assert.True(genesis.ExitCode == 0, genesis.Error);
+        await FoundAsync();
         await using HostedServer founder = await HostedServer.StartAsync(
             [.. Arguments(0), "--roles", "node,gateway", "--gateway-port", $"{_ports.Gateway}", "--dev", "true"],
             environment: null, time: new ShiftedClock(TimeSpan.FromDays(-10)));
@@ -46,6 +45,21 @@ public sealed class DishonestOrdererCampaign : IDisposable
     {
         _http.Dispose();
         _folder.Dispose();
+    }
+
+    /// <summary>The network has no challenges. Its clock would outrun them, and a node that misses two loses its shards.</summary>
+    private async Task FoundAsync()
+    {
+        string[] urls = [.. Enumerable.Range(0, 4).SelectMany(node => new[] { "--node-url", NodeUrl(node) })];
+        CommandRun founding = await CommandRun.OfAsync(
+            ["genesis", "--out", In("genesis.bin"), "--keys", In("keys"), "--n-shards", $"{Shards}", "--development", .. urls]);
+        Assert.True(founding.ExitCode == 0, founding.Error);
+        Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(In("genesis.bin")));
+        Genesis unchallenged = genesis with
+        {
+            Parameters = genesis.Parameters.RemoveAll(static set => set.Parameter == GovernedParameter.ChallengeRounds),
+        };
+        await File.WriteAllBytesAsync(In("genesis.bin"), BcsFormat.ToBytes(unchallenged));
     }
 
     private async Task RunAsync(HostedServer founder, ServerProcessHandle[] nodes)
