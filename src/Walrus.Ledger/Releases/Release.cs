@@ -16,7 +16,7 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     public static readonly Release OfOpenNetwork = new(1, 1);
 
     /// <summary>The release of this program.</summary>
-    public static readonly Release Current = new(1, 1);
+    public static readonly Release Current = new(1, 2);
 
     /// <summary>Reads <c>MAJOR.MINOR</c>. Execution depends on this, so any other text counts as no statement.</summary>
     public static Release Parse(string? text)

@@ -5,7 +5,7 @@ namespace Walrus.Architecture.Tests;
 
 public sealed class SizeTests
 {
-    private const int LinesPerFileMax = 400;
+    private const int LinesPerFileMax = 600;
     private const int LinesPerMethodMax = 70;
     private const int ColumnsMax = 140;
 

@@ -71,7 +71,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         {
             JsonElement nodes = JsonElement.Parse(await each.RunAsync("curl -s $WALRUS_URL/v1/ledger/nodes"));
             return nodes.TryGetProperty("nodes", out JsonElement all) && all.EnumerateArray().Any(node =>
-                node.GetProperty("name").GetString() == each.Name && node.GetProperty("release").GetString() == "1.1");
+                node.GetProperty("name").GetString() == each.Name && node.GetProperty("release").GetString() == "1.2");
         });
     }
 

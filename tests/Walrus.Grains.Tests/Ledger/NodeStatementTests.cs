@@ -31,7 +31,7 @@ public sealed class NodeStatementTests
         NodeMetadata own = new("image", "project", "description", BlobAttributes.Empty.With("city", "Oslo"));
         await node.SubmitAsync(new ChangeNodeProfile(node.Id, ProfileOf(network, 1) with { Metadata = own }));
         await Until("it has stated again", () => HasStated(network, 1));
-        Assert.Equal(own with { Extra = own.Extra.With("walrus.release", "1.1") }, ProfileOf(network, 1).Metadata);
+        Assert.Equal(own with { Extra = own.Extra.With("walrus.release", $"{Release.Current}") }, ProfileOf(network, 1).Metadata);
 
         await network.RestartSiloAsync(1);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);

@@ -64,7 +64,7 @@ public sealed class LaterReleaseTests
         LedgerMachine machine = Make.Machine(Make.Genesis().With(Later));
         Assert.Equal(4, machine.CurrentCommittee.Members.Count);
         Assert.Equal(
-            "Release 1.1 cannot execute block 1: the network has switched on feature 900. Upgrade to a later release.",
+            "Release 1.2 cannot execute block 1: the network has switched on feature 900. Upgrade to a later release.",
             Assert.Throws<UpgradeRequiredException>(() => machine.Prepare([], 1)).Message);
     }
 
