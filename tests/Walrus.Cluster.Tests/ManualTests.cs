@@ -29,7 +29,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         shell.Paste($"cd {_folder.Path}\ncp -r {Repository.Root}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
         shell.Paste($"serve() {{ dotnet {BesideTests("Walrus.Server.dll")} & {Healthy}}}\n");
         shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
-        foreach (PageSection section in ManualPage.Read("../README.md").Concat(ManualPage.Read("use/s3.md")))
+        string[] pages = ["../README.md", "start/tour.md", "use/s3.md"];
+        foreach (PageSection section in pages.SelectMany(ManualPage.Read))
             shell.Paste(section.Commands);
         shell.Paste($"/usr/bin/python3 - <<'END'\n{Repository.Read("docs/use/s3.md").Split("```python\n")[1].Split("```")[0]}END\n");
         shell.Paste("stop\n");
@@ -61,7 +62,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         shell.Paste(ManualPage.Commands("run/server.md", "Install", "PostgreSQL", "Azure"));
         shell.Paste(ManualPage.Commands("run/backup.md", "Back up"));
         // The restore loses what was stored after the backup.
-        shell.Paste($"kill %1; wait\nWalrus.Server --data data &\n{Healthy}");
+        shell.Paste($"kill %1; wait\nWalrus.Server --dev false --data data &\n{Healthy}");
         shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
         shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
         shell.Paste(ManualPage.Commands("run/server.md", "Administration"));

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Snapshots;
 
 /// <summary>
 /// The ledger as of one block, to be written on any thread while blocks are appended: <c>header, state, effects that are remembered,
-/// state hash</c> (<c>docs/reference/ledger-internals.md</c>).
+/// state hash</c> (<c>docs/internals/ledger.md</c>).
 /// </summary>
 public sealed class LedgerSnapshot
 {

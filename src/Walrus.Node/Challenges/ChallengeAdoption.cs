@@ -12,7 +12,7 @@ namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Makes the nodes of a development network vote for storage challenges if it was founded before there were any, or if its epochs are too
-/// short for the usual ones. Other networks get them when their operators vote (docs/run/operators.md).
+/// short for the usual ones. Other networks get them when their operators vote (docs/run/governance.md).
 /// </summary>
 internal sealed partial class ChallengeAdoption(
     LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
