@@ -1,0 +1,65 @@
+namespace Walrus.Grains.Outlook;
+
+/// <summary>The amount of something that was left at a time.</summary>
+internal readonly record struct Reading(DateTimeOffset At, double Left);
+
+/// <summary>Computes when something runs out. It uses neither a clock nor files.</summary>
+internal static class Forecast
+{
+    /// <summary>How long before something runs out the outlook warns of it.</summary>
+    public static readonly TimeSpan Notice = TimeSpan.FromDays(28);
+
+    /// <summary>Readings older than this are not needed.</summary>
+    public static readonly TimeSpan LongestWindow = TimeSpan.FromDays(35);
+
+    // A burst touches at most two slices, so it cannot move the median of five.
+    private const int Slices = 5;
+    private const double HorizonDays = 36_525;
+
+    private static readonly TimeSpan ShortestHistory = TimeSpan.FromHours(6);
+    private static readonly TimeSpan[] Windows = [TimeSpan.FromDays(1), TimeSpan.FromDays(5), LongestWindow];
+
+    /// <summary>Whether the outlook warns of this date.</summary>
+    public static bool IsNear(DateTimeOffset? runsOut, DateTimeOffset now) => runsOut - now <= Notice;
+
+    /// <summary>When nothing is left at a steady rate; null if that takes over a century.</summary>
+    public static DateTimeOffset? RunsOut(double left, double perDay, DateTimeOffset now)
+    {
+        if (perDay <= 0)
+            return null;
+        double days = Math.Max(0, left) / perDay;
+        return days <= HorizonDays ? now.AddDays(days) : null;
+    }
+
+    /// <summary>The highest daily use that was sustained in any window; null if there is too little history.</summary>
+    /// <param name="history">Readings at distinct times, oldest first.</param>
+    public static double? DailyUse(IReadOnlyList<Reading> history)
+    {
+        if (history.Count <= Slices)
+            return null;
+
+        Reading last = history[^1];
+        List<double> rates = [];
+        foreach (TimeSpan window in Windows)
+        {
+            Reading[] recent = [.. history.Where(reading => last.At - reading.At <= window)];
+            if (recent.Length > Slices && last.At - recent[0].At >= ShortestHistory)
+                rates.Add(MedianRate(recent));
+        }
+
+        // Rare bursts, such as a monthly backup, show only in the long-term average.
+        if (last.At - history[0].At >= Notice)
+            rates.Add(Rate(history[0], last));
+        return rates.Count == 0 ? null : Math.Max(0, rates.Max());
+    }
+
+    private static double MedianRate(Reading[] readings)
+    {
+        IEnumerable<double> rates = Enumerable.Range(0, Slices).Select(slice => Rate(Edge(slice), Edge(slice + 1)));
+        return rates.Order().ElementAt(Slices / 2);
+
+        Reading Edge(int slice) => readings[slice * (readings.Length - 1) / Slices];
+    }
+
+    private static double Rate(Reading first, Reading last) => (first.Left - last.Left) / (last.At - first.At).TotalDays;
+}
