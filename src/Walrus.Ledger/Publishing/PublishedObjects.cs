@@ -13,13 +13,27 @@ internal sealed class PublishedObjects
     public const string TypeAttribute = "content-type";
 
     private readonly SortedSet<(Epoch End, ObjectId Id)> _kept = [];
+    private readonly SortedSet<(Address Account, ObjectId Id)> _keptRoots = [];
 
     /// <summary>The roots of collections, shared ones included.</summary>
-    public ObjectIndex Collections { get; } = new(static item =>
-        (item is SharedBlob shared ? shared.Blob : item) is BlobObject { CertifiedEpoch: not null } blob
-        && blob.Attributes?.Find(TypeAttribute) == RootType);
+    public ObjectIndex Collections { get; } = new(IsRoot);
 
-    public ObjectIndex Sites { get; } = new(static item => item is BlobObject blob && SitePointer.Of(blob.Attributes) is not null);
+    public ObjectIndex Sites { get; } = new(IsSite);
+
+    /// <summary>What is meant to last: sites, and the roots of kept collections.</summary>
+    public ObjectIndex SitesAndKept { get; } = new(static item => IsSite(item) || IsKeptRoot(item));
+
+    /// <summary>The kept roots that name an account as the one that kept them, in ascending order.</summary>
+    public IEnumerable<ObjectId> CollectionsKeptBy(Address account, ObjectId? after)
+    {
+        (Address, ObjectId) first = (account, after ?? default);
+        if (_keptRoots.Count == 0 || _keptRoots.Max.CompareTo(first) < 0)
+            return [];
+        return _keptRoots.GetViewBetween(first, _keptRoots.Max)
+            .TakeWhile(root => root.Account == account)
+            .Select(static root => root.Id)
+            .SkipWhile(id => id == after);
+    }
 
     /// <summary>The kept blobs that have not ended and have at most so many epochs left, the most urgent first.</summary>
     public IEnumerable<ObjectId> KeptEndingWithin(Epoch now, uint epochs) =>
@@ -29,10 +43,30 @@ internal sealed class PublishedObjects
     {
         Collections.Follow(before, after);
         Sites.Follow(before, after);
+        SitesAndKept.Follow(before, after);
+        if (FindKeptRoot(before) is { } formerRoot)
+            _keptRoots.Remove(formerRoot);
+        if (FindKeptRoot(after) is { } root)
+            _keptRoots.Add(root);
         if (before is SharedBlob former)
             _kept.Remove((former.Blob.End, former.Id));
         if (after is SharedBlob shared && Keeping.IsKept(shared))
             _kept.Add((shared.Blob.End, shared.Id));
+    }
+
+    private static bool IsRoot(LedgerObject? item) =>
+        (item is SharedBlob shared ? shared.Blob : item) is BlobObject { CertifiedEpoch: not null } blob
+        && blob.Attributes?.Find(TypeAttribute) == RootType;
+
+    private static bool IsSite(LedgerObject? item) => item is BlobObject blob && SitePointer.Of(blob.Attributes) is not null;
+
+    private static bool IsKeptRoot(LedgerObject? item) => item is SharedBlob shared && Keeping.IsKept(shared) && IsRoot(shared);
+
+    private static (Address Account, ObjectId Id)? FindKeptRoot(LedgerObject? item)
+    {
+        if (item is not SharedBlob shared || !IsKeptRoot(shared))
+            return null;
+        return Address.TryParse(shared.Blob.Attributes?.Find(Keeping.Attribute), out Address account) ? (account, shared.Id) : null;
     }
 }
 

@@ -1,0 +1,79 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blobs;
+
+namespace Walrus.Ledger.Publishing;
+
+/// <summary>
+/// Finds the sites and kept collections that end next. Their order depends on the price, so no index can hold it. Instead, each step
+/// examines one page of them, along with the results of the step before. It is not thread-safe.
+/// </summary>
+/// <remarks>A collection is judged by its root, which clients publish, extend and keep together with its other blobs.</remarks>
+/// <param name="count">The length of each list in the result.</param>
+/// <param name="pageSize">The objects that a step examines. Up to this number, every result is exact.</param>
+internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
+{
+    private ExpiryReport _last = new(Next: [], Offline: [], IsComplete: false);
+    private ObjectId? _after;
+
+    public ExpiryReport Step(LedgerMachine machine)
+    {
+        ObjectId[] page = [.. machine.Published.SitesAndKept.List(owner: null, _after).Take(pageSize + 1)];
+        _after = page.Length > pageSize ? page[pageSize - 1] : null;
+
+        IEnumerable<ObjectId> known = _last.Next.Concat(_last.Offline).Select(static expiry => expiry.Object);
+        PublishedExpiry[] found = [.. Examine(machine, page.Take(pageSize).Union(known))];
+        IEnumerable<PublishedExpiry> next = found
+            .Where(static expiry => expiry.End is not null)
+            .OrderBy(static expiry => (expiry.End, expiry.Object));
+        IEnumerable<PublishedExpiry> offline = found
+            .Where(static expiry => expiry is { End: null, Site: not null })
+            .OrderByDescending(static expiry => (expiry.Site!.Moved, expiry.Object));
+
+        _last = new ExpiryReport([.. next.Take(count)], [.. offline.Take(count)], _last.IsComplete || _after is null);
+        return _last;
+    }
+
+    /// <summary>Looks each collection up once. It is listed under its sites, or else once by itself.</summary>
+    private static IEnumerable<PublishedExpiry> Examine(LedgerMachine machine, IEnumerable<ObjectId> objects)
+    {
+        var keeping = Keeping.Of(machine);
+        IEnumerable<PublishedExpiry> subjects = objects.Select(id => FindSubject(machine, id)).OfType<PublishedExpiry>();
+        foreach (IGrouping<BlobId, PublishedExpiry> group in subjects.GroupBy(static subject => subject.Collection))
+        {
+            Holding root = machine.FindHolding(group.Key, owner: null);
+            Epoch? funded = root.Kept is { } kept ? keeping.FundedUntil(kept) : null;
+            IEnumerable<PublishedExpiry> sites = group.Where(static subject => subject.Site is not null);
+            foreach (PublishedExpiry subject in funded is null ? sites : sites.DefaultIfEmpty(group.First()))
+                yield return subject with { End = funded > root.End ? funded : root.End, IsKept = funded is not null };
+        }
+    }
+
+    /// <summary>Null for a site that has been deleted.</summary>
+    private static PublishedExpiry? FindSubject(LedgerMachine machine, ObjectId id)
+    {
+        if (machine.FindBlobObject(id) is not { } blob)
+            return null;
+        SitePointer? site = machine.FindSite(id);
+        return new PublishedExpiry(id, site?.Collection ?? blob.BlobId, site, blob.Owner, blob.Attributes ?? BlobAttributes.Empty);
+    }
+}
+
+/// <summary>What an <see cref="ExpirySurvey"/> has found.</summary>
+/// <param name="Next">The sites and kept collections that end next, the earliest first.</param>
+/// <param name="Offline">Sites whose collection is gone, the most recently updated first.</param>
+/// <param name="IsComplete">False until every object has been examined once.</param>
+internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Offline, bool IsComplete);
+
+/// <summary>When a site or a kept collection ends.</summary>
+/// <param name="Object">The site, or the kept root's shared object.</param>
+/// <param name="Collection">The collection.</param>
+/// <param name="Site">Null for a kept collection.</param>
+/// <param name="Owner">The site's owner.</param>
+/// <param name="Attributes">The object's attributes, which hold a collection's name.</param>
+internal sealed record PublishedExpiry(ObjectId Object, BlobId Collection, SitePointer? Site, Address? Owner, BlobAttributes Attributes)
+{
+    /// <summary>The first epoch without it, after the renewals that its funds pay for at today's price; null if it is gone.</summary>
+    public Epoch? End { get; init; }
+
+    public bool IsKept { get; init; }
+}
