@@ -27,7 +27,7 @@ public static class DashboardApp
     // A viewer whose connection is lost for longer gets a fresh page.
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
-    // What is read of quilts for their lists of files.
+    // Only for a host that has the actors without the blob services of AddWalrus.
     private const long QuiltMemory = 64 << 20;
 
     // Pages take the server for lost after 10 s of silence (dashboard.js).
@@ -71,7 +71,7 @@ public static class DashboardApp
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerPast>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer =>
-            ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
+            ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), GetQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
         services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
     }
@@ -105,10 +105,11 @@ public static class DashboardApp
         return watch;
     }
 
-    private static QuiltFiles CreateQuiltFiles(IServiceProvider process)
+    private static QuiltFiles GetQuiltFiles(IServiceProvider process)
     {
         TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;
-        return ActivatorUtilities.CreateInstance<QuiltFiles>(process, new MemoryBudget(QuiltMemory, time), time);
+        return process.GetService<QuiltFiles>()
+            ?? ActivatorUtilities.CreateInstance<QuiltFiles>(process, new MemoryBudget(QuiltMemory, time), time);
     }
 
     /// <summary>Serves the dashboard.</summary>

@@ -105,6 +105,6 @@ public sealed record ReadingOptions
     /// <summary>Reads that may be worked on or wait at a time; more are answered 429.</summary>
     public int Reads { get; init; } = 1000;
 
-    /// <summary>Bytes that columns of quilts may take while their files are sent, over all reads.</summary>
-    public long QuiltMemory { get; init; } = 256 << 20;
+    /// <summary>Bytes that columns of quilts may take while their files are sent, over all reads of the process.</summary>
+    public long QuiltMemory { get; init; } = 512 << 20;
 }

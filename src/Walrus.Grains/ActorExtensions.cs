@@ -253,8 +253,10 @@ public static class ActorExtensions
             provider.GetRequiredService<StorageNodeClients>(),
             provider.GetRequiredService<BoundedWork>(),
             provider.GetRequiredService<NetworkClock>().Underlying,
-            provider.GetRequiredService<RecoveryTally>(),
-            observer: provider.GetRequiredService<PeerObservations>()));
+            provider.GetRequiredService<RecoveryTally>())
+        {
+            Reputation = provider.GetRequiredService<BlobReader>().Reputation,
+        });
     }
 
     /// <summary>

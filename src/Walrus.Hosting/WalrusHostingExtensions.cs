@@ -6,6 +6,7 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Client.StorageNodes;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
+using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
@@ -58,6 +59,7 @@ public static class WalrusHostingExtensions
             builder.Services.AddHostedService(
                 services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying));
 
+        BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());
         if (parts.Gateway is { } gateway)
             builder.AddWalrusGateway(gateway, parts.Account);
         if (parts.Dashboard is { } dashboard)

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Walrus.Evm.Chains;
-using Walrus.Gateway;
 using Walrus.Gateway.Evm;
 using Walrus.Keeper.Books;
 using Walrus.Keeper.Watching;
@@ -14,7 +12,6 @@ internal static class KeeperServices
 {
     public static void AddKeeper(this IServiceCollection services, KeeperParts parts)
     {
-        services.TryAddSingleton(static provider => StoreResources.Create(provider, provider.GetRequiredService<GatewayOptions>()));
         services.AddSingleton(parts).AddSingleton(parts.Settings);
         services.AddSingleton(_ => new Chain(parts.Settings.Chain, parts.Settings.Timeout));
         services.AddSingleton<BookFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowBook>().AddSingleton<KeeperBlobs>();

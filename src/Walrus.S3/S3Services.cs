@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Walrus.Gateway;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -19,7 +18,6 @@ internal static class S3Services
     public static void AddS3(this IServiceCollection services, S3Setup setup)
     {
         services.TryAddSingleton(new SpoolSpace(setup.SpoolFolder, setup.Gateway.EncodeMemory / 8, setup.Gateway.Limits.SpoolBytes));
-        services.AddSingleton(provider => StoreResources.Create(provider, setup.Gateway));
         services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>();
 
         services.AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(

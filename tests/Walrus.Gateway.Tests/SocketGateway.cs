@@ -6,6 +6,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Parameters;
+using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Documents;
 using Walrus.Gateway.Evm;
 using Walrus.Gateway.Resuming;
@@ -59,6 +60,7 @@ internal sealed class SocketGateway : IAsyncDisposable
             services = new Instead(services, find);
         if (keeper is not null)
             services = new Instead(services, keeper);
+        services = new Instead(services, new BlobServices(services, services.GetRequiredService<GatewayOptions>()));
         GatewayHost gateway = new(services, new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(TestContext.Current.CancellationToken);
         return new SocketGateway(gateway);

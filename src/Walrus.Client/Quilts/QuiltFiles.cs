@@ -32,7 +32,8 @@ public sealed class QuiltFiles(
 
     private readonly LruCache<BlobId, QuiltIndex> _indexes = new(CachedIndexes);
     private readonly BlobReaderOptions _options = options ?? new BlobReaderOptions();
-    private readonly NodeReputation _reputation = new(options ?? new BlobReaderOptions(), time, observer);
+
+    internal NodeReputation Reputation { get; init; } = new(options ?? new BlobReaderOptions(), time, observer);
 
     /// <summary>The file of this name, or null; the index of a quilt that was used before is not read again.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
@@ -122,6 +123,6 @@ public sealed class QuiltFiles(
     }
 
     private ColumnFetcher FetcherFor(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, bool skipsRoots = false) => new(
-        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _reputation) { SkipsRoots = skipsRoots },
+        metadata, committee, new SliverFetcher(metadata, committee, clients, work, Reputation) { SkipsRoots = skipsRoots },
         recoverer, memory, _options, time);
 }

@@ -20,7 +20,6 @@ public sealed class BlobReader
     private readonly BoundedWork _work;
     private readonly BlobReaderOptions _options;
     private readonly TimeProvider _time;
-    private readonly NodeReputation _reputation;
     private readonly MetadataReader _metadata;
     private readonly RollCall _rollCall;
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _cache;
@@ -41,11 +40,14 @@ public sealed class BlobReader
         _work = work;
         _time = time;
         _options = options ?? new BlobReaderOptions();
-        _reputation = new NodeReputation(_options, time, observer);
-        _metadata = new MetadataReader(clients, _reputation, time);
-        _rollCall = new RollCall(clients, _reputation, _options, time);
+        Reputation = new NodeReputation(_options, time, observer);
+        _metadata = new MetadataReader(clients, Reputation, time);
+        _rollCall = new RollCall(clients, Reputation, _options, time);
         _cache = new LruCache<BlobId, VerifiedBlobMetadata>(_options.CachedMetadata);
     }
+
+    /// <summary>Which nodes have failed or were slow. The other readers of a process share it.</summary>
+    internal NodeReputation Reputation { get; }
 
     /// <summary>The slivers that this reader recognises by their digests.</summary>
     internal KnownSlivers Known { get; } = new();
@@ -107,7 +109,7 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
-        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation, Known) { SkipsRoots = skipsRoots };
+        SliverFetcher fetcher = new(metadata, committee, _clients, _work, Reputation, Known) { SkipsRoots = skipsRoots };
         BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
         Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellationToken);
         try

@@ -17,7 +17,6 @@ public sealed class SliverRecoverer
     private readonly StorageNodeClients _clients;
     private readonly BoundedWork _work;
     private readonly TimeProvider _time;
-    private readonly NodeReputation _reputation;
 
     /// <summary>A recoverer.</summary>
     /// <param name="clients">The nodes.</param>
@@ -33,9 +32,11 @@ public sealed class SliverRecoverer
         _clients = clients;
         _work = work;
         _time = time;
-        _reputation = new NodeReputation(options ?? new BlobReaderOptions(), time, observer);
+        Reputation = new NodeReputation(options ?? new BlobReaderOptions(), time, observer);
         Tally = tally;
     }
+
+    internal NodeReputation Reputation { get; init; }
 
     /// <summary>The cost of recovery so far.</summary>
     public RecoveryTally Tally { get; }
@@ -51,9 +52,9 @@ public sealed class SliverRecoverer
     {
         ArgumentNullException.ThrowIfNull(lost);
         ArgumentNullException.ThrowIfNull(committee);
-        SymbolFetcher fetcher = new(lost, _clients, _work, _reputation, Tally);
+        SymbolFetcher fetcher = new(lost, _clients, _work, Reputation, Tally);
         SymbolGathering gathering =
-            new(lost, fetcher, lost.Sources(committee, self, _reputation.IsSuspect), _reputation.SlowAfter(bytes: 0), _time);
+            new(lost, fetcher, lost.Sources(committee, self, Reputation.IsSuspect), Reputation.SlowAfter(bytes: 0), _time);
         IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
             ?? throw new BlobUnavailableException(
                 lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} can be had",

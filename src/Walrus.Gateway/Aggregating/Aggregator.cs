@@ -19,12 +19,18 @@ namespace Walrus.Gateway.Aggregating;
 /// <summary>A read checks that the blob is certified, then fetches its metadata, then its slivers.</summary>
 internal sealed class Aggregator(
     LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts,
-    ReadPause pause, GatewayOptions options, Blocklist? blocked = null)
+    ReadPause pause, Blocklist? blocked)
 {
+    /// <summary>Larger blobs are refused; null if there is no limit.</summary>
+    public long? MaxBlobSize { get; init; }
+
     public bool SkipsRoots { get; private init; }
 
     /// <summary>The same for content that authenticates itself: the bytes of blobs and files that it opens may be wrong.</summary>
-    public Aggregator WithoutVerification() => new(replica, committees, reader, quilts, pause, options, blocked) { SkipsRoots = true };
+    public Aggregator WithoutVerification() =>
+        new(replica, committees, reader, quilts, pause, blocked) { MaxBlobSize = MaxBlobSize, SkipsRoots = true };
+
+    public Aggregator WithoutSizeLimit() => new(replica, committees, reader, quilts, pause, blocked) { SkipsRoots = SkipsRoots };
 
     /// <summary>Completes when the blob is known to be certified.</summary>
     /// <exception cref="RefusalException">It is not certified; or it is blocked.</exception>
@@ -47,7 +53,7 @@ internal sealed class Aggregator(
     {
         await RequireCertifiedAsync(blob, cancellationToken);
         VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellationToken));
-        return options.Reading.MaxBlobSize is { } most && metadata.UnencodedLength > most
+        return MaxBlobSize is { } most && metadata.UnencodedLength > most
             ? throw new RefusalException(
                 ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE",
                 $"the blob has {metadata.UnencodedLength} bytes; this gateway reads blobs of up to {most}")

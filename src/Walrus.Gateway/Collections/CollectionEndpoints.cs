@@ -6,6 +6,7 @@ using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
@@ -33,12 +34,11 @@ internal sealed class CollectionEndpoints
     private readonly FileSender _files;
     private readonly FolderListing _listing;
 
-    public CollectionEndpoints(Aggregator aggregator, ReadPayments payments, LedgerReplica replica, ReadGuard guard, SiteHosts hosts)
+    public CollectionEndpoints(BlobServices blobs, ReadPayments payments, LedgerReplica replica, ReadGuard guard, SiteHosts hosts)
     {
         (_replica, _guard, _hosts) = (replica, guard, hosts);
-        BlobPieces pieces = new(aggregator);
-        Opened = new OpenCollections(aggregator, pieces);
-        _files = new FileSender(aggregator, pieces, payments);
+        Opened = blobs.Collections;
+        _files = new FileSender(blobs.Aggregator, blobs.Pieces, payments);
         _listing = new FolderListing(payments);
     }
 

@@ -13,6 +13,7 @@ using Walrus.Gateway.Http;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
@@ -24,7 +25,7 @@ namespace Walrus.Gateway.Publishing;
 /// the upload fails, the registration stays paid for and uncertified, and the next store of the blob uses it.
 /// </summary>
 internal sealed partial class Publisher(
-    GatewayOptions options, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
+    Ed25519Account payer, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
     ILedgerOrderer ledger, CommitteeDirectory committees,
     AccountSubmitters submitters, BlobUploader uploader, ConcurrencyLimiter limiter,
     TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
@@ -35,11 +36,14 @@ internal sealed partial class Publisher(
     // Another store's payment can wait ten seconds for the fee to fall, while any number of blocks pass.
     private static readonly TimeSpan PlanningTime = TimeSpan.FromSeconds(15), BlockWait = TimeSpan.FromSeconds(1);
 
-    private readonly AccountSubmitter _submitter = submitters.For(options.Account);
+    private readonly AccountSubmitter _submitter = submitters.For(payer);
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
     private delegate Task<UploadResult> SendSlivers(
         CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan timeout, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="GatewaySettings.BurnsAfterStore"/>
+    public bool BurnsAfterStore { get; init; }
 
     /// <summary>The network's encoding.</summary>
     public RedStuffParameters Parameters => committees.Current.Parameters;
@@ -102,7 +106,7 @@ internal sealed partial class Publisher(
             Account = _submitter.Address,
             Epoch = committees.Current.Epoch,
             Arrival = arrival,
-            Burns = options.BurnsAfterStore && request is { Share: false, Receiver: null, Key: null },
+            Burns = BurnsAfterStore && request is { Share: false, Receiver: null, Key: null },
         };
     }
 

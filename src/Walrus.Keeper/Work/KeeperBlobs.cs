@@ -1,9 +1,6 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Walrus.Core.Encoding;
 using Walrus.Gateway;
-using Walrus.Gateway.Aggregating;
-using Walrus.Gateway.Collections;
+using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
@@ -17,17 +14,10 @@ namespace Walrus.Keeper.Work;
 
 /// <summary>The keeper's side of the ledger. Its blobs are permanent and shared, so that any later keeper can extend them.</summary>
 internal sealed class KeeperBlobs(
-    IServiceProvider services, GatewayOptions gateway, LedgerReplica replica, ILedgerOrderer ledger, AccountSubmitters submitters,
-    KeeperSettings settings, ILogger<Blocklist> logger)
+    BlobServices services, GatewayOptions gateway, LedgerReplica replica, ILedgerOrderer ledger, AccountSubmitters submitters,
+    KeeperSettings settings)
 {
-    private readonly Blocklist? _blocked = gateway.Reading.Blocklist is { } file ? new Blocklist(file, logger) : null;
-
-    private Publisher Publisher =>
-        field ??= GatewayApi.CreatePublisher(services, gateway, services.GetRequiredService<StoreResources>(), _blocked);
-
-    private Aggregator Reader => field ??= GatewayApi.CreateAggregator(services, gateway, _blocked);
-
-    private OpenCollections Collections => field ??= new OpenCollections(Reader, new BlobPieces(Reader));
+    private Publisher Publisher => field ??= services.Publishers.For(gateway.Account);
 
     /// <summary>Marks the copies that were stored for an order. A payer cannot forge it, and so claim that work has begun.</summary>
     public IdempotencyKey KeyOf(Bytes32 order) => new(settings.Key.Mark(order));
@@ -40,10 +30,10 @@ internal sealed class KeeperBlobs(
 
     /// <summary>A blob that cannot be stored. The others would be paid for in vain.</summary>
     public BlobId? FindRefused(IEnumerable<BlobId> blobs) => replica.Read(machine => blobs.Cast<BlobId?>()
-        .FirstOrDefault(blob => machine.FindBlob(blob!.Value)?.IsClosed == true || _blocked?.Contains(blob.Value) == true));
+        .FirstOrDefault(blob => machine.FindBlob(blob!.Value)?.IsClosed == true || services.Blocklist?.Contains(blob.Value) == true));
 
     public async Task<IEnumerable<BlobId>> ListAsync(BlobId collection, CancellationToken cancellationToken) =>
-        (await Collections.OpenAsync(collection, cancellationToken)).Blobs;
+        (await services.Collections.OpenAsync(collection, cancellationToken)).Blobs;
 
     /// <summary>The store's key follows from the order, so a registration from before a crash is used again.</summary>
     public async Task StoreAsync(IBlobSource source, Bytes32 order, Epoch end, CancellationToken cancellationToken)

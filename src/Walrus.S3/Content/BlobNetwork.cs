@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Walrus.Client.Quilts;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
@@ -8,8 +7,8 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
-using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
@@ -26,7 +25,7 @@ internal interface ISpaceReclaimer
     Task<bool> ReclaimAsync(bool forSnapshot, CancellationToken cancellationToken);
 }
 
-/// <summary>Stores and reads the blobs of S3, with a publisher and an aggregator of its own.</summary>
+/// <summary>Stores and reads the blobs of S3.</summary>
 internal sealed class BlobNetwork
 {
     /// <summary>A blob that nothing names stays this long, for the reads and uploads that are under way.</summary>
@@ -44,30 +43,21 @@ internal sealed class BlobNetwork
     private readonly LockTerms _terms;
     private readonly RedStuffParameters _parameters;
     private readonly Blocklist? _blocked;
-    private readonly Lazy<Publisher> _publisher, _serialPublisher;
-    private readonly Lazy<Aggregator> _aggregator;
+    private readonly Publisher _publisher, _serialPublisher;
+    private readonly Aggregator _aggregator;
     private readonly Lazy<ISpaceReclaimer> _reclaimer;
     private readonly StoreRequest _request;
     private long _refusedBytes;
 
     public BlobNetwork(
         IServiceProvider services, S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, LedgerFounding founding,
-        ILogger<Blocklist> logger)
+        BlobServices blobs)
     {
         (_account, _terms, _parameters) = (account, terms, new RedStuffParameters(founding.Genesis.Shards));
-        GatewayOptions gateway = new(setup.Gateway)
-        {
-            Account = setup.Key.Account,
-            SpoolFolder = setup.SpoolFolder,
-            Development = null,
-            BurnsAfterStore = false,
-            Reading = setup.Gateway.Reading with { MaxBlobSize = null },
-        };
-        _blocked = gateway.Reading.Blocklist is { } file ? new Blocklist(file, logger) : null;
-        StoreResources resources = services.GetRequiredService<StoreResources>();
-        _publisher = new(() => GatewayApi.CreatePublisher(services, gateway, resources, _blocked));
-        _serialPublisher = new(
-            () => GatewayApi.CreatePublisher(services, gateway, resources with { Uploader = resources.SerialUploader }, _blocked));
+        _blocked = blobs.Blocklist;
+        _aggregator = blobs.Aggregator.WithoutSizeLimit();
+        _publisher = blobs.Publishers.For(setup.Key.Account);
+        _serialPublisher = blobs.Publishers.SerialFor(setup.Key.Account);
         _reclaimer = new(services.GetRequiredService<ISpaceReclaimer>);
         _request = new StoreRequest
         {
@@ -79,7 +69,6 @@ internal sealed class BlobNetwork
             ReuseResources = false,
             Space = spare,
         };
-        _aggregator = new(() => GatewayApi.CreateAggregator(services, gateway, _blocked));
 
         // Small blobs need less memory, and less decoding when nodes are gone. This size keeps their metadata near 5 % of their cost.
         long frames = Math.Clamp(20 * MetadataCost, 24 << 20, 256 << 20) / FrameCipher.FrameBytes;
@@ -137,7 +126,7 @@ internal sealed class BlobNetwork
     public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, long? lockedEpoch, CancellationToken cancellationToken)
     {
         if (files is [var only])
-            return [await StoreBlobAsync(_publisher.Value, only, lockedEpoch, cancellationToken)];
+            return [await StoreBlobAsync(_publisher, only, lockedEpoch, cancellationToken)];
 
         QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
         return await StoreQuiltAsync(inputs, lockedEpoch, BlobAttributes.Empty, cancellationToken);
@@ -150,15 +139,15 @@ internal sealed class BlobNetwork
     /// <summary>Registers a blob once more, as a permanent one. The source is read only for nodes that lack it.</summary>
     public Task<BlobObject> StoreAgainAsync(
         VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken) => PublishAsync(
-        request => _publisher.Value.StoreAgainAsync(metadata, source, request, cancellationToken), source.Length, RequestFor(lockedEpoch),
+        request => _publisher.StoreAgainAsync(metadata, source, request, cancellationToken), source.Length, RequestFor(lockedEpoch),
         isSnapshot: false, cancellationToken);
 
     /// <summary>Stores a blob that another will follow, and frees its slivers first.</summary>
     public Task<Placement> StoreInSeriesAsync(IBlobSource blob, long? lockedEpoch, CancellationToken cancellationToken) =>
-        StoreBlobAsync(_serialPublisher.Value, blob, lockedEpoch, cancellationToken);
+        StoreBlobAsync(_serialPublisher, blob, lockedEpoch, cancellationToken);
 
     public async Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
-        Place(await PublishAsync(_publisher.Value, blob, _request, isSnapshot: true, cancellationToken), blob.Length);
+        Place(await PublishAsync(_publisher, blob, _request, isSnapshot: true, cancellationToken), blob.Length);
 
     /// <summary>Describes a blob whose files have so many bytes in all.</summary>
     public static Placement Place(BlobObject blob, long bytes) => new(
@@ -167,24 +156,24 @@ internal sealed class BlobNetwork
 
     /// <summary>Copies a range of an extent that is in a blob or a quilt. Every byte is verified first.</summary>
     public Task ReadAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
-        ReadAsync(_aggregator.Value, extent, range, sink, cancellationToken);
+        ReadAsync(_aggregator, extent, range, sink, cancellationToken);
 
     /// <summary>The same without Merkle roots. The bytes may be wrong, so the sink must authenticate them.</summary>
     /// <exception cref="Core.ProtocolException">A node may have lied.</exception>
     public Task ReadUnverifiedAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
-        ReadAsync(_aggregator.Value.WithoutVerification(), extent, range, sink, cancellationToken);
+        ReadAsync(_aggregator.WithoutVerification(), extent, range, sink, cancellationToken);
 
     public Task<VerifiedBlobMetadata> FindMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
-        _aggregator.Value.FindAsync(blob, cancellationToken);
+        _aggregator.FindAsync(blob, cancellationToken);
 
     /// <summary>Reads the index of a quilt, and one of its files by name.</summary>
     /// <exception cref="InvalidDataException">The quilt has no such file, or it is too large.</exception>
     public async Task<(QuiltIndex Index, byte[] File)> ReadFileAsync(BlobId quilt, string name, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await FindMetadataAsync(quilt, cancellationToken);
-        QuiltIndex index = (await _aggregator.Value.ListAsync(metadata, cancellationToken)).Index;
+        QuiltIndex index = (await _aggregator.ListAsync(metadata, cancellationToken)).Index;
         QuiltColumns columns = index.Find(name)?.Columns ?? throw new InvalidDataException($"The quilt {quilt} has no file '{name}'.");
-        using QuiltFileRead file = await _aggregator.Value.OpenFileAsync(metadata, columns, isPart: false, cancellationToken);
+        using QuiltFileRead file = await _aggregator.OpenFileAsync(metadata, columns, isPart: false, cancellationToken);
         byte[] bytes = file.Length <= MaxNamedFileBytes ? new byte[file.Length] : throw new InvalidDataException($"'{name}' is too large.");
         using MemoryStream destination = new(bytes);
         await file.CopyToAsync(destination, cancellationToken);
@@ -232,7 +221,7 @@ internal sealed class BlobNetwork
     {
         Quilt quilt = Quilt.Build(_parameters, files);
         StoreRequest request = RequestFor(lockedEpoch) with { Attributes = attributes };
-        BlobObject blob = await PublishAsync(_publisher.Value, quilt, request, isSnapshot: false, cancellationToken);
+        BlobObject blob = await PublishAsync(_publisher, quilt, request, isSnapshot: false, cancellationToken);
         Placement whole = Place(blob, files.Sum(static file => file.Contents.Length)) with { LockedEpoch = lockedEpoch };
         return Array.ConvertAll(files, file => whole.At(quilt.Index.Find(file.Identifier)!.Columns));
     }

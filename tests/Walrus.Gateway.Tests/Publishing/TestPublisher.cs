@@ -50,7 +50,7 @@ internal sealed class TestPublisher : ILedgerOrderer
             options);
         _ledger = services.GetRequiredService<ILedgerOrderer>();
         Publisher = new Publisher(
-            services.GetRequiredService<GatewayOptions>(),
+            Account,
             id => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + Activation + id),
             network.Ledger,
             this,

@@ -1,0 +1,66 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Buffers;
+using Walrus.Client.Quilts;
+using Walrus.Client.Reading;
+using Walrus.Client.Recovery;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Blobs.Storing;
+using Walrus.Gateway.Collections;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+
+namespace Walrus.Gateway.Blobs;
+
+/// <summary>
+/// What a process needs to read and store blobs: the blocklist, memory budgets, caches and node reputation. All roles share one
+/// instance, so each limit holds for the whole process, and a dead node is discovered once.
+/// </summary>
+internal sealed class BlobServices
+{
+    public BlobServices(IServiceProvider services, GatewaySettings settings)
+    {
+        TimeProvider time = Get<NetworkClock>().Underlying;
+        BlobReader reader = Get<BlobReader>();
+        MemoryBudget quiltMemory = new(settings.Reading.QuiltMemory, time);
+
+        Blocklist = settings.Reading.Blocklist is { } file ? new Blocklist(file, Get<ILogger<Blocklist>>()) : null;
+        Quilts = new QuiltFiles(Get<StorageNodeClients>(), Get<SliverRecoverer>(), quiltMemory, Get<BoundedWork>(), time)
+        {
+            Reputation = reader.Reputation,
+        };
+        Aggregator = new Aggregator(Get<LedgerReplica>(), Get<ReadingCommittees>(), reader, Quilts, Get<ReadPause>(), Blocklist)
+        {
+            MaxBlobSize = settings.Reading.MaxBlobSize,
+        };
+        Pieces = new BlobPieces(Aggregator);
+        Collections = new OpenCollections(Aggregator, Pieces);
+        Publishers = new Publishers(services, settings, Blocklist);
+
+        T Get<T>() where T : notnull => services.GetRequiredService<T>();
+    }
+
+    public Blocklist? Blocklist { get; }
+
+    public QuiltFiles Quilts { get; }
+
+    public Aggregator Aggregator { get; }
+
+    public BlobPieces Pieces { get; }
+
+    public OpenCollections Collections { get; }
+
+    public Publishers Publishers { get; }
+
+    public static void Register(IServiceCollection services, GatewaySettings settings)
+    {
+        services.AddSingleton(provider => new BlobServices(provider, settings));
+
+        // For the dashboard, which does not reference this project.
+        services.AddSingleton(static provider => provider.GetRequiredService<BlobServices>().Quilts);
+    }
+}

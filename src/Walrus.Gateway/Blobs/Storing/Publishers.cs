@@ -1,0 +1,72 @@
+using System.Diagnostics.Metrics;
+using System.Threading.RateLimiting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Buffers;
+using Walrus.Client.Reading;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Client.Writing;
+using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Publishing;
+using Walrus.Gateway.Relaying;
+using Walrus.Grains.Blobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Accounts;
+
+namespace Walrus.Gateway.Blobs.Storing;
+
+/// <summary>Creates a publisher for an account. All of them share the memory for encoding and the limit on concurrent stores.</summary>
+internal sealed class Publishers
+{
+    private readonly IServiceProvider _services;
+    private readonly Blocklist? _blocklist;
+    private readonly TimeProvider _time;
+    private readonly ConcurrencyLimiter _limiter;
+    private readonly BlobUploader _uploader, _serialUploader;
+
+    public Publishers(IServiceProvider services, GatewaySettings settings, Blocklist? blocklist)
+    {
+        (_services, _blocklist) = (services, blocklist);
+        _time = Get<NetworkClock>().Underlying;
+        _limiter = Limiters.Create(settings.Limits.Stores, waiting: int.MaxValue);
+
+        MemoryBudget memory = new(settings.EncodeMemory, _time) { WorkingBytes = Environment.ProcessorCount * (120L << 20) };
+        BlobUploaderOptions options = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions
+        {
+            BackgroundTimeout = TimeSpan.FromSeconds(30),
+            WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
+        };
+        _uploader = CreateUploader(memory, options);
+        _serialUploader = CreateUploader(memory, options with { BackgroundTimeout = TimeSpan.Zero });
+    }
+
+    public Publisher For(Ed25519Account payer, bool burnsAfterStore = false) => Create(payer, _uploader, burnsAfterStore);
+
+    /// <summary>Uploads nothing in the background, so a series of large blobs holds the slivers of only one at a time.</summary>
+    public Publisher SerialFor(Ed25519Account payer) => Create(payer, _serialUploader, burnsAfterStore: false);
+
+    /// <summary>A relay uploads blobs that its clients have paid for.</summary>
+    public UploadRelay CreateRelay() => ActivatorUtilities.CreateInstance<UploadRelay>(_services, _uploader, _limiter);
+
+    private Publisher Create(Ed25519Account payer, BlobUploader uploader, bool burnsAfterStore)
+    {
+        BlobGrains grains = ActivatorUtilities.CreateInstance<BlobGrains>(_services);
+        return new Publisher(
+            payer, grains.For, Get<LedgerReplica>(), Get<ILedgerOrderer>(), Get<CommitteeDirectory>(),
+            Get<AccountSubmitters>(), uploader, _limiter, _time, Get<ILogger<Publisher>>(), _blocklist)
+        {
+            BurnsAfterStore = burnsAfterStore,
+        };
+    }
+
+    private BlobUploader CreateUploader(MemoryBudget memory, BlobUploaderOptions options) => new(
+        Get<StorageNodeClients>(), memory, Get<BoundedWork>(), _time, options,
+        verifier: Get<LedgerFounding>().Signatures, meters: Get<IMeterFactory>())
+    {
+        Known = Get<BlobReader>().Known,
+    };
+
+    private T Get<T>() where T : notnull => _services.GetRequiredService<T>();
+}
