@@ -23,7 +23,7 @@ internal sealed record TokenPrice(EvmAddress Token, BigInteger PerWal, BigIntege
 /// <summary>The tokens that a keeper accepts.</summary>
 internal sealed record PriceList(TokenPrice[] Tokens)
 {
-    public const string Expected = "a comma list of native=PRICE or ERC20=PRICE:GAS; GAS may be left out if native is listed";
+    public const string Expected = "a comma-separated list of native=PRICE or ERC20=PRICE:GAS; GAS may be left out if native is listed";
 
     public static PriceList Empty { get; } = new([]);
 

@@ -213,7 +213,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         await using ServedNode node =
             await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 0 });
         (await node.Api.GetAsync(Recovery("id=1-2"))).AssertRefused(
-            503, "UNAVAILABLE", "UNAVAILABLE", "this node is answering 0 such requests already; please try again later");
+            503, "UNAVAILABLE", "UNAVAILABLE", "this node is already serving 0 such requests; please try again later");
     }
 
     private async Task InvalidProofAsync()
@@ -260,7 +260,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         TestBlob blob = fixture.NewBlob();
         await using ServedNode node = await KeepingAsync(new PendingUploadOptions { Blobs = 0 });
         (await node.Api.PutAsync($"{NodeApi.Metadata(blob.Id)}?pending=true", blob.MetadataBytes)).AssertRefused(
-            400, Failed, "CACHE_SATURATED", "this node keeps no more uploads of blobs that are not registered; register the blob first");
+            400, Failed, "CACHE_SATURATED", "this node cannot buffer more uploads of unregistered blobs; register the blob first");
     }
 
     private async Task SliverTooLargeAsync()
@@ -270,7 +270,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         Assert.Equal(202, (await node.Api.PutAsync($"{NodeApi.Metadata(blob.Id)}?pending=true", blob.MetadataBytes)).Code);
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
         (await node.Api.PutAsync($"{NodeApi.Sliver(blob.Id, pair, Axis.Primary)}?pending=true", new byte[10])).AssertRefused(
-            400, Invalid, "SLIVER_TOO_LARGE", "a sliver of 10 bytes is not kept before the registration: at most 9 are");
+            400, Invalid, "SLIVER_TOO_LARGE", "a sliver of 10 bytes cannot be buffered before registration: the limit is 9");
     }
 
     private Task<ServedNode> KeepingAsync(PendingUploadOptions pending) =>

@@ -108,7 +108,7 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The answer to GET {Path} broke off after its first byte.")]
+        [LoggerMessage(1, LogLevel.Warning, "The response to GET {Path} failed after its first byte.")]
         public static partial void BrokenOff(ILogger logger, PathString path, Exception broken);
     }
 }

@@ -76,7 +76,7 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         if (length == 0 || start > size || length > size - start)
             throw new RefusalException(
                 ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE",
-                $"{length} bytes from {start} on are not a part of the blob, which has {size}");
+                $"{length} bytes at offset {start} exceed the blob's size of {size}");
         if (await ReadHeaders.TryEndAsync(http, tag, takesRanges: false))
             return;
         await delivery.SendAsync(http, metadata, new ByteRange((long)start, (long)length), ConsistencyCheck.Default, Announce, pass);

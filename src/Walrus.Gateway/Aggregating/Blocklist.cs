@@ -70,7 +70,7 @@ public sealed partial class Blocklist
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The blocklist stays as it was: {Cause}.")]
+        [LoggerMessage(1, LogLevel.Warning, "The blocklist was not reloaded: {Cause}.")]
         public static partial void Unreadable(ILogger logger, string cause);
     }
 }

@@ -114,7 +114,7 @@ internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyChe
         return items.Length switch
         {
             0 => throw RefusalException.Malformed("'ids' names no blob"),
-            > MaxItems => throw RefusalException.Malformed($"'ids' names {items.Length} blobs; at most {MaxItems} are sent at once"),
+            > MaxItems => throw RefusalException.Malformed($"'ids' names {items.Length} blobs; at most {MaxItems} are allowed"),
             _ => new ConcatRequest(items, check),
         };
     }

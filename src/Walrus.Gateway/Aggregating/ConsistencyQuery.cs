@@ -17,7 +17,7 @@ internal static class ConsistencyQuery
     public static ConsistencyCheck Choose(bool strict, bool skip) => (strict, skip) switch
     {
         (true, true) => throw new RefusalException(
-            ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} exclude each other"),
+            ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} cannot be combined"),
         (true, false) => ConsistencyCheck.Strict,
         (false, true) => ConsistencyCheck.Skip,
         _ => ConsistencyCheck.Default,

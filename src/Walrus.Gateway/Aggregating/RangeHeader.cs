@@ -70,7 +70,7 @@ internal static class RangeHeader
         http.Response.Headers.ContentRange = string.Create(CultureInfo.InvariantCulture, $"bytes */{size}");
         return http.ErrorAsync(
             ErrorStatus.RangeNotSatisfiable, "INVALID_BYTE_RANGE",
-            $"'{http.Request.Headers.Range}' begins behind the last of {size} bytes");
+            $"'{http.Request.Headers.Range}' starts beyond the end of the {size} bytes");
     }
 
     /// <summary>A number of any length: those that no blob reaches are as good as the largest.</summary>

@@ -36,7 +36,7 @@ internal static class ReadHeaders
         }
         else
         {
-            await http.RefuseAsync(status, $"If-Match does not name what is there: {tag}");
+            await http.RefuseAsync(status, $"If-Match does not match the ETag {tag}");
         }
 
         return true;

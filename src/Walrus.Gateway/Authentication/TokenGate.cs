@@ -19,7 +19,7 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     {
         if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? header)
             || !string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase) || string.IsNullOrEmpty(header.Parameter))
-            throw RefusalException.Malformed("this publisher stores only for those who send a token: Authorization: Bearer <JWT>");
+            throw RefusalException.Malformed("this publisher requires a token: Authorization: Bearer <JWT>");
         UploadToken token = UploadToken.Parse(header.Parameter, options.Key);
         ulong now = (ulong)time.GetUtcNow().ToUnixTimeSeconds();
         CheckTimes(token, now);
@@ -30,7 +30,7 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     private void CheckTimes(UploadToken token, ulong now)
     {
         if (token.Expiry > long.MaxValue || token.IssuedAt > token.Expiry)
-            throw Refusals.Token("INVALID_TIMESTAMP", "the token's exp and iat make no sense");
+            throw Refusals.Token("INVALID_TIMESTAMP", "the token's exp and iat are invalid");
         if (token.Expiry + LeewaySeconds < now)
             throw Refusals.Token("EXPIRED_SIGNATURE", "the token has expired", ErrorStatus.DeadlineExceeded);
         if (options.ExpiringSeconds > 0 && token.Expiry - token.IssuedAt != options.ExpiringSeconds)
@@ -105,9 +105,9 @@ internal sealed class UsedTokens
                 Forget(now);
             if (_expiries.Count >= MaxTokens)
                 throw Refusals.Token(
-                    "TOO_MANY_TOKENS", "too many tokens were used that have not expired; please try again later", ErrorStatus.Unavailable);
+                    "TOO_MANY_TOKENS", "too many unexpired tokens have been used; please try again later", ErrorStatus.Unavailable);
             if (!_expiries.TryAdd(id, lastSecond))
-                throw Refusals.Token("TOKEN_ALREADY_USED", "the token was used before", ErrorStatus.ResourceExhausted);
+                throw Refusals.Token("TOKEN_ALREADY_USED", "the token has already been used", ErrorStatus.ResourceExhausted);
         }
     }
 

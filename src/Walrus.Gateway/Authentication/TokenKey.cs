@@ -38,7 +38,7 @@ public sealed class TokenKey
         {
             throw new FormatException(
                 isShared
-                    ? "expected text, or 0x and hexadecimal digits"
+                    ? "expected a string, or 0x and hexadecimal digits"
                     : $"expected the hexadecimal digits of a DER public key for {algorithm}",
                 unusable);
         }

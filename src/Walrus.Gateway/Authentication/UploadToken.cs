@@ -44,7 +44,7 @@ internal sealed record UploadToken
             if (TextOf(header.RootElement, "alg") != key.Algorithm.ToString())
                 throw Invalid($"the token must be signed with {key.Algorithm}");
             if (!key.IsSigned(Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), Base64Url.DecodeFromChars(parts[2])))
-                throw Refusals.Token("INVALID_SIGNATURE", "the signature of the token is wrong", ErrorStatus.Unauthenticated);
+                throw Refusals.Token("INVALID_SIGNATURE", "the token's signature is invalid", ErrorStatus.Unauthenticated);
         }
 
         return FromClaims(claims.RootElement);
@@ -53,7 +53,7 @@ internal sealed record UploadToken
     private static UploadToken FromClaims(JsonElement claims)
     {
         if (claims.TryGetProperty("aud", out _))
-            throw Invalid("the token is for a certain audience (aud)");
+            throw Invalid("the token must not have an audience (aud)");
         UploadToken token = new()
         {
             Id = TextOf(claims, "jti") ?? throw Invalid("the token has no jti"),

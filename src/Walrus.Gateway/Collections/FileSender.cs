@@ -36,13 +36,13 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
 
         long length = part?.Length ?? file.Size;
         List<(BlobId Blob, ByteRange Range)> runs = RunsOf(file, part ?? new ByteRange(0, length));
-        ManifestRoot.Require(runs.Count <= FreeRuns + length / MinBytesPerRun, $"'{file.Path}' is scattered in too many parts");
+        ManifestRoot.Require(runs.Count <= FreeRuns + length / MinBytesPerRun, $"'{file.Path}' is split into too many parts");
         foreach (BlobId blob in runs.Select(static run => run.Blob).Distinct())
             await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
 
         int? ended = status == StatusCodes.Status200OK ? Preconditions.Evaluate(http.Request, tag) : null;
         if (ended is StatusCodes.Status412PreconditionFailed)
-            throw new RefusalException(ended.Value, $"If-Match does not name the file's tag, {tag}");
+            throw new RefusalException(ended.Value, $"If-Match does not match the ETag {tag}");
         if (ended is not null || HttpMethods.IsHead(http.Request.Method) || length == 0)
             Announce();
         else

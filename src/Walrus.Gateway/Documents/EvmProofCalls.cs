@@ -13,7 +13,7 @@ internal static class EvmProofCalls
         new(200, "The proof, ready for a call.", Content.Json("EvmProof")),
         new(400, "An id is invalid, or there are too many.", Content.Error),
         new(404, "A blob has no certified permanent copy.", Content.Error),
-        new(429, "Too many proofs are being asked for.", Content.Error, Content.Text),
+        new(429, "Too many proof requests.", Content.Error, Content.Text),
         new(503, "The replica lags, or too few nodes signed.", Content.Error),
     ];
 
@@ -21,7 +21,7 @@ internal static class EvmProofCalls
     {
         Parameters =
         [
-            Parameter.Query("blobs", "Blob ids, with commas between.", example: Values.BlobId),
+            Parameter.Query("blobs", "Comma-separated blob ids.", example: Values.BlobId),
             Parameter.Query("collection", "A collection's id, instead of blobs."),
             Parameter.Query("for", "The one among those blobs that the contract asks about."),
         ],
@@ -31,8 +31,8 @@ internal static class EvmProofCalls
     public static ImmutableArray<Operation> All { get; } =
     [
         Prove,
-        Prove.AsHead("The same without a body"),
-        new("POST", Route, "proveListStored", "The same for a list that is too long for a URL")
+        Prove.AsHead("Get only the headers"),
+        new("POST", Route, "proveListStored", "Prove a list of blobs too long for a URL")
         {
             Body = [Content.Json(new Schema("""
                 {"type":"object","required":["blobs"],

@@ -29,7 +29,7 @@ public static class GatewayDocument
             new ApiSection("ledger", "The ledger, from this process's replica.", LedgerCalls.All),
             new ApiSection(
                 "service", "The service itself.",
-                [ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body"), Status, Status.AsHead("The same without a body")]),
+                [ApiPage.Operation, ApiPage.Operation.AsHead("Get only the headers"), Status, Status.AsHead("Get only the headers")]),
         ],
         Schemas());
 
@@ -56,5 +56,5 @@ public static class GatewayDocument
     private static Operation Status
     {
         get;
-    } = new("GET", "/status", "getStatus", "Whether the process serves") { Answers = [new Answer(200, "OK", Content.Text)] };
+    } = new("GET", "/status", "getStatus", "Check that the process is up") { Answers = [new Answer(200, "OK", Content.Text)] };
 }

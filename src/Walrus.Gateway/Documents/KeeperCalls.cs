@@ -7,32 +7,32 @@ namespace Walrus.Gateway.Documents;
 internal static class KeeperCalls
 {
     private static readonly Parameter Id = Parameter.InPath("id", "The order's id in the escrow.", $"0x{new string('1', 64)}");
-    private static readonly Answer Progress = new(200, "How far the order is.", Content.Json("KeeperOrder"));
+    private static readonly Answer Progress = new(200, "The order's status.", Content.Json("KeeperOrder"));
 
     private static readonly Answer[] Refusals =
     [
         new(400, "The request is invalid.", Content.Text, Content.Error),
         new(404, "The gateway runs no keeper (NO_KEEPER), or knows no such final order (ORDER_NOT_FOUND).", Content.Error),
-        new(503, "The keeper cannot work at the moment.", Content.Error),
+        new(503, "The keeper is temporarily unavailable.", Content.Error),
     ];
 
     private static readonly Operation[] Reads =
     [
-        new("GET", "/v1/evm/keeper", "getKeeper", "Ask for the keeper's chain, contracts and prices")
+        new("GET", "/v1/evm/keeper", "getKeeper", "Get the keeper's chain, contracts and prices")
         {
             Answers = [new(200, "The keeper.", Content.Json("Keeper")), .. Refusals[1..]],
         },
-        new("GET", "/v1/evm/quote", "getKeeperQuote", "Ask for terms that the keeper takes now")
+        new("GET", "/v1/evm/quote", "getKeeperQuote", "Get a quote from the keeper")
         {
             Parameters =
             [
-                Parameter.Query("sizes", "The size of each blob in bytes, with commas between.", example: "1000,2000").Required(),
-                Parameter.Query("token", "An ERC-20; the chain's own currency if not given."),
+                Parameter.Query("sizes", "The size of each blob in bytes, comma-separated.", example: "1000,2000").Required(),
+                Parameter.Query("token", "An ERC-20; the native currency if not given."),
                 Parameter.Query("seconds", "How long to store them; as long as can be proven if not given.", Schema.Number),
             ],
             Answers = [new(200, "The terms.", Content.Json("KeeperQuote")), .. Refusals],
         },
-        new("GET", "/v1/evm/orders/{id}", "getKeeperOrder", "Ask how far an order is")
+        new("GET", "/v1/evm/orders/{id}", "getKeeperOrder", "Get an order's status")
         {
             Parameters = [Id],
             Answers = [Progress, .. Refusals],
@@ -41,7 +41,7 @@ internal static class KeeperCalls
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Reads.SelectMany(static read => (Operation[])[read, read.AsHead("The same without a body")]),
+        .. Reads.SelectMany(static read => (Operation[])[read, read.AsHead("Get only the headers")]),
         new("PUT", "/v1/evm/orders/{id}/blobs", "uploadToKeeper", "Upload one blob that an order covers")
         {
             Parameters = [Id],

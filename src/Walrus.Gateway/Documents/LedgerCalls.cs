@@ -8,9 +8,9 @@ internal static class LedgerCalls
 {
     private static readonly Schema PageSize = new("""{"type":"integer","minimum":1,"maximum":1000,"default":100}""");
     private static readonly Parameter MinHeight =
-        Parameter.Query("minHeight", "Lowest height the answer may be of; waits for it a few seconds.", Schema.Number);
+        Parameter.Query("minHeight", "Minimum ledger height; waits a few seconds for it.", Schema.Number);
     private static readonly AnswerHeader Height =
-        new("X-Walrus-Height", "Height of the ledger that the answer is of.", new("""{"type":"integer"}"""));
+        new("X-Walrus-Height", "The ledger height of this response.", new("""{"type":"integer"}"""));
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number);
     private static readonly Content[] Transaction =
     [
@@ -23,8 +23,8 @@ internal static class LedgerCalls
     private static readonly Parameter[] OwnersPage =
     [
         Parameter.Query("owner", "Only the objects of this account.", example: Values.Address),
-        Parameter.Query("after", "Object id behind which the page begins."),
-        Parameter.Query("limit", "Objects of a page.", PageSize),
+        Parameter.Query("after", "Start the page after this object id."),
+        Parameter.Query("limit", "Objects per page.", PageSize),
     ];
 
     public static ImmutableArray<Operation> OfCollections { get; } =
@@ -36,7 +36,7 @@ internal static class LedgerCalls
             [Parameter.InPath("id", "A collection's or a site's id.", Values.BlobId)], Found("Its URL.", Content.Json("Origin"))),
         .. Read("/v1/holdings", "getHoldings", "Who holds some blobs, and for how long",
             [
-                Parameter.Query("blobs", "Up to 100 blob ids, with commas between.", example: Values.BlobId).Required(),
+                Parameter.Query("blobs", "Up to 100 blob ids, comma-separated.", example: Values.BlobId).Required(),
                 Parameter.Query("owner", "The account whose objects are listed.", example: Values.Address),
             ],
             Found("One entry for each blob, in order.", Content.Json("Holdings"))),
@@ -45,44 +45,44 @@ internal static class LedgerCalls
     public static ImmutableArray<Operation> All { get; } =
     [
         .. Read(
-            "/v1/ledger/info", "getLedgerInfo", "Where the network stands", [],
+            "/v1/ledger/info", "getLedgerInfo", "The network's state", [],
             Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
         .. Read("/v1/ledger/nodes", "getNodes", "All registered storage nodes",
             [], Found("The nodes with their stakes, and when a change of stake takes effect.", Content.Json("Staking"))),
-        .. Read("/v1/ledger/consensus", "getConsensus", "How ordering by the committee goes",
+        .. Read("/v1/ledger/consensus", "getConsensus", "The state of consensus",
             [], Found("Proposers, votes, failed rounds and evidence.", Content.Json("Consensus")), Missing("One operator orders.")),
         .. Read("/v1/network/status", "getNetworkStatus", "The status of nodes, processes and ledger",
-            [], Found("What `walrus status` shows. It takes up to 5 seconds if nodes are silent.", Content.Json("NetworkStatus"))),
+            [], Found("What `walrus status` shows. It takes up to 5 seconds if nodes are down.", Content.Json("NetworkStatus"))),
         .. Read("/v1/ledger/accounts/{address}", "getAccount", "An account and a page of what it owns",
             [
                 Parameter.InPath("address", "The account.", Values.Address),
-                Parameter.Query("after", "Object id behind which the page begins."),
-                Parameter.Query("limit", "Objects of a page.", PageSize),
+                Parameter.Query("after", "Start the page after this object id."),
+                Parameter.Query("limit", "Objects per page.", PageSize),
             ],
             Found("The account.", Content.Json("Account")), Missing("Nothing was ever sent to it.")),
         .. Read("/v1/ledger/objects/{id}", "getObject", "An object",
             [Parameter.InPath("id", "The object.", Values.ObjectId)],
             Found("The object with the fields of its type.", Content.Json("LedgerObject")), Missing("There is no such object.")),
-        .. Read("/v1/ledger/checkpoint", "getCheckpoint", "The newest block that the committee signed, of the head if it signs in time",
-            [], FoundOrBcs("The checkpoint: header and certificate; BCS when asked for.", "Checkpoint"),
+        .. Read("/v1/ledger/checkpoint", "getCheckpoint", "The latest signed block: the head, if the committee signs it in time",
+            [], FoundOrBcs("The checkpoint: header and certificate; BCS on request.", "Checkpoint"),
             Missing("No block has been signed yet.")),
-        .. Read("/v1/ledger/events", "getEvents", "Events in order; with Accept: text/event-stream live",
+        .. Read("/v1/ledger/events", "getEvents", "List events, or stream them with Accept: text/event-stream",
             [
-                Parameter.Query("from", "Position to begin with.", Schema.Number),
-                Parameter.Query("kind", "Kinds of events, in a comma list.", example: "BlobCertified"),
-                Parameter.Query("limit", "Events of a page.", PageSize),
+                Parameter.Query("from", "Start position.", Schema.Number),
+                Parameter.Query("kind", "Event kinds, comma-separated.", example: "BlobCertified"),
+                Parameter.Query("limit", "Events per page.", PageSize),
             ],
             Found("A page of events, or a stream of them.", Content.Json("EventPage"), new("text/event-stream", Schema.Text)),
             Missing("The position is too old: its events are gone."),
-            new(429, "Too many clients follow events.", Content.Error)),
+            new(429, "Too many event streams are open.", Content.Error)),
         .. Read("/v1/ledger/blocks/{height}", "getBlock", "A block",
             [Parameter.InPath("height", "Its height.", 1, Schema.Number)],
-            FoundOrBcs("Header, transactions and events; BCS when asked for.", "Block"), Missing("There is no such block."),
+            FoundOrBcs("Header, transactions and events; BCS on request.", "Block"), Missing("There is no such block."),
             new(429, "Too many blocks are being read.", Content.Error)),
         .. Read("/v1/ledger/blocks", "getBlocks", "A range of blocks, for other operators",
             [
                 Parameter.Query("from", "Height of the first block.", Schema.Number),
-                Parameter.Query("limit", "The most blocks to send, up to 1,000.", Schema.Number),
+                Parameter.Query("limit", "Maximum number of blocks, up to 1,000.", Schema.Number),
                 Parameter.Query("wait", "Seconds to wait for the first block, up to 15.", Schema.Number),
             ],
             Found("BCS: the header of the last block, and a vector of blocks.", Content.Bytes),
@@ -91,28 +91,28 @@ internal static class LedgerCalls
             [], Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
         .. Read("/v1/ledger/snapshot", "getSnapshotCertificate", "The committee's certificate for the newest snapshot",
             [], Found("BCS: the certificate.", Content.Bytes), Missing("This process offers none.")),
-        .. Read("/v1/ledger/snapshots/{height}", "getSnapshot", "That snapshot, for a new operator",
+        .. Read("/v1/ledger/snapshots/{height}", "getSnapshot", "A snapshot, for a new operator",
             [Parameter.InPath("height", "The height in its certificate.", 1, Schema.Number)],
-            Found("Frames, each behind its length.", Content.Bytes),
+            Found("Length-prefixed frames.", Content.Bytes),
             Missing("This process does not offer it."), new(429, "Too many snapshots are being read.", Content.Error)),
         .. Read(
-            "/v1/ledger/genesis", "getGenesis", "What the network was founded with", [],
-            FoundOrBcs("The genesis; BCS when asked for.", "Genesis")),
+            "/v1/ledger/genesis", "getGenesis", "The network's genesis", [],
+            FoundOrBcs("The genesis; BCS on request.", "Genesis")),
         .. Read(
             "/v1/ledger/handovers/{epoch}", "getHandover", "The hand-over of an epoch's committee", [Epoch],
-            FoundOrBcs("The hand-over; BCS when asked for.", "Handover"), Missing("It is not kept here.")),
+            FoundOrBcs("The hand-over; BCS on request.", "Handover"), Missing("This process does not have it.")),
         .. Read("/v1/ledger/proofs/blobs/{blobId}", "proveBlob", "Proof that a blob is available",
             [
                 Parameter.InPath("blobId", "Blob id.", Values.BlobId),
                 Parameter.Query("fromEpoch", "Epoch whose committee the verifier knows.", Schema.Number),
             ],
-            FoundOrBcs("The proof; BCS when asked for.", "Proof"),
+            FoundOrBcs("The proof; BCS on request.", "Proof"),
             new(503, "The height was not reached in time, the replica lags, or the committee has not signed yet.", Content.Error)),
         .. Read("/v1/challenges/{epoch}", "getChallenge", "Transcript of an epoch's storage challenge",
             [Epoch], Found("The transcript, which `walrus verify challenge` checks.", Content.Json("ChallengeTranscript")),
-            Missing("The epoch's challenge has not ended, was not held, or is too long ago.")),
-        Send("/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction; the same twice is applied once"),
-        Send("/v1/ledger/simulate", "simulateTransaction", "Effects and cost without applying"),
+            Missing("The epoch's challenge has not ended, was not held, or is too old.")),
+        Send("/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction; duplicates are applied once"),
+        Send("/v1/ledger/simulate", "simulateTransaction", "Simulate a transaction"),
     ];
 
     private static Operation[] Read(string path, string id, string summary, Parameter[] parameters, params Answer[] own)
@@ -122,12 +122,12 @@ internal static class LedgerCalls
             Parameters = [.. parameters, MinHeight],
             Answers = Answer.Join(
                 [
-                    new(400, "The path or the query does not parse.", Content.Error),
+                    new(400, "The path or query is malformed.", Content.Error),
                     new(503, "The height was not reached in time, or the replica lags.", Content.Error),
                 ],
                 own),
         };
-        return [read, read.AsHead("The same without a body")];
+        return [read, read.AsHead("Get only the headers")];
     }
 
     private static Operation Send(string path, string id, string summary) => new("POST", path, id, summary)
@@ -135,10 +135,10 @@ internal static class LedgerCalls
         Body = [.. Transaction],
         Answers =
         [
-            FoundOrBcs("The effects; BCS when asked for.", "Effects"),
-            new(400, "It does not parse, or the ledger takes no such transaction.", Content.Error),
-            new(403, "Larger than a transaction may be.", Content.Error),
-            new(429, "Too many on their way.", Content.Error),
+            FoundOrBcs("The effects; BCS on request.", "Effects"),
+            new(400, "The transaction is malformed, or the ledger refuses it.", Content.Error),
+            new(403, "The transaction is too large.", Content.Error),
+            new(429, "Too many pending transactions.", Content.Error),
             new(503, "The ledger cannot be reached.", Content.Error),
         ],
     };

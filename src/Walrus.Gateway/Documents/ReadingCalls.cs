@@ -6,24 +6,24 @@ namespace Walrus.Gateway.Documents;
 /// <summary>Reading blobs (HTTP API 4).</summary>
 internal static class ReadingCalls
 {
-    private const string TooLarge = "The blob is larger than this gateway reads (BLOB_TOO_LARGE).";
+    private const string TooLarge = "The blob exceeds this gateway's size limit (BLOB_TOO_LARGE).";
 
     private static readonly Parameter
         BlobId = Parameter.InPath("blob_id", "Blob id: 43 characters of URL-safe base64.", Values.BlobId),
         QuiltId = Parameter.InPath("quilt_id", "Blob id of the quilt.", Values.BlobId),
-        Range = Parameter.Header("Range", "One range of bytes; several are answered with everything.", "bytes=0-99"),
-        IfNoneMatch = Parameter.Header("If-None-Match", "Tag of the copy that is there already.", Values.BlobId),
-        Voucher = Parameter.Header("X-Walrus-Voucher", "Base64 of a signed voucher; asked for while the read price is above 0.");
+        Range = Parameter.Header("Range", "One byte range. Multiple ranges return the whole content.", "bytes=0-99"),
+        IfNoneMatch = Parameter.Header("If-None-Match", "ETag of the client's cached copy.", Values.BlobId),
+        Voucher = Parameter.Header("X-Walrus-Voucher", "Base64 of a signed voucher; required while the read price is above 0.");
 
     private static readonly Parameter[] Checks =
     [
         Parameter.Query("strict_consistency_check", "Rebuild the blob and compare its id.", Schema.Flag),
-        Parameter.Query("skip_consistency_check", "Check the slivers alone.", Schema.Flag),
+        Parameter.Query("skip_consistency_check", "Verify only the slivers.", Schema.Flag),
     ];
 
     private static readonly AnswerHeader
-        Tag = new("ETag", "Tag of the copy, without quotation marks: the blob id for a whole blob."),
-        FileName = new("X-Quilt-Patch-Identifier", "Name of the file, unless it cannot stand in a header.", IsAlwaysThere: false);
+        Tag = new("ETag", "The entity tag, unquoted: the blob id for a whole blob."),
+        FileName = new("X-Quilt-Patch-Identifier", "Name of the file, if it is a valid header value.", IsAlwaysThere: false);
 
     private static readonly Answer
         Bytes = new(200, "The bytes.", Content.Bytes, Content.Anything) { Headers = [Tag] },
@@ -35,31 +35,31 @@ internal static class ReadingCalls
     [
         new(206, "The bytes of one range.", Content.Bytes, Content.Anything)
         {
-            Headers = [Tag, new AnswerHeader("Content-Range", "Which bytes these are, and of how many.")],
+            Headers = [Tag, new AnswerHeader("Content-Range", "The returned range and the total size.")],
         },
-        new(416, "The range begins behind the last byte.", Content.Error)
+        new(416, "The range starts after the last byte.", Content.Error)
         {
-            Headers = [new AnswerHeader("Content-Range", "How many bytes there are.")],
+            Headers = [new AnswerHeader("Content-Range", "The total size.")],
         },
     ];
 
     // Of every read.
     private static readonly Answer[] Common =
     [
-        new(304, "If-None-Match names the copy.") { Headers = [Tag] },
-        new(400, "The path or the query does not parse (text), or contradicts itself.", Content.Text, Content.Error),
+        new(304, "If-None-Match matches the ETag.") { Headers = [Tag] },
+        new(400, "The path or query is malformed (plain text), or parameters conflict.", Content.Text, Content.Error),
         new(
             402,
-            "No voucher covers the read. The metadata are the terms: gateway, readPricePerMib, leastExpiry, readBytes and, "
+            "No voucher covers the read. The metadata has the terms: gateway, readPricePerMib, leastExpiry, readBytes and, "
                 + "once the reader is known, channel, balance, settledBytes, coveredBytes, deliveredBytes, requiredBytes.",
             Content.Error),
         new(403, TooLarge, Content.Error),
         new(404, "The blob is unknown, expired, not certified or invalid.", Content.Error),
-        new(412, "If-Match names another copy.", Content.Text),
+        new(412, "If-Match does not match the ETag.", Content.Text),
         Values.TooManyRequests,
         new(451, "The blob is blocked.", Content.Error),
-        new(500, "Something failed inside.", Content.Error),
-        new(503, "Too few slivers can be had, or reads are not settled.", Content.Error),
+        new(500, "Internal server error.", Content.Error),
+        new(503, "Too few slivers are available, or reads are not settled.", Content.Error),
     ];
 
     public static ImmutableArray<Operation> All { get; } =
@@ -71,7 +71,7 @@ internal static class ReadingCalls
             "/v1/blobs/by-object-id/{object_id}", "readObject", "Read the blob of an object on the ledger; its attributes become headers",
             [Parameter.InPath("object_id", "Object id: 0x and hexadecimal digits.", Values.ObjectId), .. Checks, Range],
             [Bytes, .. Ranges]),
-        .. Read("/v1/blobs/{blob_id}/byte-range", "readByteRange", "Read a part of a blob as an answer of its own",
+        .. Read("/v1/blobs/{blob_id}/byte-range", "readByteRange", "Read part of a blob without a Range header",
             [
                 BlobId, Parameter.Query("start", "First byte.", Schema.Number, 0).Required(),
                 Parameter.Query("length", "How many bytes.", new("""{"type":"integer","format":"int64","minimum":1}"""), 100).Required(),
@@ -84,7 +84,7 @@ internal static class ReadingCalls
             [
                 QuiltId,
                 Parameter.InPath(
-                    "identifier", "Name of the file, percent-encoded; the rest of the path, so that slashes may stay.", "css/site.css"),
+                    "identifier", "Name of the file, percent-encoded; slashes need no escaping.", "css/site.css"),
                 Range,
             ],
             [File, MissingFile, .. Ranges]),
@@ -93,15 +93,15 @@ internal static class ReadingCalls
             [new(
                 200, "The files, sorted by name.",
                 Content.Json(new Schema("""{"type":"array","items":{"$ref":"#/components/schemas/QuiltPatch"}}"""))) { Headers = [Tag] }]),
-        .. Read("/v1alpha/blobs/{blob_id}/stream", "streamBlob", "Stream a blob: the first bytes do not wait for the last",
+        .. Read("/v1alpha/blobs/{blob_id}/stream", "streamBlob", "Stream a blob while it is being fetched",
             [BlobId],
             [
                 Bytes with { Headers = [Tag, new AnswerHeader("x-walrus-streaming", "true")] },
-                new(500, "Too few slivers can be had (SLIVER_RETRIEVAL_FAILED).", Content.Error),
+                new(500, "Too few slivers are available (SLIVER_RETRIEVAL_FAILED).", Content.Error),
             ]),
         .. Read("/v1alpha/blobs/concat", "concatBlobs", "Read several blobs, one after the other",
-            [Parameter.Query("ids", "Blob and object ids, with commas between.", example: Values.BlobId).Required(), .. Checks], Joined()),
-        new("POST", "/v1alpha/blobs/concat", "concatPostedBlobs", "The same, with the list in the body")
+            [Parameter.Query("ids", "Blob and object ids, comma-separated.", example: Values.BlobId).Required(), .. Checks], Joined()),
+        new("POST", "/v1alpha/blobs/concat", "concatPostedBlobs", "Read the blobs listed in the body")
         {
             Parameters = [Voucher],
             Body = [Content.Json("ConcatRequest")],
@@ -110,7 +110,7 @@ internal static class ReadingCalls
                 .. Joined(),
                 new(413, "The list exceeds 1 MiB.", Content.Text),
                 new(415, "The body is not sent as JSON.", Content.Text),
-                new(422, "The body is other JSON than expected.", Content.Text),
+                new(422, "The JSON does not match the schema.", Content.Text),
             ]),
         },
     ];
@@ -133,8 +133,8 @@ internal static class ReadingCalls
             {
                 Headers = [new AnswerHeader("ETag", "A file's SHA-256 in hex.", IsAlwaysThere: false)],
             },
-            new(302, "The path is a folder, and lacks its last slash."),
-            new(400, "The id does not parse (text), or the blob is not a valid collection.", Content.Text, Content.Error),
+            new(302, "The path is a folder, and lacks a trailing slash."),
+            new(400, "The id is malformed (plain text), or the blob is not a valid collection.", Content.Text, Content.Error),
             new(404, "There is no such collection, site or file.", Content.Error),
             .. Ranges,
         ]);
@@ -144,7 +144,7 @@ internal static class ReadingCalls
     {
         Operation read =
             new("GET", path, id, summary) { Parameters = [.. parameters, IfNoneMatch, Voucher], Answers = Answer.Join(Common, own) };
-        Operation head = read.AsHead("Its headers; always free", headId);
+        Operation head = read.AsHead("Get only the headers, for free", headId);
         return
         [
             read,
@@ -159,8 +159,8 @@ internal static class ReadingCalls
     private static Answer[] Joined() =>
     [
         new(200, "The bytes, in the order of the ids.", Content.Bytes, Content.Anything) { Headers = [Tag] },
-        new(400, "An item is not an id, or the flags exclude each other; plain text when the list is empty.", Content.Text, Content.Error),
-        new(404, "A blob or an object is not there.", Content.Error),
+        new(400, "An item is not an id, or the flags conflict; plain text when the list is empty.", Content.Text, Content.Error),
+        new(404, "A blob or an object was not found.", Content.Error),
     ];
 }
 
@@ -168,14 +168,14 @@ internal static class ReadingCalls
 internal static class ReadPaymentCalls
 {
     private static readonly Operation Terms = new(
-        "GET", "/v1/read-channels/{reader}", "getReadChannel", "What reading costs here, and where a reader's channel stands")
+        "GET", "/v1/read-channels/{reader}", "getReadChannel", "Get the read price and the state of a reader's channel")
     {
         Parameters = [Parameter.InPath("reader", "Account of the reader.", Values.Address)],
         Answers =
         [
-            new(200, "The terms.", Content.Json("ReadTerms")), new(400, "The path does not hold an address.", Content.Text, Content.Error),
+            new(200, "The terms.", Content.Json("ReadTerms")), new(400, "The address is invalid.", Content.Text, Content.Error),
         ],
     };
 
-    public static ImmutableArray<Operation> All { get; } = [Terms, Terms.AsHead("The same without a body")];
+    public static ImmutableArray<Operation> All { get; } = [Terms, Terms.AsHead("Get only the headers")];
 }

@@ -44,7 +44,7 @@ internal sealed class EvmProofEndpoints(
     };
 
     private static RefusalException TooMany() =>
-        Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many proofs are being asked for; try again later");
+        Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many proof requests; try again later");
 
     private async Task GetAsync(HttpContext http, QueryReader query)
     {

@@ -61,7 +61,7 @@ public static class ErrorAdvice
         if (path.StartsWith("/v1/quilts", StringComparison.Ordinal))
             return $"Files are stored as a quilt with PUT, one -F for each: curl -X PUT -F NAME=@FILE {gateway}/v1/quilts";
         if (!path.StartsWith("/v1/blobs", StringComparison.Ordinal))
-            return $"{http.Request.Method} does not work here, only {http.Response.Headers.Allow}. All calls: {gateway}{ApiPage}";
+            return $"{http.Request.Method} is not allowed here, only {http.Response.Headers.Allow}. All calls: {gateway}{ApiPage}";
         if (HttpMethods.IsDelete(http.Request.Method))
             return "Only the owner of a blob can delete it, on the ledger: walrus delete --blob-ids BLOB_ID";
         if (HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method))

@@ -58,14 +58,14 @@ internal static class JsonBody
             : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean()
             : throw Wrong($"'{name}' must be true or false");
 
-    /// <summary>A member that is a list of texts.</summary>
+    /// <summary>A member that is a list of strings.</summary>
     /// <exception cref="RefusalException">It is missing, or something else.</exception>
     public static IReadOnlyList<string> Texts(JsonElement body, string name)
     {
         if (!body.TryGetProperty(name, out JsonElement list) || list.ValueKind != JsonValueKind.Array
             || list.EnumerateArray().Any(static item => item.ValueKind != JsonValueKind.String))
-            throw Wrong($"'{name}' must be a list of texts");
-        return [.. list.EnumerateArray().Select(item => item.Text() ?? throw Wrong($"'{name}' has a text that is not Unicode"))];
+            throw Wrong($"'{name}' must be a list of strings");
+        return [.. list.EnumerateArray().Select(item => item.Text() ?? throw Wrong($"'{name}' has a string that is not valid Unicode"))];
     }
 
     /// <summary>The text of a string, or null: JSON may spell halves of characters.</summary>

@@ -18,12 +18,12 @@ internal static class PathReader
     public static ObjectId ObjectId(this HttpContext http, string name) =>
         Core.Identifiers.ObjectId.TryParse(Segment(http, name), out ObjectId id)
             ? id
-            : throw RefusalException.Malformed("the path does not hold an object id: 0x and hexadecimal digits");
+            : throw RefusalException.Malformed("the path does not contain an object id: 0x and hexadecimal digits");
 
     public static Address Address(this HttpContext http, string name) =>
         Core.Identifiers.Address.TryParse(Segment(http, name), out Address address)
             ? address
-            : throw RefusalException.Malformed("the path does not hold an address: 0x and hexadecimal digits");
+            : throw RefusalException.Malformed("the path does not contain an address: 0x and hexadecimal digits");
 
     public static Epoch Epoch(this HttpContext http) => new(http.Number<uint>("epoch", "an epoch"));
 
@@ -33,13 +33,13 @@ internal static class PathReader
     private static T Number<T>(this HttpContext http, string name, string noun) where T : struct, IBinaryInteger<T> =>
         T.TryParse(Segment(http, name), NumberStyles.None, CultureInfo.InvariantCulture, out T value)
             ? value
-            : throw RefusalException.Malformed($"the path does not hold {noun}");
+            : throw RefusalException.Malformed($"the path does not contain {noun}");
 
     public static QuiltPatchId PatchId(this HttpContext http, string name) =>
         QuiltPatchId.TryParse(Segment(http, name), out QuiltPatchId patch)
             ? patch
             : throw RefusalException.Malformed(
-                $"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
+                $"the path does not contain a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
     /// <summary>What follows a prefix in the path, decoded once.</summary>
     public static string RestOfPath(this HttpContext http, string prefix)
@@ -71,5 +71,5 @@ internal static class PathReader
 
     private static BlobId ParseBlobId(string? text) => Core.Identifiers.BlobId.TryParse(text, out BlobId blob)
         ? blob
-        : throw RefusalException.Malformed("the path does not hold a blob id: 43 characters of URL-safe base64");
+        : throw RefusalException.Malformed("the path does not contain a blob id: 43 characters of URL-safe base64");
 }

@@ -27,7 +27,7 @@ internal sealed class RequestTally
     {
         _counter = meters.Create(WalrusTelemetry.Name).CreateCounter<long>(name, unit, description);
         _duration = meters.CreateDuration(
-            $"{name}.duration", "Time from the start of such a request until it was answered, for those that are done.");
+            $"{name}.duration", "Duration of successful requests.");
         // An increase shows only in a series that was there before it.
         foreach (string result in new[] { Done, Refused, Failed, Abandoned })
             Add(result, 0);

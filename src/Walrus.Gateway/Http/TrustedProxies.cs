@@ -9,7 +9,7 @@ namespace Walrus.Gateway.Http;
 /// <summary>The proxies whose <c>X-Forwarded-For</c> and <c>X-Forwarded-Proto</c> count.</summary>
 internal sealed class TrustedProxies(IPNetwork[] ranges)
 {
-    public const string Expected = "a comma list of addresses or ranges, such as 127.0.0.1,10.0.0.0/8";
+    public const string Expected = "a comma-separated list of addresses or ranges, such as 127.0.0.1,10.0.0.0/8";
 
     public static readonly TrustedProxies None = new([]);
 

@@ -49,7 +49,7 @@ public static partial class UnforeseenErrors
             http.Response.Clear();
             string cause = lost.InnerException is LedgerHaltedException
                 ? lost.Message
-                : "a part of the service does not answer at the moment; please try again";
+                : "part of the service is not responding; please try again";
             await http.ErrorAsync(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", cause);
         }
         catch (Exception failure) when (!http.Response.HasStarted)
@@ -68,7 +68,7 @@ public static partial class UnforeseenErrors
 
     private static partial class Log
     {
-        [LoggerMessage(2, LogLevel.Warning, "Requests get 503 because a part of the cluster does not answer. {Method} {Path}: {Reason}")]
+        [LoggerMessage(2, LogLevel.Warning, "Requests get 503 because part of the cluster is not responding. {Method} {Path}: {Reason}")]
         public static partial void Lost(ILogger logger, string method, PathString path, string reason);
 
         [LoggerMessage(1, LogLevel.Error, "{Method} {Path} failed ({TraceId}).")]

@@ -125,7 +125,7 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         _ = await events.PageAsync(history, position, 1, http.RequestAborted);
         using IDisposable lease = _streams.TryEnter()
             ?? throw Refusals.Ledger(
-                ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many clients follow events here; try again later");
+                ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many event streams are open; try again later");
 
         try
         {

@@ -83,7 +83,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
             if (query.LongNumber(MinHeight) is { } height
                 && !await replica.WaitForHeightAsync(height, HeightTimeout, clock.Underlying, http.RequestAborted))
                 throw Refusals.Ledger(
-                    ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightTimeout.TotalSeconds:F0} s");
+                    ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} did not arrive in {HeightTimeout.TotalSeconds:F0} s");
             await handler(http, query);
         }));
 

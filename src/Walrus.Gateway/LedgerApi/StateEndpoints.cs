@@ -39,7 +39,7 @@ internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcr
         ObjectId id = http.ObjectId("id");
         return reads.FindAsync(
             http, machine => LedgerJson.FindObject(machine, id), "OBJECT_NOT_FOUND",
-            $"there is no object {id}: never, deleted, or wrapped in another");
+            $"there is no object {id}: it never existed, was deleted, or is wrapped in another");
     }
 
     private async Task TranscriptAsync(HttpContext http, QueryReader query)
@@ -47,7 +47,7 @@ internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcr
         Epoch epoch = http.Epoch();
         await using Stream transcript = await transcripts.FindAsync(epoch, http.RequestAborted) ?? throw Refusals.Ledger(
             ErrorStatus.NotFound, "CHALLENGE_NOT_FOUND",
-            $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
+            $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too old");
         LedgerReads.SetHeight(http, reads.Height);
         http.Response.ContentType = WalrusJson.MediaType;
         http.Response.ContentLength = transcript.Length;

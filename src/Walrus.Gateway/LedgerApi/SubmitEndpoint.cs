@@ -35,7 +35,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             throw Refusals.Ledger(ErrorStatus.Unavailable, "LEDGER_ELSEWHERE", "another operator orders the ledger; send it to that one");
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
             ?? throw Refusals.Ledger(
-                ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
+                ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are pending; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);
         RequireTransaction(bytes);
         SubmissionReply reply = await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
@@ -74,7 +74,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
                 if (clock.GetElapsedTime(started) > UnknownOutcomeLimit)
                     throw Refusals.Ledger(
                         ErrorStatus.Unavailable, "OUTCOME_UNKNOWN",
-                        $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
+                        $"the ledger did not respond; send the same transaction again to get its result ({unknown.Message})");
             }
 
             await Task.Delay(RetryPause, clock.Underlying, cancellationToken);

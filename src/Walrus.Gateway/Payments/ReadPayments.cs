@@ -129,7 +129,7 @@ internal sealed class ReadPayments(
     private static RefusalException Unsettled(Exception? cause = null) => new(
         new ErrorEnvelope(
             ErrorStatus.Unavailable, "READS_UNSETTLED", ErrorDomains.Daemon,
-            "what was read here is not settled yet, and no more may stand unpaid; please try again later"),
+            "this gateway has reached its limit of unsettled reads; please try again later"),
         cause);
 
     private PaymentTerms TermsFor(ReaderAccount? account, ulong bytes)
@@ -148,15 +148,15 @@ internal static class PaymentMessages
 {
     public static string Of(string reason) => reason switch
     {
-        PaymentReason.VoucherRequired => $"reading costs here: send a voucher in the header {VoucherHeader.Name}",
-        PaymentReason.VoucherInsufficient => "the voucher is good, but does not cover this read",
+        PaymentReason.VoucherRequired => $"this gateway charges for reads: send a voucher in the header {VoucherHeader.Name}",
+        PaymentReason.VoucherInsufficient => "the voucher is valid, but does not cover this read",
         Reason.EChannelNotFound => "the account that signed the voucher has no channel to this gateway: deposit first",
-        Reason.EChannelClosing => "the channel is closing: nothing is read through it any more",
-        Reason.EWrongChannel => "the voucher is of another channel",
-        Reason.EVoucherReplayed => "the voucher was used before: each read takes one that promises more",
-        Reason.EVoucherShrunken => "the voucher promises less than one before it",
+        Reason.EChannelClosing => "the channel is closing, and accepts no more reads",
+        Reason.EWrongChannel => "the voucher belongs to another channel",
+        Reason.EVoucherReplayed => "the voucher has already been used: each read needs one with a higher total",
+        Reason.EVoucherShrunken => "the voucher has a lower total than an earlier one",
         Reason.EVoucherExpired => "the voucher expires before the next epoch, so that there might be no time to settle it",
-        Reason.EChannelOverdrawn => "the voucher promises more than the channel holds: deposit more",
+        Reason.EChannelOverdrawn => "the voucher exceeds the channel's balance: deposit more",
         _ => "the voucher is not signed by the reader for this network",
     };
 }

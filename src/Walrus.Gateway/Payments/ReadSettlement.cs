@@ -98,7 +98,7 @@ internal sealed partial class ReadSettlement(
     {
         [LoggerMessage(
             1, LogLevel.Warning,
-            "The voucher of reader {Reader} for {Bytes} bytes in all cannot be settled ({Reason}): what it stood for is lost.")]
+            "The voucher of reader {Reader} for {Bytes} bytes in all cannot be settled ({Reason}): that payment is lost.")]
         public static partial void Dropped(ILogger logger, Address reader, ulong bytes, string reason);
     }
 }

@@ -88,7 +88,7 @@ internal static class LedgerRefusalEnvelope
         Reason.EStorageExceeded => "the network does not have enough free space for these epochs",
         Reason.EInsufficientBalance => "the publisher's account does not have enough WAL to pay for this blob",
         Reason.EFeeTooLow => "the ledger is busy, and its fee is above what the publisher pays; try again later",
-        SubmissionRefusals.ResourceExhausted or Reason.EBlockFull => "too many transactions wait for the ledger; try again later",
+        SubmissionRefusals.ResourceExhausted or Reason.EBlockFull => "too many transactions are pending; try again later",
         SubmissionRefusals.JournalFull => "the disk of the ledger's journal is full; nothing can be stored until there is room",
         _ => $"the ledger refused the publisher's transaction: {reason}",
     };

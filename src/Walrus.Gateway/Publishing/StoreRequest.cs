@@ -85,7 +85,7 @@ internal sealed record StoreRequest
             ReuseResources = read.Flag("reuse_resources") ?? false,
         };
         if (request.Share && request.Receiver is not null)
-            throw RefusalException.Malformed("share and send_object_to exclude each other");
+            throw RefusalException.Malformed("share and send_object_to cannot be combined");
         if (read.Text("encoding_type") is { } encoding
             && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");

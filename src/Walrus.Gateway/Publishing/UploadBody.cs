@@ -75,7 +75,7 @@ internal sealed class UploadBody
         catch (OperationCanceledException) when (pause.IsCancellationRequested && !_http.RequestAborted.IsCancellationRequested)
         {
             throw new RefusalException(
-                StatusCodes.Status408RequestTimeout, $"nothing of the body came for {silence.TotalSeconds:0} seconds");
+                StatusCodes.Status408RequestTimeout, $"no data was received for {silence.TotalSeconds:0} seconds");
         }
     }
 

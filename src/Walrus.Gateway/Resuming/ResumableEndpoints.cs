@@ -48,7 +48,7 @@ internal sealed class ResumableEndpoints(
         long? length = UploadHeaders.Number(http.Request, UploadHeaders.TotalLength);
         intake.RequireRoom(length);
         token?.Spend(
-            length ?? throw RefusalException.Malformed($"with a token, the whole length must be announced: {UploadHeaders.TotalLength}"));
+            length ?? throw RefusalException.Malformed($"with a token, the total length must be declared: {UploadHeaders.TotalLength}"));
         ResumableUpload upload = uploads.Begin(new UploadRecord
         {
             Query = http.Request.QueryString.ToString(),
@@ -67,7 +67,7 @@ internal sealed class ResumableEndpoints(
     {
         if (!string.Equals(http.Request.ContentType, UploadHeaders.PartType, StringComparison.OrdinalIgnoreCase))
             throw new RefusalException(
-                StatusCodes.Status415UnsupportedMediaType, $"a part is sent with Content-Type: {UploadHeaders.PartType}");
+                StatusCodes.Status415UnsupportedMediaType, $"a part must be sent with Content-Type: {UploadHeaders.PartType}");
         bool isLast = UploadHeaders.IsLast(http.Request)
             ?? throw RefusalException.Malformed($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
         long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset)
@@ -122,7 +122,7 @@ internal sealed class ResumableEndpoints(
         ];
         long[] lengths = [.. said.OfType<long>().Distinct()];
         if (lengths.Length > 1)
-            throw WrongLength($"the whole was announced with {lengths[0]} bytes, and with {lengths[1]}");
+            throw WrongLength($"the total length was declared as both {lengths[0]} and {lengths[1]}");
         if (lengths is [long length])
             upload.NoteLength(length);
     }
@@ -143,13 +143,13 @@ internal sealed class ResumableEndpoints(
         if (!turn.IsTooLong)
             return;
         uploads.Remove(upload);
-        throw WrongLength($"more than the {upload.Record.Length} bytes came that were announced; the upload is given up");
+        throw WrongLength($"received more than the declared {upload.Record.Length} bytes; the upload is cancelled");
     }
 
     private async Task StoreAsync(HttpContext http, ResumableUpload upload, UploadTurn turn)
     {
         if (upload.Record.Length is { } length && length != turn.Length)
-            throw WrongLength($"{length} bytes were announced, but only {turn.Length} came");
+            throw WrongLength($"{length} bytes were declared, but only {turn.Length} arrived");
         IdempotencyKey key = new(upload.Record.Key);
         StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
         request = request with { Key = key, Attributes = key.AddTo(BlobAttributes.From(upload.Record.Attributes)) };
@@ -194,7 +194,7 @@ internal sealed class ResumableEndpoints(
                 await ExplainAsync(http, () => work(upload, body));
             else if (others is null || !await others.TryAnswerAsync(http, id, body))
                 await http.RefuseAsync(
-                    StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or its client has not come for long");
+                    StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or has expired");
         });
     }
 

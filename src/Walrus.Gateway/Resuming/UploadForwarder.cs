@@ -47,7 +47,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
 
         await http.ErrorAsync(
             ErrorStatus.Unavailable, "UPLOAD_UNAVAILABLE",
-            "the gateway that has this upload does not answer; continue when it is back, or start the upload again");
+            "the gateway that has this upload is not responding; continue when it is back, or start the upload again");
         return true;
     }
 

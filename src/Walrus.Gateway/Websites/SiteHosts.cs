@@ -9,7 +9,7 @@ namespace Walrus.Gateway.Websites;
 /// <param name="Names">Ids by a label, or by a whole host name.</param>
 internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, Bytes32> Names)
 {
-    public const string ExpectedNames = "a comma list of NAME=ID, such as docs=0x12…,www.example.com=0x34…";
+    public const string ExpectedNames = "a comma-separated list of NAME=ID, such as docs=0x12…,www.example.com=0x34…";
 
     private const string Local = "localhost", Digits = "0123456789abcdefghijklmnopqrstuvwxyz";
     private const int LabelLength = 50;

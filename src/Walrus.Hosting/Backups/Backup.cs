@@ -173,7 +173,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
         using RunningS3? server = RunningS3.Find(options, time);
         return server is null
-            ? new PackedFileCopy(0, names.Packed.Count, "this data folder has no s3.env, so it is not that of an S3 server", IsFaulty: true)
+            ? new PackedFileCopy(0, names.Packed.Count, "this data folder has no s3.env, so it is not an S3 server's", IsFaulty: true)
             : await server.CopyAsync(names, content, progress, cancellationToken);
     }
 }

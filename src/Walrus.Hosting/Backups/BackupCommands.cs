@@ -40,7 +40,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         bool isBackup = args[0] == "backup";
         Command command = isBackup
             ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file }
-            : new("restore", "Puts a backup into the stores of a stopped server.") { _file, _only, _replace };
+            : new("restore", "Restores a backup. The server must be stopped.") { _file, _only, _replace };
         _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
         command.Options.Add(_json);
@@ -145,7 +145,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         {
             RestoreResult result = await restore.RunAsync(cancellationToken);
             if (owner is null)
-                await error.WriteLineAsync("The files belong to root. If the server runs as another user, give them to it with chown -R.");
+                await error.WriteLineAsync("The files belong to root. If the server runs as another user, fix the owner with chown -R.");
             return result;
         }
         finally

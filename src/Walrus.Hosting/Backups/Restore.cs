@@ -103,7 +103,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if (options.ClusterSecret is not { } secret)
         {
             return Manifest.NeedsClusterSecret
-                ? throw Refuse($"The backup is of a cluster with a secret. Set {ClusterSecret.Variable}.")
+                ? throw Refuse($"The backup is from a cluster with a secret. Set {ClusterSecret.Variable}.")
                 : null;
         }
 
@@ -111,7 +111,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if ((await registry.ReadAsync(cancellationToken)).Founding is { } existing)
             RequireSameNetwork(NetworkId.Of(existing.Genesis), "the cluster's tables in the database");
         return !Manifest.NeedsClusterSecret ? null : SealedFounding.TryOpen(secret, archive.Read(BackupArchive.Cluster))
-            ?? throw Refuse($"The backup is of a cluster with another secret. Check {ClusterSecret.Variable}.");
+            ?? throw Refuse($"The backup is from a cluster with another secret. Check {ClusterSecret.Variable}.");
     }
 
     private async Task<Obstacles> CheckAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
@@ -189,7 +189,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private void RequireSameNetwork(NetworkId? found, string data)
     {
         if (found is { } network && network.ToString() != Manifest.Network)
-            throw Refuse($"The backup is of network {Manifest.Network}, but {data} belong to {network}. Restore into an empty store.");
+            throw Refuse($"The backup is from network {Manifest.Network}, but {data} belong to {network}. Restore into an empty store.");
     }
 
     private static BackupException Refuse(string reason) => new($"{reason} Nothing was changed.");

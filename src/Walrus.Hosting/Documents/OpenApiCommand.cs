@@ -13,7 +13,7 @@ internal static class OpenApiCommand
 
     public static Command Create()
     {
-        Argument<DirectoryInfo> folder = new("folder") { Description = "Where they go." };
+        Argument<DirectoryInfo> folder = new("folder") { Description = "The output folder." };
         Command command =
             new("openapi", "Writes the OpenAPI documents of gateway and storage node into a folder, and starts nothing.") { folder };
         command.SetAction((parsed, cancellationToken) => WriteAsync(parsed.GetRequiredValue(folder), cancellationToken));

@@ -32,7 +32,7 @@ internal sealed class NodeLiveness(
     public Task StartAsync(CancellationToken cancellationToken)
     {
         meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
-            "walrus.node.up", Measure, unit: null, "1 when the storage node answers this gateway, 0 when it does not.");
+            "walrus.node.up", Measure, unit: null, "1 when the storage node responds to this gateway, 0 when it does not.");
         return Task.CompletedTask;
     }
 

@@ -23,8 +23,8 @@ internal static class CatchUpProblems
         board.Watch(
             new Problem("ledger_unconfirmed") { Grace = TimeSpan.FromSeconds(3) },
             () => replica is { MayBeOutdated: true, IsBehind: false }
-                ? "This process cannot tell whether its ledger is current: too few members have answered since it started. "
-                    + "Check its network, and that the other operators run."
+                ? "This process cannot tell whether its ledger is current: too few members have responded since it started. "
+                    + "Check its network, and that the other operators are running."
                 : null);
     }
 

@@ -57,13 +57,13 @@ internal sealed class NetworkProblems(
         int reached = shards - away, toRead = new RedStuffParameters(shards).PrimarySymbols, toStore = ShardWeights.MinCorrect(shards);
 
         string reach = $"This process reaches only {reached} of {shards} shards";
-        string advice = $"No answer from {Describe(down)}. Check the network and these nodes.";
+        string advice = $"No response from {Describe(down)}. Check the network and these nodes.";
         bool servesClients = identity.Roles is not ["node"];
         bool isCutOff = servesClients && reached < toRead;
         board.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
         board.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Every node would repeat what the gateways say.
-        board.Report(NodesDown, servesClients && down.Length > 0 ? $"No answer from {Describe(down)}. `walrus status` shows more." : null);
+        board.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -102,7 +102,7 @@ internal sealed class NetworkProblems(
         ]);
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired);
-        board.Report(NodesImpaired, isReported ? $"These nodes answer, but count as failed: {names}. `walrus status` shows more." : null);
+        board.Report(NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null);
     }
 
     /// <summary>An operator that runs all nodes and orders alone has no use for a vote on rules against strangers.</summary>
@@ -134,6 +134,6 @@ internal sealed class NetworkProblems(
                                    let node = machine.FindNode(member.Node)!
                                    where node.LastSyncDone < machine.Epoch
                                    select node.Name;
-        return $"Epoch {machine.Epoch} waits for {string.Join(", ", late)} to confirm their shards. Start them, or check their disks.";
+        return $"Epoch {machine.Epoch} is waiting for {string.Join(", ", late)} to confirm their shards. Start them, or check their disks.";
     }
 }

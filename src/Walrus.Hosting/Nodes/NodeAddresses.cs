@@ -112,7 +112,7 @@ internal sealed class NodeAddresses(
             string news = profile.Url == known.Url.TrimEnd('/')
                 ? "has another network key now, but the ledger still has the old one"
                 : $"is now at {profile.Url}, but the ledger still says {known.Url}";
-            string message = $"{known.Name} {news} and could not be told: {failure.Message}";
+            string message = $"{known.Name} {news} and could not be updated: {failure.Message}";
             throw MayPass(failure) ? new TimeoutException(message, failure) : new OptionException(message);
         }
     }

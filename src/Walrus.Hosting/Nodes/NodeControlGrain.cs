@@ -62,7 +62,7 @@ internal sealed class NodeControlGrain(
     private StorageNodeHost RequireDevelopment() => development.IsOn
         ? Host
         : throw new NotSupportedException(
-            $"Storage node '{this.GetPrimaryKeyString()}' takes no development controls: its process was started without --dev true.");
+            $"Storage node '{this.GetPrimaryKeyString()}' has no development controls: its process was started without --dev true.");
 }
 
 /// <summary>Whether the storage nodes of this process may be made to fail.</summary>

@@ -62,8 +62,8 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         catch (Exception lost) when (IsGone(lost) && !cancellationToken.IsCancellationRequested)
         {
             throw new NotSupportedException(await FindReportAsync(node.Name) is null
-                ? $"The process of storage node '{node.Name}' does not run."
-                : $"The process of storage node '{node.Name}' is of an earlier release, "
+                ? $"The process of storage node '{node.Name}' is not running."
+                : $"The process of storage node '{node.Name}' runs an earlier release, "
                     + "which does not have this control: upgrade it first.");
         }
     }

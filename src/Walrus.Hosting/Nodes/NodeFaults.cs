@@ -23,7 +23,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
     public bool AffectsAnswers => _answers is not null;
 
     /// <summary>Injects a fault, replacing the previous one.</summary>
-    /// <exception cref="NotSupportedException">The node's store cannot be made to rot.</exception>
+    /// <exception cref="NotSupportedException">The node's store does not support simulated bit rot.</exception>
     public async Task InjectAsync(NodeFault fault, CancellationToken cancellationToken)
     {
         _answers = fault.Kind is NodeFaultKind.Lie or NodeFaultKind.Slow or NodeFaultKind.RefuseWrites ? new Dice(fault) : null;
@@ -73,7 +73,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
     }
 
     private IBitRot Rotting() => node.Store as IBitRot
-        ?? throw new NotSupportedException($"The store of node {node.Name} cannot be made to rot.");
+        ?? throw new NotSupportedException($"The store of node {node.Name} does not support simulated bit rot.");
 
     private async Task WaitAsync(HttpContext context, RequestDelegate next)
     {

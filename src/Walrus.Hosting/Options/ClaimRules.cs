@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Walrus.Hosting.Options;
 
 /// <summary>
-/// Reads <c>--oidc-allow</c>: a comma list of claim=value. A value has commas of its own if it is in double quotes, or if it is a
+/// Reads <c>--oidc-allow</c>: a comma-separated list of claim=value. A value has commas of its own if it is in double quotes, or if it is a
 /// distinguished name, as directories call their groups.
 /// </summary>
 internal static partial class ClaimRules
@@ -14,7 +14,7 @@ internal static partial class ClaimRules
     private const string Value = $@"(?<quoted>"")(?<value>[^""]+)""|(?<value>{NamePart}(?:,\s*{NamePart})*|[^,""\s][^,]*)";
 
     public static ValueFormat<IReadOnlyList<(string Claim, string Value)>?> Format { get; } =
-        new("a comma list of claim=value; double quotes keep the commas of a value", TryParse);
+        new("a comma-separated list of claim=value; double quotes keep the commas of a value", TryParse);
 
     /// <summary>Null if the text has another form, or if the rest of a distinguished name would become a rule.</summary>
     private static IReadOnlyList<(string Claim, string Value)>? TryParse(string text)

@@ -58,7 +58,7 @@ internal static class OptionFiles
             return AdminToken.TryCreate(TextFile.Read(file).Trim(), out AdminToken? token)
                 ? token
                 : throw new OptionException(
-                    $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. "
+                    $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or symbols. "
                         + "`head -c 32 /dev/urandom | base64` makes one.");
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)

@@ -49,7 +49,7 @@ internal static class OptionTable
     // The process
 
     public static readonly TypedOption<ServerRoles> Roles = Add(
-        "roles", new ValueFormat<ServerRoles?>("a comma list of node, gateway, dashboard, s3, or all", ParseRoles, ShowRoles),
+        "roles", new ValueFormat<ServerRoles?>("a comma-separated list of node, gateway, dashboard, s3, or all", ParseRoles, ShowRoles),
         ServerRoles.All, "what this process does");
     public static readonly TypedOption<string> Data = Add(
         "data", FilePath, "./data", "folder for everything that must survive a restart; 'memory' keeps nothing");
@@ -71,13 +71,13 @@ internal static class OptionTable
     public static readonly TypedOption<string?> TlsKey = Optional("tls-key", FilePath, "none", "PEM file with its private key").AsGuard();
     public static readonly TypedOption<TrustedProxies?> Proxies = Optional(
         "trusted-proxies", new ValueFormat<TrustedProxies?>(TrustedProxies.Expected, TrustedProxies.TryParse), "none",
-        "proxies in front of gateway, S3 and dashboard, whose X-Forwarded-For and X-Forwarded-Proto count");
+        "proxies in front of gateway, S3 and dashboard, whose X-Forwarded-For and X-Forwarded-Proto are trusted");
 
     // The network and its ledger
 
     public static readonly TypedOption<int?> Nodes = Optional(
         "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}",
-        "storage nodes in this process; with a cluster secret, the cluster is founded once so many have started");
+        "storage nodes in this process; with a cluster secret, the cluster is founded once this many have started");
     public static readonly TypedOption<int?> Shards = Optional(
         "shards", Number(RedStuffParameters.MinShards, RedStuffParameters.MaxShards), $"{ServerOptions.DefaultShards}",
         "shards of the network, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 14.6 GB");
@@ -86,12 +86,12 @@ internal static class OptionTable
     public static readonly TypedOption<string?> Genesis = Optional(
         "genesis", FilePath, "made from these options", "genesis file, the same for every process of a network");
     public static readonly TypedOption<Uri[]?> Ledger = Optional(
-        "ledger", Urls, "none", "gateways or nodes of the operator that orders the ledger, if that is another one");
+        "ledger", Urls, "none", "gateways or nodes of the operator that orders the ledger, if you follow another operator");
     public static readonly TypedOption<IReadOnlyDictionary<string, Uri>?> Peers = Optional(
         "peers", NamedUrls, "as on the ledger", "where to reach members that have moved, while the committee orders the ledger");
     public static readonly TypedOption<bool?> JoinFromSnapshot = Optional(
         "join-from-snapshot", Flag, "on, except for a follower with more roles than node",
-        "begin a ledger that others order at a signed snapshot, without the blocks before it");
+        "when joining a network, start from a signed snapshot instead of replaying all blocks");
     public static readonly TypedOption<bool> ClockCatchUp = Add(
         "clock-catch-up", Flag, false, "for one start with --ledger: accept a ledger whose time is ahead of this machine's clock");
     public static readonly TypedOption<StorageKind?> Journal = Optional(
@@ -107,13 +107,13 @@ internal static class OptionTable
 
     public static readonly TypedOption<int> NodeBasePort = Add("node-base-port", Port, 9185, "storage node i listens on this port + i");
     public static readonly TypedOption<int?> NodePort = Optional(
-        "node-port", Port, "base port + index", "port of the one storage node of this process");
+        "node-port", Port, "base port + index", "the node's port, if this process hosts only one");
     public static readonly TypedOption<string?> NodeName = Optional(
-        "node-name", Text, "node-<index>", "name of the one storage node of this process");
+        "node-name", Text, "node-<index>", "the node's name, if this process hosts only one");
     public static readonly TypedOption<int?> NodeIndex = Optional(
         "node-index", Number(0, MaxNodes - 1), "all nodes",
-        "its position in the genesis; without name and index the process hosts all nodes of the genesis");
-    public static readonly TypedOption<Uri?> PublicUrl = Optional("public-url", Url, "from bind and port", "URL at which others reach it");
+        "the node's position in the genesis; without a name or index, the process hosts all nodes of the genesis");
+    public static readonly TypedOption<Uri?> PublicUrl = Optional("public-url", Url, "from bind and port", "the node's public URL");
     public static readonly TypedOption<bool?> NodeTls = Optional(
         "node-tls", Flag, "on with a cluster secret",
         "nodes speak only TLS, with a key that they register on the ledger; false removes that key").AsGuard();
@@ -125,7 +125,7 @@ internal static class OptionTable
         "where slivers are kept; azure uses ConnectionStrings:blobs");
     public static readonly TypedOption<long?> ScrubRate = Optional(
         "scrub-rate", Size(min: 0), $"{ShowSize(ScrubPlan.DefaultBytesPerSecond)}, 0 unless slivers are local",
-        "bytes a second that each node reads to find damage; 0: never");
+        "bytes per second that each node reads to find damage; 0: never");
     public static readonly TypedOption<TimeSpan> PendingRetention = Add(
         "pending-retention", Duration(), new NodeSettings().Pending.Retention,
         "how long storage nodes keep uploads whose blob is not registered yet, for clients that send pending=true; 0s: not at all");
@@ -139,9 +139,9 @@ internal static class OptionTable
         "max-body-size", Size(), "the blob limit", "largest body that PUT /v1/blobs accepts");
     public static readonly TypedOption<long> EncodeMemory = Add(
         "encode-memory", Size(), GatewayDefaults.EncodeMemory,
-        "bytes of expanded slivers that uploads may hold at once; an eighth more for their bodies");
+        "memory for the slivers of running uploads; request bodies may use an eighth more");
     public static readonly TypedOption<int> MaxUploads = Add(
-        "max-uploads", Number(1, 100_000), GatewayDefaults.Limits.Uploads, "uploads in progress or waiting; more are answered 429");
+        "max-uploads", Number(1, 100_000), GatewayDefaults.Limits.Uploads, "uploads in progress or waiting; further ones get 429");
     public static readonly TypedOption<int> MaxStores = Add(
         "max-stores", Number(1, 10_000), GatewayDefaults.Limits.Stores,
         "received uploads that are encoded and sent to the nodes at a time; the others wait in order");
@@ -158,7 +158,7 @@ internal static class OptionTable
         "how long a small file waits for others to share a quilt with, when it is stored with batch=true");
     public static readonly TypedOption<TimeSpan> RetryAfter = Add(
         "retry-after", Duration(TimeSpan.FromSeconds(1)), GatewayDefaults.Limits.RetryAfter,
-        "how long the answers 429 and 503 ask clients to wait");
+        "the Retry-After header of 429 and 503 responses");
     public static readonly TypedOption<long> ReadBatch = Add(
         "read-batch", Size(), (long)new SettlementOptions().BatchBytes,
         "bytes that readers may owe this gateway before it settles: the most that it can lose");
@@ -167,10 +167,10 @@ internal static class OptionTable
     public static readonly TypedOption<bool> BurnAfterStore = Add(
         "burn-after-store", Flag, GatewayDefaults.BurnsAfterStore, "destroy the gateway's own blob object once the blob is certified");
     public static readonly TypedOption<int> MaxReads = Add(
-        "max-reads", Number(1, 1_000_000), GatewayDefaults.Reading.Reads, "reads in progress or waiting; more are answered 429");
+        "max-reads", Number(1, 1_000_000), GatewayDefaults.Reading.Reads, "reads in progress or waiting; further ones get 429");
     public static readonly TypedOption<string?> Blocklist = Optional(
         "blocklist", FilePath, "none",
-        "file with one blob id a line: these blobs are neither read nor stored; changes apply at once").AsGuard();
+        "file with one blob id per line: these blobs are neither read nor stored; changes apply at once").AsGuard();
     public static readonly TypedOption<SiteDomain?> SitesDomain = Optional(
         "site-domain", new ValueFormat<SiteDomain?>(SiteDomain.Expected, SiteDomain.TryParse), "none",
         "wildcard domain below which each collection and site has its own origin; keep it apart from the dashboard's");
@@ -184,14 +184,14 @@ internal static class OptionTable
         "all tags of files in quilts become response headers");
     public static readonly TypedOption<string?> JwtDecodeSecret = Optional(
         "jwt-decode-secret", Text with { IsSecret = true }, "none",
-        "stores need a token that is signed with this: text, 0x and hex, or the hex of a DER public key").AsGuard();
+        "stores need a token that is signed with this key: a string, 0x-prefixed hex, or a DER public key in hex").AsGuard();
     public static readonly TypedOption<TokenAlgorithm> JwtAlgorithm = Add(
         "jwt-algorithm", OneOf(Enum.GetValues<TokenAlgorithm>()), TokenAlgorithm.HS256, "how these tokens are signed");
     public static readonly TypedOption<int> JwtExpiringSec = Add(
         "jwt-expiring-sec", Number(0, int.MaxValue), 0,
-        "stores need a token that expires so many seconds after it was issued; 0: any time").AsGuard();
+        "stores need a token that expires this many seconds after it was issued; 0: any time").AsGuard();
     public static readonly TypedOption<bool> JwtVerifyUpload = Add(
-        "jwt-verify-upload", Flag, false, "stores need a token whose epochs, size and receiver are those of the upload").AsGuard();
+        "jwt-verify-upload", Flag, false, "stores need a token whose epochs, size and receiver match the upload").AsGuard();
 
     // The dashboard
 
@@ -215,7 +215,7 @@ internal static class OptionTable
         "oidc-client-secret", SignInSecret, "none", "the dashboard's client secret; set Walrus__OidcClientSecret").AsGuard();
     public static readonly TypedOption<IReadOnlyList<(string Claim, string Value)>?> OidcAllow = Optional(
         "oidc-allow", ClaimRules.Format, "none",
-        "claims of which a viewer needs one, such as groups=ops; sub=* admits every account of the provider").AsGuard();
+        "a viewer needs one of these claims, such as groups=ops; sub=* admits every account of the provider").AsGuard();
     public static readonly TypedOption<IReadOnlyList<string>> OidcScopes = Add<IReadOnlyList<string>>(
         "oidc-scopes", CommaList, ["profile", "email"], "scopes to request besides openid");
 
@@ -227,7 +227,7 @@ internal static class OptionTable
         "s3-url", Url, "from bind and port", "URL at which clients reach S3, when it is behind a proxy or in another process");
     public static readonly TypedOption<IReadOnlyList<string>> S3Domain = Add(
         "s3-domain", CommaList.Where("host names such as s3.example.com", static names => names.All(IsHostName)), S3Defaults.Domains,
-        "comma list of domains below which a host names a bucket, as in photos.localhost");
+        "domains whose subdomains are bucket names, as in photos.localhost");
     public static readonly TypedOption<string> S3Region = Add(
         "s3-region", HeaderWord, S3Defaults.Region, "region that buckets report; signatures may name any");
     public static readonly TypedOption<long> S3Inline = Add(
@@ -239,7 +239,7 @@ internal static class OptionTable
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<string?> S3AccessKey = Optional(
-        "s3-access-key", HeaderWord, "derived from buckets.key", "id of the root key of S3");
+        "s3-access-key", HeaderWord, "derived from buckets.key", "access key id of S3's root key");
     public static readonly TypedOption<string?> S3SecretKey = Optional(
         "s3-secret-key", Text.Where("one line of at least 8 characters", IsPassword) with { IsSecret = true }, "derived from buckets.key",
         "its secret; set Walrus__S3SecretKey, because other users can see a command line");
@@ -260,14 +260,14 @@ internal static class OptionTable
     public static readonly TypedOption<ulong> EvmFirstBlock = Add(
         "evm-first-block", WholeNumber, 0UL, "block from which the escrow's events are read");
     public static readonly TypedOption<int> EvmMaxFee = Add(
-        "evm-max-fee", Number(1, 1_000_000), SenderOptions.DefaultMaxGwei, "the most gwei that the keeper offers for a unit of gas");
+        "evm-max-fee", Number(1, 1_000_000), SenderOptions.DefaultMaxGwei, "the keeper's maximum gas price, in gwei");
     public static readonly TypedOption<TimeSpan> EvmPatience = Add(
         "evm-patience", Duration(TimeSpan.FromMilliseconds(100)), SenderOptions.Default.Patience,
         "how long a transaction waits for a block before it is replaced");
     public static readonly TypedOption<TimeSpan> EvmPoll = Add(
-        "evm-poll", Duration(TimeSpan.FromMilliseconds(10)), TimeSpan.FromSeconds(2), "pause between two readings of the chain");
+        "evm-poll", Duration(TimeSpan.FromMilliseconds(10)), TimeSpan.FromSeconds(2), "how often the chain is polled");
     public static readonly TypedOption<TimeSpan> EvmTimeout = Add(
-        "evm-timeout", Duration(TimeSpan.FromMilliseconds(100)), TimeSpan.FromSeconds(10), "deadline of each request to the chain");
+        "evm-timeout", Duration(TimeSpan.FromMilliseconds(100)), TimeSpan.FromSeconds(10), "timeout for each request to the chain");
 
     /// <summary>Declares an option with a default.</summary>
     private static TypedOption<T> Add<T>(string name, ValueFormat<T?> format, T fallback, string help) where T : struct =>

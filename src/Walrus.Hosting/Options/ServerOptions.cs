@@ -319,7 +319,7 @@ public sealed record ServerOptions
         if (S3Url is { PathAndQuery: not "/" })
             throw new OptionException($"--s3-url {S3Url}: signatures cover the path, so S3 needs a host or a port of its own.");
         if (PendingRetention > MaxRetention)
-            throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads rest in memory.");
+            throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads stay in memory.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
         if (!Dev && S3Settings.Day != TimeSpan.FromDays(1))

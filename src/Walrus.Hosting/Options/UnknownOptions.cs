@@ -24,7 +24,7 @@ internal static class UnknownOptions
         string nearest = known.MinBy(key => Distance(key.ToUpperInvariant(), unknown.ToUpperInvariant()))!;
         throw new OptionException(
             $"{Section}:{unknown}: there is no such option. "
-                + $"The nearest is {Section}:{nearest}, or {Section}__{nearest} in the environment. See --help.");
+                + $"The closest match is {Section}:{nearest}, or {Section}__{nearest} in the environment. See --help.");
     }
 
     /// <summary>How many characters must be added, removed or replaced to make one word of the other.</summary>

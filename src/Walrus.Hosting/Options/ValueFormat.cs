@@ -51,13 +51,13 @@ internal static class ValueFormats
         static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null);
 
     public static ValueFormat<Uri[]?> Urls { get; } = new(
-        "an http or https URL, or several in a comma list",
+        "an http or https URL, or several in a comma-separated list",
         static text => text.Split(',', StringSplitOptions.TrimEntries).Select(Url.TryParse).ToList() is var urls && !urls.Contains(null)
             ? [.. urls.OfType<Uri>().Distinct()]
             : null);
 
     public static ValueFormat<IReadOnlyDictionary<string, Uri>?> NamedUrls { get; } = new(
-        "a comma list of NAME=URL, with each name once",
+        "a comma-separated list of NAME=URL, with each name once",
         static text =>
         {
             Dictionary<string, Uri> urls = [];
@@ -72,7 +72,7 @@ internal static class ValueFormats
         });
 
     public static ValueFormat<IReadOnlyList<string>?> CommaList { get; } = new(
-        "a comma list",
+        "a comma-separated list",
         static text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
         static list => string.Join(", ", list!));
 

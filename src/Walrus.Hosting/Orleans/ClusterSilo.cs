@@ -102,7 +102,7 @@ internal static class ClusterSilo
 internal sealed class GivenUpProcess : IFatalErrorHandler
 {
     private const string GivenUp =
-        "The cluster has declared this process dead: it did not answer for too long, or the table of members was lost. "
+        "The cluster has declared this process dead: it was unresponsive for too long, or the membership table was lost. "
         + "It exits, and rejoins when it is restarted.";
 
     /// <inheritdoc/>

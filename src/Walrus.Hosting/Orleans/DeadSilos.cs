@@ -83,7 +83,7 @@ internal sealed partial class DeadSilos(
 
         _silent = silent;
         string peers = string.Join(", ", silent.Select(static silo => silo.Endpoint));
-        string reason = $"No answer from the cluster's processes at {peers}. Check the network.";
+        string reason = $"No response from the cluster's processes at {peers}. Check the network.";
         health.Report(PeerUnreachable, silent.Length == 0 ? null : reason);
         // If this is the process that is cut off, it must soon learn that it was declared dead: it may hold the journal's lock.
         if (silent.Length > 0)
@@ -138,7 +138,7 @@ internal sealed partial class DeadSilos(
         [LoggerMessage(1, LogLevel.Warning, "The process at {Address} has exited. The cluster continues without it.")]
         public static partial void Fallen(ILogger logger, IPEndPoint address);
 
-        [LoggerMessage(2, LogLevel.Warning, "The process at {Address} stopped answering. The cluster continues without it.")]
+        [LoggerMessage(2, LogLevel.Warning, "The process at {Address} stopped responding. The cluster continues without it.")]
         public static partial void Removed(ILogger logger, IPEndPoint address);
     }
 }

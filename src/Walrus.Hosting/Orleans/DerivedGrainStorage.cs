@@ -97,10 +97,10 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
     private static partial class Log
     {
         [LoggerMessage(
-            1, LogLevel.Warning, "The file of actors' state was damaged ({Reason}): it is put aside and a new one made. Nothing is lost.")]
+            1, LogLevel.Warning, "The grain state file was damaged ({Reason}), so it was moved aside and recreated. Nothing is lost.")]
         public static partial void Replaced(ILogger logger, string reason);
 
-        [LoggerMessage(2, LogLevel.Warning, "The state of actors cannot be kept on disk ({Reason}): they continue without it.")]
+        [LoggerMessage(2, LogLevel.Warning, "Grain state cannot be saved to disk ({Reason}). Grains continue without it.")]
         public static partial void Unwritable(ILogger logger, string reason);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class GrainStateFile(string path)
         }
         catch (Exception unwritable) when (unwritable is SqliteException or IOException or UnauthorizedAccessException)
         {
-            warn($"'{path}' cannot be written ({unwritable.Message}): actors remember what they do in memory until the next start.");
+            warn($"'{path}' cannot be written ({unwritable.Message}): grain state stays in memory until the next start.");
             return false;
         }
     }

@@ -58,7 +58,7 @@ internal sealed class JoinGate(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"This process waits to join its cluster, because it cannot read the membership table: {failure.Message}";
+            return $"This process is waiting to join its cluster, because it cannot read the membership table: {failure.Message}";
         }
 
         MembershipEntry[] peers = [.. members.Members.Select(static row => row.Item1).Where(IsRunningElsewhere)];
@@ -66,7 +66,7 @@ internal sealed class JoinGate(
         string[] unreachable = [.. peers.Where((_, index) => ports[index] != PortState.Open).Select(Describe)];
         return unreachable.Length == 0
             ? null
-            : $"This process waits to join its cluster, because it cannot reach {string.Join(", ", unreachable)}. Check the network.";
+            : $"This process is waiting to join its cluster, because it cannot reach {string.Join(", ", unreachable)}. Check the network.";
     }
 
     private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";

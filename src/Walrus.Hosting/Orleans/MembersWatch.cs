@@ -62,7 +62,7 @@ internal sealed partial class MembersWatch(
         }
         catch (TimeoutException)
         {
-            return "its server does not answer.";
+            return "its server does not respond.";
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {

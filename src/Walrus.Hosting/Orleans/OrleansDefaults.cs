@@ -78,12 +78,12 @@ public static class OrleansDefaults
             catch (NpgsqlException unreachable)
             {
                 using PostgresPool pool = PostgresPool.Acquire(database);
-                throw new IOException($"The database of Orleans cannot be used: {pool.Explain(unreachable)}", unreachable);
+                throw new IOException($"The Orleans database cannot be used: {pool.Explain(unreachable)}", unreachable);
             }
             catch (ArgumentException)
             {
                 // Its text may hold a password.
-                throw new OptionException("The connection string of the database of Orleans cannot be read.");
+                throw new OptionException("The connection string of the Orleans database is invalid.");
             }
         }
     }

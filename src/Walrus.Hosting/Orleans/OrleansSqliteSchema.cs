@@ -55,7 +55,7 @@ public static class OrleansSqliteSchema
         bool isOurs = ReadNumber(connection, "PRAGMA application_id") == ApplicationId;
         bool isEmpty = ReadNumber(connection, "SELECT count(*) FROM sqlite_master") == 0;
         if (!isOurs && !isEmpty)
-            throw new GrainStateFormatException($"'{connection.DataSource}' is a SQLite file of something else.");
+            throw new GrainStateFormatException($"'{connection.DataSource}' is another application's SQLite file.");
         if (version > Version)
             throw new GrainStateFormatException(
                 $"'{connection.DataSource}' holds grain state of version {version}; this program knows versions up to {Version}.");

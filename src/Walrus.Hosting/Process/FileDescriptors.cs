@@ -35,7 +35,7 @@ internal static class FileDescriptors
         if (limit < needed)
             throw new OptionException($"This process may open {limit} files, and {nodes} storage nodes need {needed}. {Advice}");
         if (limit < Comfortable)
-            warn($"This process may open only {limit} files, which bounds its connections. {Advice}");
+            warn($"This process may open only {limit} files, which limits its connections. {Advice}");
     }
 
     private static long Read()

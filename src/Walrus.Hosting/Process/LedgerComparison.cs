@@ -64,7 +64,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         if (traces.FirstOrDefault(trace => trace.Last is { } last && last.Network != network) is { } foreign)
         {
             throw new OptionException(
-                $"The ledger in {Place} is that of network {network}, but {foreign.Data} belong to network {foreign.Last!.Network}. "
+                $"The ledger in {Place} belongs to network {network}, but {foreign.Data} belong to network {foreign.Last!.Network}. "
                 + "Nothing was changed.");
         }
 
@@ -136,7 +136,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     {
         if (traces is [LedgerTrace { Data: string data, Last: var last }, ..])
         {
-            string whose = last is null ? "a network that is older" : $"network {last.Network}, whose ledger had {last.Height} blocks";
+            string whose = last is null ? "an older network" : $"network {last.Network}, whose ledger had {last.Height} blocks";
             throw new OptionException($"The ledger in {Place} is empty, but {data} belong to {whose}. "
                 + "Put its ledger back, or found a new network in another folder. Nothing was changed.");
         }
@@ -155,7 +155,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         ulong last = trace.Last!.Height;
         string what = end < last
             ? $"ends at block {end}, but {trace.Data} followed it to block {last}"
-            : $"has another block {last} than the one that {trace.Data} followed";
+            : $"has a different block {last} from the one that {trace.Data} followed";
         return new OptionException(
             $"The ledger in {Place} {what}. Put the newer ledger back; if there is none, start once with --ledger-was-restored. "
                 + "Nothing was changed.");

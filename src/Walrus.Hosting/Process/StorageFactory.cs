@@ -97,7 +97,7 @@ internal sealed class StorageFactory(ServerOptions options)
         catch (Exception error) when (error is ArgumentException or FormatException)
         {
             // Its text may hold a password.
-            throw new OptionException($"ConnectionStrings:{name} is not a connection string that can be read.");
+            throw new OptionException($"ConnectionStrings:{name} is not a valid connection string.");
         }
     }
 }

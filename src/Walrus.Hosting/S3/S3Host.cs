@@ -76,7 +76,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     {
         // A page whose own name resolves to this machine sends no Origin.
         if (http.Request.Host.Host != "localhost" && !IPAddress.TryParse(http.Request.Host.Host, out _))
-            return Results.Text("Ask by the server's IP address or as localhost.", statusCode: StatusCodes.Status403Forbidden)
+            return Results.Text("Use the server's IP address or localhost as the host name.", statusCode: StatusCodes.Status403Forbidden)
                 .ExecuteAsync(http);
         return Results.Text(FormatVariables()).ExecuteAsync(http);
     }));

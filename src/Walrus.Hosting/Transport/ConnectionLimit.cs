@@ -108,7 +108,7 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
         {
             _warned = time.GetTimestamp();
             warn($"There is no room for more connections: {_open.Count} are open, and this process may open {limit} files in all. "
-                + $"The oldest make way. {FileDescriptors.Advice}");
+                + $"The oldest are being closed. {FileDescriptors.Advice}");
         }
 
         close = _leaving < _spare / 4 ? _open.First?.Value : null;

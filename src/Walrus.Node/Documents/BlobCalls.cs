@@ -15,19 +15,19 @@ internal static class BlobCalls
         new("""{"type":"object","properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""");
     private static readonly Schema StoredOrNot = new("""{"type":"string","enum":["stored","buffered","nonexistent"]}""");
     private static readonly Parameter Pending =
-        Parameter.Query("pending", "Keep it for a while if the blob is not registered yet, where the node does that.", Schema.Flag);
+        Parameter.Query("pending", "Buffer the data until the blob is registered, if the node allows that.", Schema.Flag);
     private static readonly Parameter[] SliverPath =
         [Blob, Parameter.InPath("sliver_pair_index", "Index of the sliver pair.", 7, Schema.Number), Axis];
     private static readonly Parameter[] Waiting =
     [
         Parameter.Query("wait_for_registration", "Wait until the node has seen the registration.", Schema.Flag),
-        Parameter.Query("wait_millis", "For how many milliseconds; the node has a limit of its own.", Schema.Number, 1000),
+        Parameter.Query("wait_millis", "Timeout in milliseconds, capped by the node.", Schema.Number, 1000),
     ];
 
     private static readonly Answer[] Stored =
     [
-        Success(200, "It was here.", Schema.Text), Success(201, "It is stored.", Schema.Text),
-        Success(202, "It waits for the registration.", Schema.Text),
+        Success(200, "Already stored.", Schema.Text), Success(201, "Stored.", Schema.Text),
+        Success(202, "Buffered until registration.", Schema.Text),
     ];
 
     private static readonly Answer[] Confirmation =
@@ -37,63 +37,63 @@ internal static class BlobCalls
             new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""")),
         Refused(
             400,
-            "The blob is not registered so (NOT_REGISTERED), or slivers are missing (MISSING_SLIVERS); "
-                + "plain text when path or query do not parse."),
+            "The blob has no matching registration (NOT_REGISTERED), or slivers are missing (MISSING_SLIVERS); "
+                + "plain text for a malformed path or query."),
     ];
 
     public static ImmutableArray<Operation> All { get; } =
     [
         .. Read(
             Metadata, "getMetadata", "Get the metadata of a blob", [Blob], Bytes("Blob id and metadata."),
-            Refused(404, "They are not here (METADATA_NOT_FOUND)."), Blocked),
+            Refused(404, "Not found (METADATA_NOT_FOUND)."), Blocked),
         Send("PUT", Metadata, "putMetadata", "Store the metadata of a registered blob", [Blob, Pending],
             [
                 .. Stored,
                 Refused(
                     400,
                     "NOT_REGISTERED, INVALID_METADATA, INVALID_BLOB, UNSUPPORTED_ENCODING_TYPE, "
-                        + "INVALID_CONTENT_TYPE or CACHE_SATURATED; plain text when path or query do not parse."),
+                        + "INVALID_CONTENT_TYPE or CACHE_SATURATED; plain text for a malformed path or query."),
             ]),
         .. Read(
-            $"{Metadata}/status", "getMetadataStatus", "Ask whether the metadata are here",
-            [Blob], Success(200, "Whether they are.", StoredOrNot)),
+            $"{Metadata}/status", "getMetadataStatus", "Check whether metadata is stored",
+            [Blob], Success(200, "The status.", StoredOrNot)),
         .. Read(Sliver, "getSliver", "Get a sliver", SliverPath, Bytes("The sliver."),
-            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text when the path does not parse."),
-            Refused(404, "It is not here (SLIVER_NOT_FOUND)."), Blocked),
-        Send("PUT", Sliver, "putSliver", "Store a sliver, once the metadata are here", [.. SliverPath, Pending],
+            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text for a malformed path."),
+            Refused(404, "Not found (SLIVER_NOT_FOUND)."), Blocked),
+        Send("PUT", Sliver, "putSliver", "Store a sliver, after the blob's metadata", [.. SliverPath, Pending],
             [
                 .. Stored,
                 Refused(
                     400,
                     "NOT_REGISTERED, METADATA_NOT_FOUND, INVALID_SLIVER, SLIVER_INDEX_MISMATCH, SHARD_NOT_ASSIGNED, INDEX_OUT_OF_RANGE, "
-                        + "INVALID_BLOB, CACHE_SATURATED or SLIVER_TOO_LARGE; plain text when path or query do not parse."),
+                        + "INVALID_BLOB, CACHE_SATURATED or SLIVER_TOO_LARGE; plain text for a malformed path or query."),
             ]),
         .. Read(
-            $"{Sliver}/status", "getSliverStatus", "Ask whether a sliver is here", SliverPath, Success(200, "Whether it is.", StoredOrNot),
-            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text when the path does not parse.")),
+            $"{Sliver}/status", "getSliverStatus", "Check if a sliver is stored", SliverPath, Success(200, "The status.", StoredOrNot),
+            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text for a malformed path.")),
         .. Read(Bundle, "getSliverBundle", "Get several slivers (not in the official API)",
             [
                 Blob, Parameter.Query("type", "Which sliver of each pair.", Schema.Of("Axis"), "primary").Required(),
                 Parameter.Query("pairs", "Up to 512 indices of sliver pairs, separated by commas.", Schema.Text, "7,8,9").Required(),
             ],
-            Bytes("Those that are here, in the order asked for: each is a byte for its type (0 primary, 1 secondary) and the sliver."),
+            Bytes("The stored slivers, in the requested order: each is a byte for its type (0 primary, 1 secondary) and the sliver."),
             Refused(
                 400,
                 "INDEX_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 slivers or 4 MiB; "
-                    + "plain text when path or query do not parse."),
-            Refused(404, "None of them is here (SLIVER_NOT_FOUND)."), Blocked),
+                    + "plain text for a malformed path or query."),
+            Refused(404, "None of them is stored (SLIVER_NOT_FOUND)."), Blocked),
         .. Read("/v1/blobs/{blob_id}/slivers/symbols", "getSymbolBundle", "Get symbols of several slivers (not in the official API)",
             [
                 Blob, Parameter.Query("type", "Which sliver of each pair.", Schema.Of("Axis"), "primary").Required(),
                 Parameter.Query("pairs", "Up to 512 indices of sliver pairs, separated by commas.", Schema.Text, "7,8,9").Required(),
                 Parameter.Query("symbols", "Up to 512 positions within each sliver, separated by commas.", Schema.Text, "0,1").Required(),
             ],
-            Bytes("For each sliver that is here: its pair in two bytes, little-endian, then the symbols in ascending order."),
+            Bytes("For each stored sliver: its pair in two bytes, little-endian, then the symbols in ascending order."),
             Refused(
                 400,
                 "INDEX_OUT_OF_RANGE, RECOVERY_SYMBOL_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 entries or 4 MiB; "
-                    + "plain text when path or query do not parse."),
-            Refused(404, "None of the slivers is here (SLIVER_NOT_FOUND)."), Blocked,
+                    + "plain text for a malformed path or query."),
+            Refused(404, "None of the slivers is stored (SLIVER_NOT_FOUND)."), Blocked,
             Refused(501, "The node's store reads only whole slivers; plain text.")),
         Send("PUT", Bundle, "putSliverBundle", "Store metadata and several slivers, and get the confirmation (not in the official API)",
             [
@@ -101,13 +101,13 @@ internal static class BlobCalls
                 Parameter.Query(
                     "confirm", "Also sign for the blob: `permanent`, or the id of the deletable blob object.", Schema.Text, "permanent"),
             ],
-            Success(200, "Every entry was here already.", SignedIfAsked), Success(201, "The entries are stored.", SignedIfAsked),
+            Success(200, "All were already stored.", SignedIfAsked), Success(201, "The entries are stored.", SignedIfAsked),
             Refused(
                 400,
                 "The reasons for refusing metadata, a sliver or a confirmation. "
                     + "INVALID_SLIVER also when the body is not a bundle: optionally a byte 2 and the "
                     + "metadata as a byte vector, then slivers as GET returns them, 4 MiB at most. "
-                    + "Plain text when path or query do not parse.")),
+                    + "Plain text for a malformed path or query.")),
         .. Read(
             "/v1/blobs/{blob_id}/confirmation/permanent", "getPermanentBlobConfirmation",
             "Get the node's signature for a permanent blob", [Blob, .. Waiting], Confirmation),
@@ -121,7 +121,7 @@ internal static class BlobCalls
             ],
             Confirmation),
         .. Read(
-            "/v1/blobs/{blob_id}/status", "getBlobStatus", "Ask what the node's ledger says of a blob",
+            "/v1/blobs/{blob_id}/status", "getBlobStatus", "Get a blob's status on the node's ledger",
             [Blob], Success(200, "Its status.", Schema.Of("BlobStatus"))),
     ];
 }

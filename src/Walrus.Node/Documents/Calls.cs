@@ -12,9 +12,9 @@ internal static class Calls
     // Whatever is asked, it may fail so.
     private static readonly Answer[] Common =
     [
-        new(400, "The path or the query does not parse.", Content.Text),
-        new(500, "Something failed inside.", Content.Error),
-        new(503, "The store, the ledger or a part of the node does not answer at the moment.", Content.Error),
+        new(400, "The path or query is malformed.", Content.Text),
+        new(500, "Internal server error.", Content.Error),
+        new(503, "The store, the ledger or a part of the node is temporarily unavailable.", Content.Error),
     ];
 
     public static Parameter Blob { get; } = Parameter.InPath(
@@ -24,7 +24,7 @@ internal static class Calls
 
     public static Answer Blocked { get; } = new(451, "The blob is blocked (FORBIDDEN_BLOB).", Content.Error);
 
-    public static Answer TooLarge { get; } = new(413, "Longer than such a body can be.", Content.Text);
+    public static Answer TooLarge { get; } = new(413, "The body is too large.", Content.Text);
 
     public static Answer TooManyBodies { get; } = new(429, "There is no memory for the body at the moment.", Content.Text);
 
@@ -36,7 +36,7 @@ internal static class Calls
     public static Operation[] Read(string path, string id, string summary, Parameter[] parameters, params Answer[] own)
     {
         Operation read = Get(path, id, summary, parameters, own);
-        return [read, read.AsHead("The same without a body")];
+        return [read, read.AsHead("Get only the headers")];
     }
 
     /// <summary>A call with a body of BCS.</summary>

@@ -7,18 +7,18 @@ namespace Walrus.Node.Documents;
 /// <summary>The part of a gateway's ledger API that a node serves too.</summary>
 internal static class LedgerCalls
 {
-    private static readonly Parameter MinHeight = Number("minHeight", "The lowest height for the answer; waits for it a few seconds.");
-    private static readonly Answer Malformed = Refused(400, "The path or the query does not parse.");
+    private static readonly Parameter MinHeight = Number("minHeight", "Minimum ledger height; waits a few seconds for it.");
+    private static readonly Answer Malformed = Refused(400, "The path or query is malformed.");
     private static readonly Parameter Height = Parameter.InPath("height", "The block that changed the epoch.", 1, Schema.Number);
     private static readonly Answer NoSnapshot = Refused(404, "The node has no such snapshot.");
-    private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
+    private static readonly Answer Busy = Refused(429, "Too many concurrent requests.");
 
     public static ImmutableArray<Operation> All { get; } =
     [
         .. Ledger("blocks", "getBlocks", "Get a range of blocks",
             [
                 Number("from", "Height of the first block."),
-                Number("limit", "The most blocks to send, up to 1,000."),
+                Number("limit", "Maximum number of blocks, up to 1,000."),
                 Number("wait", "Seconds to wait for the first block, up to 15."),
             ],
             Bytes("The header of the last block, and a vector of blocks."), Refused(404, "The node joined from a later snapshot."), Busy),
@@ -33,9 +33,9 @@ internal static class LedgerCalls
             [Blob with { Name = "blobId" }, Number("fromEpoch", "The epoch whose committee the verifier knows.")], Bytes("The proof.")),
         .. Ledger("snapshot", "getSnapshotCertificate", "Get the certificate for the newest snapshot",
             [], Bytes("The certificate."), NoSnapshot),
-        .. Ledger("snapshots/{height}", "getSnapshot", "Get that snapshot",
-            [Height], Bytes("Frames behind their lengths."), NoSnapshot, Busy),
-        .. Ledger("snapshots/{height}/signature", "signSnapshot", "Get the node's signature for it",
+        .. Ledger("snapshots/{height}", "getSnapshot", "Get a snapshot",
+            [Height], Bytes("Length-prefixed frames."), NoSnapshot, Busy),
+        .. Ledger("snapshots/{height}/signature", "signSnapshot", "Get the node's snapshot signature",
             [Height], Bytes("The signature."), NoSnapshot),
         Send("POST", "/v1/ledger/statements", "signStatement", "Get the node's signature that some blobs are permanent",
             [], Bytes("The signed message."), Refused(400, "The node does not agree, or the request is invalid."), Busy),

@@ -10,7 +10,7 @@ namespace Walrus.Node.Documents;
 /// <summary>The HTTP API of a storage node. A test holds it against the routes, and all answers against it.</summary>
 public static class NodeDocument
 {
-    private const string Description = "What a storage node of Walrus does for clients and for other nodes. Bodies of bytes are BCS. "
+    private const string Description = "The API of a Walrus storage node, for clients and other nodes. Binary bodies are BCS. "
         + "Errors carry one JSON envelope; those raised before a handler runs are plain text. HEAD returns the headers alone.";
 
     /// <summary>Describes it.</summary>
@@ -18,14 +18,14 @@ public static class NodeDocument
         "Walrus.Cloud storage node",
         Description,
         [
-            new ApiSection("blobs", "Storing, confirming and reading what belongs to a blob.", BlobCalls.All),
+            new ApiSection("blobs", "Storing, confirming and reading metadata and slivers.", BlobCalls.All),
             new ApiSection(
                 "recovery",
-                "What other nodes need to restore their slivers, and to show that a blob was encoded wrongly.", RecoveryCalls.All),
+                "Sliver recovery, shard transfer and inconsistency proofs.", RecoveryCalls.All),
             new ApiSection("ledger", "Blocks, checkpoints and proofs, for other operators and verifying clients.", LedgerCalls.All),
             new ApiSection(
-                "service", "The node itself, and what it says in storage challenges and about the ledger.",
-                [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body")]),
+                "service", "Health, storage challenges, consensus and checkpoints.",
+                [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("Get only the headers")]),
         ],
         new BodySchemas(ApiJson.Writing, typeof(BlobStatusBody), typeof(HealthInfoBody))
             .AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));
@@ -45,17 +45,17 @@ internal static class RecoveryCalls
             [
                 Blob,
                 Parameter.Query(
-                    "id", "Primary and secondary index with a hyphen between; may be repeated.",
+                    "id", "Primary and secondary index, joined by a hyphen; may be repeated.",
                     new("""{"type":"array","items":{"type":"string","pattern":"^[0-9]+-[0-9]+$"}}"""), new JsonArray("3-5")).Usual(),
                 Parameter.Query("targetSliver", "Index of the sliver to be restored.", Schema.Number, 3),
                 Parameter.Query("targetType", "Its type.", AxisSchema, "primary"),
-                Parameter.Query("proofAxis", "Along which sliver the proofs go; only proofs of inconsistency need it.", AxisSchema),
+                Parameter.Query("proofAxis", "The axis of the Merkle proofs; only inconsistency proofs need it.", AxisSchema),
             ],
             Bytes("The symbols."),
             Refused(
                 400,
                 "INVALID_FILTER, RECOVERY_SYMBOL_OUT_OF_RANGE or SYMBOL_NOT_PRESENT_AT_SHARDS; "
-                    + "plain text when path or query do not parse."),
+                    + "plain text for a malformed path or query."),
             Missing, Blocked),
         .. Read("/v1/blobs/{blob_id}/decodingSymbols", "listDecodingSymbols", "Get symbols without proofs for slivers to be restored",
             [
@@ -66,22 +66,22 @@ internal static class RecoveryCalls
                 Parameter.Query("targetType", "Type of these slivers.", AxisSchema, "primary").Required(),
             ],
             Bytes("The symbols, by sliver."),
-            Refused(400, "NO_TARGET_SLIVERS_SPECIFIED or RECOVERY_SYMBOL_OUT_OF_RANGE; plain text when path or query do not parse."),
+            Refused(400, "NO_TARGET_SLIVERS_SPECIFIED or RECOVERY_SYMBOL_OUT_OF_RANGE; plain text for a malformed path or query."),
             Missing, Blocked),
         Send(
             "POST", "/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", "inconsistencyProof",
-            "Show that a blob was encoded wrongly", [Blob, Axis],
+            "Submit an inconsistency proof", [Blob, Axis],
             Success(200, "The node has checked it, and signs that the blob id is invalid.", Schema.Of("SignedMessage")),
-            Refused(400, "METADATA_NOT_FOUND or INVALID_PROOF; plain text when the path does not parse.")),
+            Refused(400, "METADATA_NOT_FOUND or INVALID_PROOF; plain text for a malformed path.")),
         Send(
             "POST", "/v1/migrate/sync_shard", "syncShard", "Get slivers of a shard, for its new owner",
-            [Parameter.Header("Authorization", "Public key of the node that asks, in base64.").Required()],
+            [Parameter.Header("Authorization", "Public key of the requesting node, in base64.").Required()],
             Bytes("Blob ids, each with its sliver."),
             Refused(
                 400,
                 "INVALID_EPOCH, MESSAGE_VERIFICATION_FAILED, SHARD_NOT_ASSIGNED or SLIVER_COUNT_EXCEEDS_LIMIT; "
-                    + "plain text when header or body do not parse."),
-            new Answer(401, "There is no key.", Content.Text),
+                    + "plain text for a malformed header or body."),
+            new Answer(401, "The key is missing.", Content.Text),
             Refused(403, "The shard is not the sender's (REQUEST_UNAUTHORIZED).")),
     ];
 }
@@ -91,21 +91,21 @@ internal static class ServiceCalls
 {
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number),
         Shard = Parameter.InPath("shard", "A shard of the node.", 7, Schema.Number);
-    private static readonly Answer Taken = new(204, "Taken."), Malformed = Refused(400, "The path or the body does not parse.");
-    private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
-    private static readonly Answer NoAnswers = Refused(404, "The node has none of this shard.");
+    private static readonly Answer Taken = new(204, "Accepted."), Malformed = Refused(400, "The path or body is malformed.");
+    private static readonly Answer Busy = Refused(429, "Too many concurrent requests.");
+    private static readonly Answer NoAnswers = Refused(404, "The node has no answers for this shard.");
 
     public static ImmutableArray<Operation> All { get; } =
     [
         .. Read(
-            "/v1/health", "healthInfo", "Ask how the node is", [Parameter.Query("detailed", "With the state of every shard.", Schema.Flag)],
-            Success(200, "How it is.", Schema.Of("HealthInfo"))),
+            "/v1/health", "healthInfo", "Get node health", [Parameter.Query("detailed", "With the state of every shard.", Schema.Flag)],
+            Success(200, "The node's health.", Schema.Of("HealthInfo"))),
         Get(
-            "/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get what a shard answered in an epoch's storage challenge",
+            "/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get a shard's answers in an epoch's storage challenge",
             [Epoch, Shard], Bytes("32 bytes for each shard of the network."), NoAnswers),
         Get(
             "/v1/challenges/{epoch}/answers/{shard}/{other}", "getChallengeValues",
-            "Get what a shard's answer with one other was computed from",
+            "Get the values behind the answer for a pair of shards",
             [Epoch, Shard, Parameter.InPath("other", "The other shard.", 8, Schema.Number)], Bytes("The values."), NoAnswers),
         Send("POST", "/v1/consensus/messages", "sendConsensusMessages", "Send proposals and votes, as a member of the committee",
             [Parameter.Header("Walrus-Peer", "The sender, and its signature over the body.").Required()],
@@ -116,9 +116,9 @@ internal static class ServiceCalls
         Get("/v1/consensus/decisions/{height}", "getDecisions", "Get decided blocks with their commit certificates",
             [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query(
                 "wait", "Wait up to 2 s for it.", Schema.Flag)],
-            Bytes("Up to 64 decisions."), Malformed, Refused(429, "This stranger's address asks too often; no body."), Busy),
+            Bytes("Up to 64 decisions."), Malformed, Refused(429, "Rate limit for non-members exceeded; no body."), Busy),
         Get(
-            "/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block",
+            "/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature for a block",
             [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],
             Success(
                 200, "The signature.",

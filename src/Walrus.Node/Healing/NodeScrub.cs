@@ -115,7 +115,7 @@ internal sealed partial class NodeScrub(
             "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and has them rebuilt from its peers.")]
         public static partial void Damaged(ILogger logger, string node, long damaged, long entries);
 
-        [LoggerMessage(2, LogLevel.Warning, "The walk over the store of node {Node} broke off.")]
+        [LoggerMessage(2, LogLevel.Warning, "The scrub of node {Node}'s store failed.")]
         public static partial void NotWalked(ILogger logger, string node, Exception failure);
     }
 }
@@ -138,7 +138,7 @@ internal sealed class NodeScrubs(ScrubPlan? plan, IServiceProvider services) : B
     {
         Counter<long> read = services.GetRequiredService<IMeterFactory>().Create(WalrusTelemetry.Name).CreateCounter<long>(
             "walrus.node.scrubbed", "By",
-            "Bytes that were read over to find damage, counted when the walk over the node's store has ended.");
+            "Bytes scrubbed, counted at the end of each pass.");
         return services.GetRequiredService<LocalNodes>().All.ToDictionary(static node => node.Name, node =>
             Create(node, plan, read, services));
     }

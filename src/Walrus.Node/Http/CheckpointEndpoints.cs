@@ -36,7 +36,7 @@ public static class CheckpointEndpoints
     private static async Task SignAsync(HttpContext context, INodeGrain node)
     {
         if (!ulong.TryParse(context.GetRouteValue("height") as string, NumberStyles.None, CultureInfo.InvariantCulture, out ulong height))
-            throw RefusalException.Malformed("Invalid URL: the height is not a whole number of 64 bits");
+            throw RefusalException.Malformed("Invalid URL: the height is not an unsigned 64-bit integer");
         byte[] bytes = await node.SignCheckpointAsync(height)
             ?? throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, $"this node has not executed block {height} yet");
         SignedMessage signed = BcsFormat.FromBytes<SignedMessage>(bytes);

@@ -95,7 +95,7 @@ internal static class ConsensusEndpoints
         }
 
         if (!ulong.TryParse(context.GetRouteValue("height") as string, NumberStyles.None, CultureInfo.InvariantCulture, out ulong height))
-            throw RefusalException.Malformed("Invalid URL: the height is not a whole number of 64 bits");
+            throw RefusalException.Malformed("Invalid URL: the height is not an unsigned 64-bit integer");
         if (caller.Member?.Covers(PeerCredential.BodyOfFetch(height)) == false)
             throw RefusalException.Malformed($"Invalid {PeerCredential.Header} header: it is signed for another height");
         DecisionArchive archive = caller.Inbox.Decisions;

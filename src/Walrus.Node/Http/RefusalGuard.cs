@@ -13,7 +13,7 @@ namespace Walrus.Node.Http;
 /// <summary>Turns what a handler throws into the answer of HTTP API 2; unexpected failures are logged and not shown.</summary>
 internal sealed partial class RefusalGuard(ILogger logger)
 {
-    private const string Silence = "a part of this node does not answer; please try again later";
+    private const string Silence = "part of this node is not responding; please try again later";
 
     private readonly LogThrottle _outages = new(TimeProvider.System);
 
@@ -84,7 +84,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         return new ErrorEnvelope(status, refusal.Reason.WireName(), ErrorDomains.Storage, refusal.Message) { Metadata = refusal.Metadata };
     }
 
-    [LoggerMessage(3, LogLevel.Warning, "Requests get 503 because a part of this node does not answer. {Method} {Path}: {Reason}")]
+    [LoggerMessage(3, LogLevel.Warning, "Requests get 503 because part of this node is not responding. {Method} {Path}: {Reason}")]
     private static partial void LogSilence(ILogger logger, string method, PathString path, string reason);
 
     [LoggerMessage(1, LogLevel.Error, "{Method} {Path} failed ({TraceId})")]

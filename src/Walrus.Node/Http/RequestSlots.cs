@@ -7,7 +7,7 @@ namespace Walrus.Node.Http;
 internal sealed class RequestSlots(int count)
 {
     private readonly ConcurrencyLimiter _limiter = Limiters.Create(count);
-    private readonly string _refusal = $"this node is answering {count} such requests already; please try again later";
+    private readonly string _refusal = $"this node is already serving {count} such requests; please try again later";
 
     /// <exception cref="StorageNodeRefusalException">Unavailable.</exception>
     public async Task UseAsync(Func<Task> request)

@@ -30,7 +30,7 @@ internal static class RequestValues
     public static SliverPairIndex Pair(this HttpContext context, RedStuffParameters parameters)
     {
         if (!ushort.TryParse(Segment(context, "sliver_pair_index"), NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair))
-            throw RefusalException.Malformed("Invalid URL: the sliver pair index is not a number of 16 bits");
+            throw RefusalException.Malformed("Invalid URL: the sliver pair index is not a 16-bit number");
         return pair < parameters.Shards
             ? new SliverPairIndex(pair)
             : throw new StorageNodeRefusalException(
@@ -50,7 +50,7 @@ internal static class RequestValues
     public static IEnumerable<SliverIndex> Indices(this HttpContext context, string name) => context.Request.Query[name].Select(text =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort index)
             ? new SliverIndex(index)
-            : throw RefusalException.Malformed($"Failed to deserialize query string: {name} is not a number of 16 bits"));
+            : throw RefusalException.Malformed($"Failed to deserialize query string: {name} is not a 16-bit number"));
 
     /// <summary>A boolean that is false when absent.</summary>
     public static bool Flag(this HttpContext context, string name) => Query(context, name) switch

@@ -74,10 +74,10 @@ internal sealed partial class FollowedLedger(
         [LoggerMessage(
             1, LogLevel.Critical,
             "The slivers of node {Node} belong to another ledger, which had another block {Height} in network {Network}. "
-            + "The node deletes nothing and takes no part until it is started with the right one.")]
+            + "The node deletes nothing and stays idle until it is started with the right one.")]
         public static partial void Foreign(ILogger logger, string node, ulong height, Walrus.Ledger.Networks.NetworkId network);
 
-        [LoggerMessage(2, LogLevel.Warning, "Node {Node} cannot note how far it followed the ledger: {Why}")]
+        [LoggerMessage(2, LogLevel.Warning, "Node {Node} cannot save its position in the ledger: {Why}")]
         public static partial void NotMoved(ILogger logger, string node, string why);
     }
 }

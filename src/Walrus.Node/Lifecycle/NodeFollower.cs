@@ -265,7 +265,7 @@ internal sealed partial class NodeFollower(
         public static partial void Unknown(ILogger logger, string node, int count);
 
         [LoggerMessage(
-            1, LogLevel.Warning, "Node {Node} finds another store than it knows ({Known}, now {Found}): it rebuilds what it owes.")]
+            1, LogLevel.Warning, "Node {Node} has a different store (was {Known}, now {Found}), and is rebuilding its data.")]
         public static partial void ForeignStore(ILogger logger, string node, Guid known, Guid found);
     }
 }

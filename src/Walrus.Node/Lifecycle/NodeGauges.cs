@@ -22,7 +22,7 @@ internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerRe
             "By", "Bytes that the node's store copied to free the space around them.");
         meter.CreateObservableGauge(
             "walrus.node.repairs", () => Measure(node => healers.For(node).Backlog), "{blob}",
-            "Certified blobs that the node lacks something of.");
+            "Certified blobs that the node does not hold completely.");
         meter.CreateObservableCounter(
             "walrus.node.damage", () => Measure(static node => node.Store.GetStatistics().DamagedRecords), "{record}",
             "Damaged records that were found in the node's store since it was opened.");

@@ -57,7 +57,7 @@ internal sealed partial class NodeProblems(
             ? $"cannot read its new key, and will stop signing when that takes effect: {cause}"
             : null);
         Watch(new("node_foreign_data") { IsLogged = false }, () => node.HasForeignSlivers
-            ? "holds the slivers of another ledger, and takes no part. Start it with the right ledger or folder."
+            ? "holds the slivers of another ledger, so it is idle. Start it with the right ledger or folder."
             : null);
         Watch(new("node_repairs") { Grace = TimeSpan.FromHours(1) }, () => healers.For(node).Backlog is > 0 and var blobs
             ? $"has lacked parts of blobs for an hour ({blobs} now). Check that it reaches the other nodes."
@@ -84,7 +84,7 @@ internal sealed partial class NodeProblems(
         if (machine.Nodes().FirstOrDefault(known => known.Name == local.Name) is not { } node)
             return "is not registered on the ledger. `walrus node add` adds it to the network.";
         if (node.Account != local.Account.Address)
-            return "has other keys than the registered node of this name. Start it with that node's keys, or under another name.";
+            return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
         if (machine.IsAbsent(node.Id) && !node.IsRetired)
             return "counts as absent, so it gets no shards in the next committee. It returns by itself once it has no other problem.";
         bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;

@@ -69,7 +69,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
         if (sliver > options.LongestSliver)
             throw new StorageNodeRefusalException(
                 StorageNodeReason.SliverTooLarge,
-                $"a sliver of {sliver} bytes is not kept before the registration: at most {options.LongestSliver} are");
+                $"a sliver of {sliver} bytes cannot be buffered before registration: the limit is {options.LongestSliver}");
     }
 
     /// <summary>Stores a blob once for all callers, then forgets it. A failure can be retried until the blob is abandoned.</summary>
@@ -118,7 +118,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
         if (!isPlaceFree || _bytes + bytes > options.Bytes)
             throw new StorageNodeRefusalException(
                 StorageNodeReason.CacheSaturated,
-                "this node keeps no more uploads of blobs that are not registered; register the blob first");
+                "this node cannot buffer more uploads of unregistered blobs; register the blob first");
         _bytes += bytes;
     }
 

@@ -170,7 +170,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         return bytes <= StorageNodeLimits.MaxSymbolsBody
             ? bytes
             : throw Refuse(
-                StorageNodeReason.InvalidFilter, $"{symbols} symbols of {metadata.SymbolSize} bytes are too many for one answer");
+                StorageNodeReason.InvalidFilter, $"{symbols} symbols of {metadata.SymbolSize} bytes are too many for one response");
     }
 
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);

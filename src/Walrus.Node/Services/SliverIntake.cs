@@ -291,7 +291,7 @@ internal sealed partial class SliverIntake
     {
         [LoggerMessage(
             1, LogLevel.Warning,
-            "What came of blob {Blob} before its registration could not be stored. "
+            "The buffered upload of blob {Blob} could not be stored. "
             + "It is recovered from other nodes once the blob is certified.")]
         public static partial void PendingLost(ILogger logger, BlobId blob, Exception failure);
     }

@@ -57,7 +57,7 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         BlobId id = (await walrus.StoreAsync(new ManifestRoot(1, 100, [new(blob, 1000)], [new("a", null, page)]).ToBytes())).BlobId;
 
         Answer refused = await GetAsync($"/v1/collections/{id}/a");
-        Assert.Equal((400, true), (refused.Status, refused.Text.Contains("scattered", StringComparison.Ordinal)));
+        Assert.Equal((400, true), (refused.Status, refused.Text.Contains("too many parts", StringComparison.Ordinal)));
         Assert.Equal(new byte[10], (await GetAsync($"/v1/collections/{id}/a", "Range: bytes=0-9")).Body);
     }
 

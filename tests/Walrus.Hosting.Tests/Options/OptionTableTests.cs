@@ -9,7 +9,7 @@ public sealed class OptionTableTests
     public void Every_declared_option_is_read_and_an_invalid_value_gets_its_range()
     {
         foreach (ServerOption option in
-            ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma list")))
+            ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma-separated list")))
         {
             IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([new(option.Key, "? ?")]).Build();
             string error = Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message;

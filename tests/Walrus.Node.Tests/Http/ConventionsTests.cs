@@ -60,7 +60,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("GET", "/v1/blobs/short/metadata", "the blob id is not 43 characters of URL-safe base64")]
     [InlineData(
         "GET", "/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB/status", "the blob id is not 43 characters of URL-safe base64")]
-    [InlineData("GET", "{0}/slivers/seven/primary", "the sliver pair index is not a number of 16 bits")]
+    [InlineData("GET", "{0}/slivers/seven/primary", "the sliver pair index is not a 16-bit number")]
     [InlineData("GET", "{0}/slivers/1/Primary", "the sliver type is neither primary nor secondary")]
     [InlineData("GET", "{0}/confirmation/deletable/7", "the object id is not 0x and hexadecimal digits")]
     public async Task A_path_that_does_not_parse_is_refused_in_plain_text(string method, string path, string reason)

@@ -54,7 +54,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
             HttpRequestException refused = await Assert.ThrowsAsync<HttpRequestException>(() => stopped.GetAsync(path));
             Assert.Equal(HttpRequestError.ConnectionError, refused.HttpRequestError);
             (await node.Api.GetAsync(path))
-                .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "a part of this node does not answer; please try again later");
+                .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "part of this node is not responding; please try again later");
         }
         finally
         {
@@ -70,7 +70,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         node.Store.Before = static _ => throw new StoreUnreachableException("the storage account");
         (await node.Api.GetAsync(NodeApi.Sliver(fixture.Old.Id, Pair, Axis.Primary))).AssertRefused(
-            503, "UNAVAILABLE", "UNAVAILABLE", "a part of this node does not answer; please try again later");
+            503, "UNAVAILABLE", "UNAVAILABLE", "part of this node is not responding; please try again later");
     }
 
     [Fact]

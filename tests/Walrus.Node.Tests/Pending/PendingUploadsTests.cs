@@ -158,7 +158,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         asked.SetResult();
         (await again)
             .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
-        string expected = $"Warning: What came of blob {blob.Id} before its registration could not be stored.";
+        string expected = $"Warning: The buffered upload of blob {blob.Id} could not be stored.";
         await Until("the failure is logged", () => node.Log.Any(line => line.StartsWith(expected, StringComparison.Ordinal)));
     }
 

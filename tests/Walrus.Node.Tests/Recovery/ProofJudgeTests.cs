@@ -68,7 +68,7 @@ public sealed class ProofJudgeTests(NodeFixture fixture)
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         node.Local.Stopped = true;
         (await node.Api.PostAsync(Path(blob), Proof(Symbols(blob)))).AssertRefused(
-            503, "UNAVAILABLE", "UNAVAILABLE", "a part of this node does not answer; please try again later");
+            503, "UNAVAILABLE", "UNAVAILABLE", "part of this node is not responding; please try again later");
     }
 
     private static string Path(TestBlob blob) => $"/v1/blobs/{blob.Id}/inconsistencyProof/primary";

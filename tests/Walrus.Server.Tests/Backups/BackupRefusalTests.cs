@@ -145,7 +145,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     {
         Directory.Delete(_network.Data, recursive: true);
         await UnpackAsync(OldNetwork.Stopped);
-        await AssertRefusedAsync("The backup is of network", "restore", "backup", "--replace");
+        await AssertRefusedAsync("The backup is from network", "restore", "backup", "--replace");
     }
 
     [Fact]

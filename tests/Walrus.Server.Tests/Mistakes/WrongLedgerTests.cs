@@ -54,7 +54,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         await place.EmptyAsync();
         await network.AssertRefusedAsync("is empty");
         await place.RestoreAsync("other");
-        await network.AssertRefusedAsync("is that of network");
+        await network.AssertRefusedAsync("belongs to network");
         await place.RestoreAsync("older");
         await network.AssertRefusedAsync("ends at block");
 
@@ -82,6 +82,6 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         Directory.Delete(Path.Combine(data, "checkpoints"), recursive: true);
         LocalLedgerPlace place = new(data, backups);
         await place.RemoveAsync();
-        await new MistakenNetwork(data, place).AssertRefusedAsync("belong to a network that is older");
+        await new MistakenNetwork(data, place).AssertRefusedAsync("belong to an older network");
     }
 }

@@ -50,7 +50,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
         // The next process that starts creates an empty table.
         await client.GetDatabase().HashSetAsync(Table, "Version", 0);
         Assert.Equal(1, await server.WaitForExitAsync());
-        Assert.Contains("the table of members was lost", Assert.Single(server.Errors), StringComparison.Ordinal);
+        Assert.Contains("the membership table was lost", Assert.Single(server.Errors), StringComparison.Ordinal);
     }
 
     private static async Task AppendDamagedRecordAsync(string database)
