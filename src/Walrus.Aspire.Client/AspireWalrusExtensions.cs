@@ -111,7 +111,7 @@ public static class AspireWalrusExtensions
                 await gateway.GetAsync("/health", HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             return answer.IsSuccessStatusCode
                 ? HealthCheckResult.Healthy()
-                : new(context.Registration.FailureStatus, $"The gateway answered {(int)answer.StatusCode}.");
+                : new(context.Registration.FailureStatus, $"The gateway returned {(int)answer.StatusCode}.");
         }
     }
 }

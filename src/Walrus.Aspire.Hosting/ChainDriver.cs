@@ -138,11 +138,11 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
             string text = await response.Content.ReadAsStringAsync(limit.Token);
             return response.IsSuccessStatusCode
                 ? JsonNode.Parse(text)!
-                : throw new HttpRequestException($"{url} answered {(int)response.StatusCode}: {text}");
+                : throw new HttpRequestException($"{url} returned {(int)response.StatusCode}: {text}");
         }
         catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException($"{url} does not answer.", silence);
+            throw new HttpRequestException($"{url} is not responding.", silence);
         }
     }
 }

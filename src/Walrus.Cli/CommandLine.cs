@@ -116,7 +116,7 @@ internal static class CommandLine
             InfoCommand.Create(console),
             HealthCommand.Create(console),
             VerifyCommand.Create(console)),
-        new("For those who run it",
+        new("For operators",
             ClusterCommand.Create(console),
             GenesisCommand.Create(console),
             OperatorCommand.Create(console),

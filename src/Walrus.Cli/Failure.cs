@@ -25,7 +25,7 @@ internal sealed record Failure(string Message, string Next)
         ChainException refused => new Failure(refused.Message, "Check --chain, the addresses, and the balance of the key's account."),
         BlobTooLargeException tooLarge => new Failure(tooLarge.Message, ShardsFor(tooLarge.Size, "--n-shards")),
         UpgradeRequiredException later => new Failure(later.Message, "Nothing is known to be wrong with the ledger."),
-        ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of another kind. Fetch it again."),
+        ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of the wrong type. Fetch it again."),
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),
         InvalidDataException damaged => new Failure(damaged.Message, "Restore the file, or choose another one."),

@@ -15,12 +15,12 @@ internal sealed class S3Metrics
     {
         Meter meter = meters.Create(WalrusTelemetry.Name);
         _requests = meter.CreateCounter<long>("walrus.s3.requests", "{request}", "S3 requests, by operation and status.");
-        _duration = meters.CreateDuration("walrus.s3.requests.duration", "Time until an S3 request was answered, by operation.");
+        _duration = meters.CreateDuration("walrus.s3.requests.duration", "Duration of S3 requests, by operation.");
         _tasks = meter.CreateCounter<long>(
             "walrus.s3.chores", "{item}", "Files, blobs and snapshots that maintenance has handled, by chore and result.");
         _fundedEpochs = meter.CreateGauge<double>(
             "walrus.s3.funded.epochs", "{epoch}", "Epochs for which the S3 account can pay for its blobs.");
-        _fundedTime = meter.CreateGauge<double>("walrus.s3.funded.time", "s", "The same as a time.");
+        _fundedTime = meter.CreateGauge<double>("walrus.s3.funded.time", "s", "How long the S3 account can pay for its blobs.");
         _unsavedTime = meter.CreateGauge<double>(
             "walrus.s3.unsaved.time", "s", "Age of the last snapshot of the names, or 0 if nothing has changed since.");
         _waitingFiles = meter.CreateGauge<long>("walrus.s3.waiting.files", "{file}", "Small files that only the database holds.");

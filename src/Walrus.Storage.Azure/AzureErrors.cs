@@ -48,9 +48,9 @@ internal static class AzureErrors
     {
         string what = (error is AggregateException { InnerExceptions: [.., Exception last] } ? last : error) switch
         {
-            RequestFailedException { Status: > 0 } refused => $"the service answers {refused.Status} {refused.ErrorCode}",
+            RequestFailedException { Status: > 0 } refused => $"the service returned {refused.Status} {refused.ErrorCode}",
             AuthenticationFailedException => "this process has no token for the service",
-            OperationCanceledException => "the service does not answer",
+            OperationCanceledException => "the service is not responding",
             _ => "the service cannot be reached",
         };
         return $"{where.GetLeftPart(UriPartial.Path)}: {what}.";

@@ -84,7 +84,7 @@ internal sealed class PostgresPool : IDisposable
         }
         catch (TimeoutException silence)
         {
-            throw new NpgsqlException($"the database did not answer within {limit.TotalSeconds:0} s", silence);
+            throw new NpgsqlException($"the database did not respond within {limit.TotalSeconds:0} s", silence);
         }
 
         async Task<T> RunAsync()

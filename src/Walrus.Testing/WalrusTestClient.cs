@@ -15,7 +15,7 @@ public sealed record StoredBlob(BlobId BlobId, ObjectId? Object, Epoch EndEpoch)
 
 /// <summary>The gateway answered with an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WalrusRequestException(HttpStatusCode code, string body) : Exception($"The gateway answered {(int)code}: {body}")
+public sealed class WalrusRequestException(HttpStatusCode code, string body) : Exception($"The gateway returned {(int)code}: {body}")
 {
     /// <summary>HTTP status.</summary>
     public HttpStatusCode Code { get; } = code;

@@ -17,7 +17,7 @@ public sealed class LedgerFolderTests
         string snapshot = Assert.Single(Snapshots(data.Path));
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
-        Assert.DoesNotContain(again.Log, static line => line.Contains("passed over", StringComparison.Ordinal));
+        Assert.DoesNotContain(again.Log, static line => line.Contains("is skipped", StringComparison.Ordinal));
         await again.StopAsync();
         Assert.Contains(snapshot, Snapshots(data.Path));
     }
@@ -33,7 +33,7 @@ public sealed class LedgerFolderTests
             journal.Write(new byte[100]);
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
-        Assert.Single(again.Log, static line => line.Contains("passed over", StringComparison.Ordinal));
+        Assert.Single(again.Log, static line => line.Contains("is skipped", StringComparison.Ordinal));
         await again.StopAsync();
     }
 

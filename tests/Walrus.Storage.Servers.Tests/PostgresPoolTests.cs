@@ -111,7 +111,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         await Assert.ThrowsAsync<JournalUnknownOutcomeException>(async () => await writer.AppendAsync(0, [Bytes.Of("a")], Cancel));
         await writer.ReleaseWriterAsync();
         IOException silence = await Assert.ThrowsAsync<IOException>(async () => await writer.GetHeadAsync(Cancel));
-        Assert.Contains("did not answer within 2 s", silence.Message, StringComparison.Ordinal);
+        Assert.Contains("did not respond within 2 s", silence.Message, StringComparison.Ordinal);
     }
 
     private static async Task<T> AskAsync<T>(NpgsqlDataSource source, string sql)

@@ -22,7 +22,7 @@ export async function collect(parts: AsyncIterable<Bytes>, limit = Number.POSITI
   let length = 0;
   for await (const part of parts) {
     length += part.length;
-    if (length > limit) throw new WalrusError('VerificationFailed', `The gateway's answer has more than ${limit} bytes.`);
+    if (length > limit) throw new WalrusError('VerificationFailed', `The gateway's response has more than ${limit} bytes.`);
     received.push(part);
   }
   return concat(received);

@@ -32,13 +32,13 @@ function refuse(response: ServerResponse, status: number, reason: string, header
 
 test('a silent gateway is given up on', async (t) => {
   const { walrus } = await gatewayWith(t, () => undefined, { timeout: 20, maxAttempts: 2 });
-  assert.ok((await failure(walrus.read(BLOB), 'Unavailable', /was silent for 20 ms/)).isTransient);
+  assert.ok((await failure(walrus.read(BLOB), 'Unavailable', /sent nothing for 20 ms/)).isTransient);
 });
 
 test('a gateway that falls silent within an answer is given up on', async (t) => {
   const stall: RequestListener = (_, response) => response.writeHead(200, { 'Content-Length': 10 }).write('12345');
   const { walrus } = await gatewayWith(t, stall, { timeout: 50, maxAttempts: 1 });
-  await failure(walrus.read(BLOB), 'Unavailable', /was silent/);
+  await failure(walrus.read(BLOB), 'Unavailable', /sent nothing/);
 });
 
 test('a closed port is named', async () => {

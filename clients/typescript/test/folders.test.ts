@@ -81,7 +81,7 @@ test('a link counts as its target, unless it leaves the folder or leads nowhere'
   await assert.rejects(readFolder(site), /"out" cannot be published: it is a link that leaves the folder/);
   assert.deepEqual(await pathsOf(site, { followLinks: true, ignore: ['b/'] }), ['a/file', 'out']);
   await symlink('nothing', join(site, 'broken'));
-  await assert.rejects(readFolder(site, { ignore: ['out'] }), /"broken" cannot be published: it is a link that leads nowhere/);
+  await assert.rejects(readFolder(site, { ignore: ['out'] }), /"broken" cannot be published: it is a broken link/);
   await symlink('..', join(site, 'a/up'));
   await assert.rejects(readFolder(site, { ignore: ['out', 'broken'] }), /points to a folder above it/);
 });

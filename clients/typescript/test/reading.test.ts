@@ -72,7 +72,7 @@ test('a lying gateway cannot change any byte of a root, such as a path', async (
   const lies = [...bytes.keys()].map((index) => flipped(bytes, index));
   for (const lie of [...lies, bytes.subarray(0, -1), concat([bytes, Uint8Array.of(0)]), new Uint8Array(), new Uint8Array(400_000), other]) {
     gateway.blobs.set(collectionId, lie);
-    await failure(walrus.collections.open(collectionId), 'VerificationFailed', /not those of blob/);
+    await failure(walrus.collections.open(collectionId), 'VerificationFailed', /do not match blob/);
   }
   const trusting = await walrus.collections.open(collectionId, { trustGateway: true });
   assert.equal(textOf(await trusting.read('index.html')), 'other');

@@ -19,7 +19,7 @@ internal static class Faucet
         catch (LedgerApiException refused) when (refused.Code is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
             throw new CommandFailedException(
-                "The gateway has no faucet: only a development network on this machine gives WAL away.",
+                "The gateway has no faucet: that needs a development network on this machine.",
                 $"An account that has WAL can send it: walrus send-wal --to {account} --amount WAL");
         }
     }

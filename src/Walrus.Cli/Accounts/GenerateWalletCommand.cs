@@ -26,7 +26,7 @@ internal static class GenerateWalletCommand
         Option<string> network =
             new("--sui-network") { Description = "Accepted and ignored: an account works in every network.", HelpName = "NAME" };
         Option<string> timeout = new("--faucet-timeout") { Hidden = true };
-        Command command = new("generate-wallet", "Makes a new account and writes its key file.") { path, faucet, url, network, timeout };
+        Command command = new("generate-wallet", "Creates an account and writes its key file.") { path, faucet, url, network, timeout };
         command.Aliases.Add("generate-sui-wallet");
         command.SetAction(parsed =>
         {
@@ -67,7 +67,7 @@ internal static class GenerateWalletCommand
         catch (CommandFailedException failed)
         {
             throw new CommandFailedException(
-                $"The account is made, and its key is in '{file}', but it got no WAL: {failed.Message}", failed.Next);
+                $"The account was created, and its key is in '{file}', but it got no WAL: {failed.Message}", failed.Next);
         }
     }
 }

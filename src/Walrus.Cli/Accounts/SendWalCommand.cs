@@ -14,7 +14,7 @@ internal static class SendWalCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> recipient =
-            new Option<string>("--to") { Description = "Address of the account that gets it.", HelpName = "ADDRESS", Required = true }
+            new Option<string>("--to") { Description = "The recipient's address.", HelpName = "ADDRESS", Required = true }
                 .AcceptAddress();
         Option<string> amount = WalOption.Create("--amount", "The amount.");
         amount.Required = true;

@@ -15,7 +15,7 @@ internal static class BackupCommands
 
     public static Command CreateRestore(CommandConsole console) => Forward(
         console,
-        new Command("restore", "Puts a backup into the stores of a stopped server."),
+        new Command("restore", "Restores a backup. The server must be stopped."),
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
             .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),
         Flag.Create("--replace", "Move an existing ledger, existing names and different keys aside."),
@@ -30,7 +30,7 @@ internal static class BackupCommands
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> server =
-            new("--server") { Description = "The server's file; by default, the one beside walrus.", HelpName = "FILE" };
+            new("--server") { Description = "Server executable; by default, the one beside walrus.", HelpName = "FILE" };
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         foreach (Option option in options.Append(server))

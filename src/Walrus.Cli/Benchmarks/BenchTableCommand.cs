@@ -14,7 +14,7 @@ internal static class BenchTableCommand
     public static Command Create(CommandConsole console)
     {
         Command command =
-            new("bench-table", "Measures every figure that has a goal, at 1000 shards, and compares them; takes two minutes.");
+            new("bench-table", "Runs all codec benchmarks at 1000 shards against their targets; takes two minutes.");
         command.SetAction(parsed =>
         {
             string small = Path.GetTempFileName();

@@ -11,7 +11,7 @@ internal static class ConfigurationOptions
     private static readonly Option<string> File = new("--config")
     {
         Description =
-            "Client configuration that names the gateway (rpc_urls) and the key file (wallet_config). Options and variables win over it.",
+            "Client configuration that names the gateway (rpc_urls) and the key file (wallet_config). Options and variables override it.",
         HelpName = "FILE",
         Recursive = true,
     };

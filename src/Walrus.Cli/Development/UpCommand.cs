@@ -16,7 +16,7 @@ internal static class UpCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> server =
-            new("--server") { Description = "The server's file; the one beside this command if not given.", HelpName = "FILE" };
+            new("--server") { Description = "Server executable; the one beside this command if not given.", HelpName = "FILE" };
         Command command = new("up", "Starts a network for development on this machine, until Ctrl-C.") { options, server };
         command.SetAction(parsed =>
         {
@@ -49,7 +49,7 @@ internal static class UpCommand
         int code = run.Wait();
         return code == 0
             ? ExitCodes.Done
-            : throw new CommandFailedException($"The server ended with exit code {code}.", "Its last messages say why.");
+            : throw new CommandFailedException($"The server exited with code {code}.", "Its last messages say why.");
     }
 
     private static FieldReport Describe(ServerBanner banner) =>
@@ -98,7 +98,7 @@ internal static class DevelopmentServer
         Folders(folder).SelectMany(static place => FileNames.Select(name => Path.Combine(place, name))).FirstOrDefault(File.Exists)
             ?? throw new CommandFailedException(
                 $"The server is not installed: '{Path.Combine(folder, FileName)}' does not exist.",
-                "Build it in the folder of the sources: dotnet build -c Release src/Walrus.Server. Then name its file with --server.");
+                "Build it in the repository: dotnet build -c Release src/Walrus.Server. Then pass its path with --server.");
 
     /// <summary>
     /// Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.

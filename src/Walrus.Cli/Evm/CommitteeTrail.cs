@@ -37,7 +37,7 @@ internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
     {
         const string Next = "The gateway does not follow this genesis. Choose another one with --url.";
         if (checkpoint.Header.Network != NetworkId.Of(genesis))
-            throw new CommandFailedException($"Block {checkpoint.Header.Height} is of another network.", Next);
+            throw new CommandFailedException($"Block {checkpoint.Header.Height} belongs to another network.", Next);
         try
         {
             verify();

@@ -22,7 +22,7 @@ internal static class EvmOptions
 
     public static Option<string> Escrow() => Address("--escrow", "The escrow; that of the gateway's keeper if not given.");
 
-    public static Option<string> Token() => Address("--token", "Pay with this ERC-20 instead of the chain's own currency.");
+    public static Option<string> Token() => Address("--token", "Pay with this ERC-20 instead of the chain's native currency.");
 
     public static Option<string> OrderId(string name, string description) => new Option<string>(name)
     { Description = description, HelpName = "ID" }.Accept(static text => Hex.FindWord(text) is not null, "0x and 64 hexadecimal digits");
@@ -54,7 +54,7 @@ internal static class EvmOptions
         Option<string> key = new("--key") { Description = "File with the paying key, in hex.", HelpName = "FILE", Required = true };
         Option<string> genesis = new("--genesis") { Description = "The genesis to trust, instead of the gateway's.", HelpName = "FILE" };
         Option<string> maxGas = NumberOption.Create(
-            "--max-gas-price", "GWEI", $"The most to offer for a unit of gas; {SenderOptions.DefaultMaxGwei} if not given.", 1, 1_000_000);
+            "--max-gas-price", "GWEI", $"Maximum gas price; {SenderOptions.DefaultMaxGwei} if not given.", 1, 1_000_000);
         foreach (Option option in signs ? [chain, key, maxGas, genesis] : (Option[])[chain, genesis])
             command.Options.Add(option);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>

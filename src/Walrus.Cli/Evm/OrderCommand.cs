@@ -21,8 +21,8 @@ internal static class OrderCommand
     {
         Option<string> token = EvmOptions.Token(), yes = SharedOptions.Yes();
         Option<string> duration = EvmOptions.Duration("--for", "How long to store them; as long as can be proven if not given.");
-        Option<string> limit = EvmOptions.Number("--max-amount", "Refuse a price above so many of the token's smallest units.");
-        Option<string> resume = EvmOptions.OrderId("--resume", "Continue this order, which is paid already.");
+        Option<string> limit = EvmOptions.Number("--max-amount", "Maximum price, in the token's smallest units.");
+        Option<string> resume = EvmOptions.OrderId("--resume", "Continue this order, which is already paid.");
         Command command = new("order", "Pays the gateway's keeper to store blobs.") { token, duration, limit, resume, yes };
         BlobChoice choice = new(command);
         return command.OnChain(console, signs: true, async (session, parsed) =>

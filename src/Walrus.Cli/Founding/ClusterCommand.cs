@@ -32,7 +32,7 @@ internal static class ClusterCommand
 
     private static Command CreateInit(CommandConsole console)
     {
-        Option<string> nodes = NumberOption.Create("--nodes", "N", "Wait until so many storage nodes have started.", 1, MaxNodes);
+        Option<string> nodes = NumberOption.Create("--nodes", "N", "Wait until this many storage nodes have started.", 1, MaxNodes);
         Option<string> shards = NumberOption.Create(
             "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.",
             RedStuffParameters.MinShards, RedStuffParameters.MaxShards);

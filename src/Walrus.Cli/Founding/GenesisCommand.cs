@@ -32,7 +32,7 @@ internal static class GenesisCommand
                 .AcceptOutputPath();
         Option<string> keys = new("--keys")
         {
-            Description = "Folder of the key files, which are made where they are missing, mode 0600. Required without --operator.",
+            Description = "Folder of the key files, which are created with mode 0600 if missing. Required without --operator.",
             HelpName = "DIR",
         };
         Option<string> name = new("--name") { Description = "Name of the network; walrus if not given.", HelpName = "NAME" };
@@ -60,7 +60,7 @@ internal static class GenesisCommand
             static text => text is "operator" or "committee", "operator or committee");
         Option<string[]> operators = new("--operator") { Description = "An operator's public file, once for each.", HelpName = "FILE" };
         Option<string> skew = QuantityOption(
-            "--clock-skew", "TIME", "How far a correct clock may be off; 1s if not given.", static text => SkewOf(text) is not null,
+            "--clock-skew", "TIME", "Maximum clock skew; 1s if not given.", static text => SkewOf(text) is not null,
             "5ms to 10s");
         Command command = new("genesis", "Writes a network's genesis file, from new keys or from its operators' public files.")
         {
@@ -109,7 +109,7 @@ internal static class GenesisCommand
                 $"{plan.NodeUrls.Count} nodes are too many for {plan.Shards} shards.",
                 "Give every node at least one shard: raise --n-shards.");
         if (Path.Exists(output))
-            throw new CommandFailedException($"'{output}' exists already.", "Choose another name for the genesis file.");
+            throw new CommandFailedException($"'{output}' already exists.", "Choose another name for the genesis file.");
         if (files.Length > 0 && !plan.OrdersByCommittee)
             throw new CommandFailedException("Independent operators order the ledger together.", "Use --ordering committee.");
         if (files.Length > MaxNodes)

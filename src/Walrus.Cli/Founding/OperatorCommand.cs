@@ -23,7 +23,7 @@ internal static class OperatorCommand
             new Option<string>("--out") { Description = "Public file to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Option<string> capacity = GenesisCommand.CapacityOption();
         Option<string> owner = StakeOwnerOption();
-        Command command = new("init", "Makes an operator's keys, and the public file for `walrus genesis --operator`.")
+        Command command = new("init", "Creates an operator's keys, and the public file for `walrus genesis --operator`.")
         {
             keys, name, url, output, capacity, owner,
         };
@@ -34,7 +34,7 @@ internal static class OperatorCommand
             Uri address = NetworkOptions.Find(parsed.GetValue(url)!) ?? throw new CommandFailedException(
                 $"Invalid value '{parsed.GetValue(url)}' for --url.", "Expected a URL that begins with http:// or https://.");
             if (Path.Exists(file))
-                throw new CommandFailedException($"'{file}' exists already.", "Choose another name for the public file.");
+                throw new CommandFailedException($"'{file}' already exists.", "Choose another name for the public file.");
             bool isNew = !HasKey(folder, node);
             OperatorFile made = OperatorFile.Create(
                 new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));

@@ -25,11 +25,11 @@ internal static class BlobStatusCommand
             Description = "The blob id, or the id of a blob object.",
             Arity = ArgumentArity.ZeroOrOne,
         }.AcceptBlobOrObjectId();
-        Option<string> file = new("--file") { Description = "Ask for the blob with the content of this file.", HelpName = "FILE" };
-        Option<string> blob = new Option<string>("--blob-id") { Description = "Ask for this blob.", HelpName = "ID" }.AcceptBlobId();
+        Option<string> file = new("--file") { Description = "Look up the blob with the content of this file.", HelpName = "FILE" };
+        Option<string> blob = new Option<string>("--blob-id") { Description = "Look up this blob.", HelpName = "ID" }.AcceptBlobId();
         Option<string> timeout = new Option<string>("--timeout")
         {
-            Description = $"How long a storage node may take to answer: 500ms, 1s; {DefaultTimeout} if not given.",
+            Description = $"Timeout for each storage node: 500ms, 1s; {DefaultTimeout} if not given.",
             HelpName = "TIME",
         }.Accept(
             static text => Quantity.TryParseDuration(text, out TimeSpan time) && time > TimeSpan.Zero,

@@ -20,7 +20,7 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
     public string? Refusal { get; init; }
 
     /// <summary>The state in a word or two.</summary>
-    public string Status => Health?.NodeStatus ?? (Refusal is null ? "does not answer" : "refused");
+    public string Status => Health?.NodeStatus ?? (Refusal is null ? "no response" : "refused");
 
     public static async Task<NodeHealthReport> AskAsync(
         LedgerMember? member, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
             if (await gateway.Ledger.TryFindPastEndAsync(blob, cancellationToken) is { } end)
                 throw new CommandFailedException(
                     $"Blob {blob} {end.Describe()}.",
-                    "Store it again. `walrus extend` keeps a blob for longer, if it is run before the end.");
+                    "Store it again. `walrus extend` keeps a blob for longer, if you run it before the blob expires.");
             throw;
         }
     }

@@ -9,7 +9,7 @@ namespace Walrus.Cli.Network;
 internal static class NetworkCommand
 {
     public static Option<string> MaxFeeOption() =>
-        WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
+        WalOption.Create("--max-fee", "The maximum fee for each transaction, on a network that charges fees.");
 
     /// <summary>Gives a command --url and the work that it does with a gateway.</summary>
     public static Command Asks(

@@ -83,7 +83,7 @@ internal static class StoreRefusal
         Reason.EStorageExceeded => "Nothing was spent. Try fewer epochs, or try again later.",
         _ when refused.Message.Contains("token", StringComparison.OrdinalIgnoreCase) =>
             "Nothing was spent. Each file needs a token of its own that allows this store: "
-            + "`walrus token` makes them for those who know the gateway's secret, and --token takes them.",
+            + "`walrus token` creates them from the gateway's secret; pass them with --token.",
         _ => NextAfter(refused.Code, refused.Status),
     };
 
@@ -91,7 +91,7 @@ internal static class StoreRefusal
     {
         HttpStatusCode.RequestEntityTooLarge => "Nothing was spent. Split the file, or choose a gateway that takes larger ones with --url.",
         HttpStatusCode.TooManyRequests => "Nothing was spent. Try again in a few seconds.",
-        HttpStatusCode.UnavailableForLegalReasons => "Nothing was spent. The network does not take this blob.",
+        HttpStatusCode.UnavailableForLegalReasons => "Nothing was spent. The network does not accept this blob.",
         HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => "Nothing was spent. Choose a gateway that you may use with --url.",
         >= HttpStatusCode.InternalServerError when status != ErrorStatus.Unavailable => PaidForSpace,
         >= HttpStatusCode.InternalServerError => $"Try again in a few seconds. {PaidForSpace}",

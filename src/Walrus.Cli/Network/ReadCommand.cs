@@ -12,7 +12,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary><c>walrus read</c>: a blob from a gateway, paid for where reading costs.</summary>
+/// <summary><c>walrus read</c>: a blob from a gateway, paid for if the gateway charges.</summary>
 internal static class ReadCommand
 {
     private const string StandardOutput = "-";
@@ -35,7 +35,7 @@ internal static class ReadCommand
         };
         ReadPayment payment = new();
         Option<string> url = NetworkOptions.Url();
-        Command command = new("read", "Reads a blob, and pays for it where reading costs.") { blob, output, strict, skip, genesis, url };
+        Command command = new("read", "Reads a blob, and pays for it if the gateway charges.") { blob, output, strict, skip, genesis, url };
         payment.AddTo(command);
         command.Validators.Add(result =>
         {

@@ -22,7 +22,7 @@ internal static class NodeAddressCommands
     {
         Argument<string> name = NodeOptions.NodeArgument(), url = NodeOptions.UrlArgument("Its new URL.");
         Option<string> keys = NodeOperator.KeysOption();
-        Command command = new("move", "Tells the network that a storage node has another address now.") { name, url, keys };
+        Command command = new("move", "Tells the network that a storage node has a new address.") { name, url, keys };
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
@@ -30,14 +30,14 @@ internal static class NodeAddressCommands
             if (move.AtNew == Occupant.None && move.AtOld == Occupant.TheNode)
             {
                 throw new CommandFailedException(
-                    $"{move.Name} answers at its present URL, but not at {move.Url}.",
+                    $"{move.Name} responds at its current URL, but not at {move.Url}.",
                     "Nothing was changed. Make it listen there first, or stop it.");
             }
 
             return await move.ApplyAsync(
             [
                 $"{move.Name} is now at {move.Url}. The network uses this URL within seconds, and no shards move.",
-                move.AtNew == Occupant.None ? $"It does not answer there yet. {owner.DescribeStart(move.Name, move.Url)}"
+                move.AtNew == Occupant.None ? $"It does not respond there yet. {owner.DescribeStart(move.Name, move.Url)}"
                     : "If its server has a --public-url, change that too: a start writes it to the ledger.",
             ], cancellationToken);
         });
@@ -57,7 +57,7 @@ internal static class NodeAddressCommands
             if (move.AtOld == Occupant.TheNode && !NodeOptions.IsSameAddress(move.Node.Profile.Url, move.Url))
             {
                 throw new CommandFailedException(
-                    $"{move.Name} still answers at {move.Node.Profile.Url}, and two machines must not run as one node.",
+                    $"{move.Name} still responds at {move.Node.Profile.Url}, and two machines must not run as one node.",
                     "Nothing was changed. Stop it first. Or keep full redundancy: add the new machine, then retire this node.");
             }
 
@@ -100,7 +100,7 @@ internal static class NodeAddressCommands
                 address => owner.ProbeAsync(address, known.Name, key, node.Profile.NetworkKey, cancellationToken)));
             return occupants[1] == Occupant.AnotherNode
                 ? throw new CommandFailedException(
-                    $"Another node answers at {url}.", $"Nothing was changed. {owner.DescribeStart(known.Name, url)}")
+                    $"Another node responds at {url}.", $"Nothing was changed. {owner.DescribeStart(known.Name, url)}")
                 : new Relocation(owner, account, node, url, occupants[0], occupants[1]);
         }
 

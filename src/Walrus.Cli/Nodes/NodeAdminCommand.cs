@@ -43,7 +43,7 @@ internal static class NodeAdminCommand
     {
         Option<string> id = NodeOptions.Id(),
             digest = HashOption.Create("--digest", "Digest of the code, on which the operators have agreed.");
-        return new Command("vote-for-upgrade", "Votes for the code that the network is to run.") { id, digest }
+        return new Command("vote-for-upgrade", "Votes for the code that the network should run.") { id, digest }
             .Signs(console, async (session, parsed, cancellationToken) =>
             {
                 Bytes32 code = parsed.Hash(digest);

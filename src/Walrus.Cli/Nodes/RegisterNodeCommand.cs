@@ -38,7 +38,7 @@ internal static class RegisterNodeCommand
         };
         Option<string> commission = NumberOption.Create(
             "--commission-rate", "N",
-            "Share of the rewards that the operator keeps, in basis points (100 are 1 %); 0 if not given.", 0, 10_000);
+            "Share of the rewards that the operator keeps, in basis points (100 = 1%); 0 if not given.", 0, 10_000);
         VoteOptions votes = new();
         Option<string> url = NetworkOptions.Url();
         Command command = new("register", Description) { name, address, folder, commission, url };

@@ -54,7 +54,7 @@ internal static class RehearseCommand
         catch (Exception foreign) when (foreign is JsonException or FormatException or InvalidOperationException)
         {
             throw new CommandFailedException(
-                $"The answer is not the report of a rehearsal: {foreign.Message}", "Check that --url names a gateway.");
+                $"The response is not a rehearsal report: {foreign.Message}", "Check that --url names a gateway.");
         }
     }
 
@@ -65,7 +65,7 @@ internal static class RehearseCommand
         string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message
             : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
         return new(
-            $"The gateway answered {(int)code}: {reason}",
+            $"The gateway returned {(int)code}: {reason}",
             "Check the node's index, and that the gateway was started with --admin-token-file.");
     }
 

@@ -29,7 +29,7 @@ internal sealed class VoteOptions
         {
             if (required && All.All(option => result.GetResult(option) is null))
                 result.AddError(
-                    $"Say what to vote for: {string.Join(", ", All[..^1].Select(static option => option.Name))} or {All[^1].Name}.");
+                    $"Specify what to vote for: {string.Join(", ", All[..^1].Select(static option => option.Name))} or {All[^1].Name}.");
         });
     }
 

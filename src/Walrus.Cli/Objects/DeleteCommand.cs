@@ -28,7 +28,7 @@ internal static class DeleteCommand
         command.Validators.Add(result =>
         {
             if (result.GetResult(ids) is not { Tokens.Count: > 0 } && new[] { files, blobs, objects }.All(IsAbsent))
-                result.AddError($"Say what to delete: ids, {blobs.Name}, {objects.Name} or {files.Name}.");
+                result.AddError($"Specify what to delete: ids, {blobs.Name}, {objects.Name} or {files.Name}.");
 
             bool IsAbsent(Option option) => result.GetResult(option) is null;
         });

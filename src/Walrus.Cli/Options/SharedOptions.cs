@@ -25,7 +25,7 @@ internal static class SharedOptions
     public static Argument<string> File(string description) => new Argument<string>("FILE") { Description = description }.AcceptFile();
 
     /// <summary>Skips the confirmation.</summary>
-    public static Option<string> Yes() => Flag.Create("--yes", "Do not ask.");
+    public static Option<string> Yes() => Flag.Create("--yes", "Do not ask for confirmation.");
 
     /// <summary>The blob object that a command works on.</summary>
     public static Option<string> BlobObject() =>

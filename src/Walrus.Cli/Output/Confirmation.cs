@@ -11,7 +11,7 @@ internal static class Confirmation
     {
         if (console.ReadAnswer is not { } read)
             throw new CommandFailedException(
-                "This command needs a confirmation, and there is no terminal to ask at.",
+                "This command needs a confirmation, but is not running in a terminal.",
                 "Nothing was done. Use --yes to skip the question.");
         console.Error.Write($"{question.Visible()} [y/N] ");
         return read()?.Trim().ToUpperInvariant() is "Y" or "YES";

@@ -89,7 +89,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
     {
         string total = _amount(_total);
         if (_furthest >= _total)
-            return _isUpload ? $": {total} sent, the storage nodes confirm" : $": 100 % of {total}, finishing";
+            return _isUpload ? $": {total} sent, waiting for confirmations" : $": 100 % of {total}, finishing";
         double share = (double)_furthest / _total;
         string left = share > 0 ? $", {(elapsed / share - elapsed).TotalSeconds.ToString("F0", CultureInfo.InvariantCulture)} s left" : "";
         return string.Create(

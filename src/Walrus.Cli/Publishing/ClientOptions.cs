@@ -33,8 +33,8 @@ internal sealed class ClientOptions(AccountUse use)
     };
 
     private readonly Option<string> _maxFee =
-        WalOption.Create("--max-fee", "The highest fee for each transaction, on a network that charges fees.");
-    private readonly Option<string> _payUpTo = WalOption.Create("--pay-up-to", "Where reading costs, pay up to this amount for each blob.");
+        WalOption.Create("--max-fee", "The maximum fee for each transaction, on a network that charges fees.");
+    private readonly Option<string> _payUpTo = WalOption.Create("--pay-up-to", "If reads have a price, pay up to this much per blob.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly Option<string> _genesis = new("--genesis")
     {

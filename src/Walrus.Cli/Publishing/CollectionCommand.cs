@@ -21,7 +21,7 @@ internal static class CollectionCommand
     public static Command CreateDownload(CommandConsole console)
     {
         Argument<string> id = Id();
-        Argument<string> folder = new("DIR") { Description = "The folder to save it in. A second run continues." };
+        Argument<string> folder = new("DIR") { Description = "The folder to save it in. Run again to resume." };
         Command command = new("download", "Saves a collection in a folder, and verifies every byte.") { id, folder };
         return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
         {

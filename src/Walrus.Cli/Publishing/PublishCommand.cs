@@ -18,7 +18,7 @@ internal sealed class PublishCommand(CommandConsole console)
     private readonly Argument<string> _folder = new Argument<string>("DIR") { Description = "The folder to publish." }.AcceptFile();
     private readonly Lifetime _lifetime = new();
     private readonly Option<string> _keep =
-        KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for so long");
+        KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for this long");
     private readonly Option<string> _site = new Option<string>("--site")
     {
         Description = "Show the collection at this site of the account. A new name creates a site.",
@@ -45,7 +45,7 @@ internal sealed class PublishCommand(CommandConsole console)
 
     private readonly Option<string> _state = new("--state")
     {
-        Description = "The file that notes the progress and the last version; by default one for each folder, in the user's data.",
+        Description = "The file that records progress and the last version; by default one for each folder, in the user's data.",
         HelpName = "FILE",
     };
 

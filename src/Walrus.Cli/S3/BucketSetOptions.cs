@@ -18,7 +18,7 @@ internal sealed class BucketSetOptions
 
     private readonly Option<string> _quota = new("--quota")
     {
-        Description = "Most bytes of all versions and open uploads, such as 10GiB, or none. Needs the root key.",
+        Description = "Size limit for all versions and open uploads, such as 10GiB, or none. Needs the root key.",
         HelpName = "SIZE",
     };
 

@@ -30,7 +30,7 @@ internal sealed class RestoreCommand(CommandConsole console)
     }.Accept(static text => ParseTime(text) is not null, "a time such as 2030-01-31T12:00:00Z");
 
     private readonly Option<string> _discard = Flag.Create(
-        "--discard-snapshot", "Give up the snapshot, and all objects that only it names.");
+        "--discard-snapshot", "Discard the snapshot, and all objects that are only in it.");
 
     public Command Create()
     {

@@ -41,7 +41,7 @@ internal static class S3Command
     {
         Option<string> user = new("--user")
         {
-            Description = "User whose buckets the key reaches; the bucket's owner, or admin, if not given.",
+            Description = "User whose buckets the key can access; the bucket's owner, or admin, if not given.",
             HelpName = "NAME",
         };
         Option<string> bucket = new("--bucket") { Description = "Limit the key to this bucket.", HelpName = "NAME" };
@@ -100,7 +100,7 @@ internal static class S3Command
     }
 
     private static Command ListBuckets(CommandConsole console) =>
-        new Command("list", "Lists the buckets that the key reaches, with their cost.")
+        new Command("list", "Lists the buckets that the key can access, with their cost.")
             .Calls(console, static async (s3, _, cancellationToken) =>
             {
                 S3BucketBody[] buckets = (await s3.GetStatusAsync(cancellationToken)).Buckets;

@@ -53,7 +53,7 @@ internal sealed class S3Locator
                 "The environment", name => name == S3Environment.EndpointVariable ? endpoint : Environment.GetEnvironmentVariable(name));
         if (parsed.GetValue(_url) is { } url)
             return S3Environment.Parse(
-                "The gateway's answer",
+                "The gateway's response",
                 await AskAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
 
         string file = Path.Combine(parsed.GetValue(_data) ?? "data", "s3.env");
@@ -86,7 +86,7 @@ internal sealed class S3Locator
         catch (TimeoutException)
         {
             throw new CommandFailedException(
-                $"The gateway at {gateway} did not answer within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
+                $"The gateway at {gateway} did not respond within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {

@@ -21,7 +21,7 @@ internal sealed class OutputFile : IDisposable
     public OutputFile(string path)
     {
         if (IsNameOfOpenFile(path))
-            throw new CommandFailedException($"'{path}' is not a regular file: it stands for a file that is open.", "Choose another name.");
+            throw new CommandFailedException($"'{path}' is not a regular file: it is an open file descriptor.", "Choose another name.");
         // The library would resolve a bare name against the root folder.
         _path = new FileInfo(path).LinkTarget is null
             ? path

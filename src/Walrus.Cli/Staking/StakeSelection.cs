@@ -25,7 +25,7 @@ internal sealed class StakeSelection(bool startsWithNode)
     {
         Description = startsWithNode
             ? "A storage node, and the stakes with it; these can be left out if there is only one."
-            : "The same without the option.",
+            : "The same, as positional arguments.",
         Arity = ArgumentArity.ZeroOrMore,
     }.AcceptObjectIds();
 

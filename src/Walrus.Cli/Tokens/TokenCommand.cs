@@ -31,7 +31,7 @@ internal sealed class TokenCommand
     };
     private readonly Option<string> _life = new Option<string>(
         "--expires-in")
-    { Description = $"How long the token is good: 60s, 1h; {DefaultLife} if not given.", HelpName = "TIME" }
+    { Description = $"How long the token is valid: 60s, 1h; {DefaultLife} if not given.", HelpName = "TIME" }
         .Accept(
             static text => Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromSeconds(1),
             "a duration of at least 1s, such as 60s or 1h");
@@ -39,7 +39,7 @@ internal sealed class TokenCommand
         NumberOption.Create("--max-epochs", "N", "Longest lifetime of what is stored.", 1, uint.MaxValue);
     private readonly Option<string> _size = NumberOption.Create("--max-size", "BYTES", "Size of the largest file.", 0, long.MaxValue);
     private readonly Option<string> _receiver =
-        new Option<string>("--send-object-to") { Description = "The account that has to get the blob object.", HelpName = "ADDRESS" }
+        new Option<string>("--send-object-to") { Description = "The account that must get the blob object.", HelpName = "ADDRESS" }
             .AcceptAddress();
     private readonly Option<string> _count =
         NumberOption.Create("--count", "N", "Number of tokens, as each is good for one file; 1 if not given.", 1, MaxTokens);
@@ -49,7 +49,7 @@ internal sealed class TokenCommand
     public static Command Create(CommandConsole console)
     {
         TokenCommand token = new();
-        Command command = new("token", "Makes a token to store with, for a gateway that asks for one.")
+        Command command = new("token", "Creates an upload token for a gateway that requires one.")
         {
             token._secret, token._algorithm, token._life, token._epochs, token._size, token._receiver, token._count,
         };

@@ -23,8 +23,8 @@ internal sealed class UploadTokens
     public static Option<string> Option() =>
         new("--token")
         {
-            Description = $"File with the token that the gateway asks for, or one a line for several files; {Variable} if not given. "
-                + "`walrus token` makes them.",
+            Description = $"File with the token that the gateway requires, or one per line for several files; {Variable} if not given. "
+                + "`walrus token` creates them.",
             HelpName = "FILE",
         };
 
@@ -53,7 +53,7 @@ internal sealed class UploadTokens
 
         // It may be the secret itself.
         return File.Exists(file) ? TextFile.Read(file) : throw new CommandFailedException(
-            $"There is no file of the name that {option.Name} gives.", "Expected the name of a file: other users can see a command line.");
+            $"The file given for {option.Name} does not exist.", "Expected the name of a file: other users can see a command line.");
     }
 
     /// <summary>The token for the next file; the last one again when there are no more, and null without any.</summary>

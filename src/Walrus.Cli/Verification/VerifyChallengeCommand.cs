@@ -13,9 +13,9 @@ internal static class VerifyChallengeCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Argument<string> file = SharedOptions.File("The transcript, as GET /v1/challenges/EPOCH of a gateway answers it.");
+        Argument<string> file = SharedOptions.File("The transcript, as GET /v1/challenges/EPOCH of a gateway returns it.");
         Option<string> genesis =
-            new("--genesis") { Description = "File with the genesis of the network that the transcript must be of.", HelpName = "FILE" };
+            new("--genesis") { Description = "File with the genesis of the expected network.", HelpName = "FILE" };
         Command command =
             new("challenge", "Recomputes an epoch's storage challenge, and says for each shard why it was paid or not.") { file, genesis };
         command.SetAction(parsed => Gateway.Run(_ =>
@@ -35,7 +35,7 @@ internal static class VerifyChallengeCommand
         bool chainFits = transcript.ChallengeChainEnd == genesis.ChallengeChainEnd || transcript.ChallengeChainEnd == default;
         if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || !chainFits)
             throw new CommandFailedException(
-                $"The transcript is of network {new NetworkId(transcript.NetworkId)}, not of {NetworkId.Of(genesis)}.",
+                $"The transcript is for network {new NetworkId(transcript.NetworkId)}, not {NetworkId.Of(genesis)}.",
                 "Choose the genesis of this network with --genesis.");
     }
 

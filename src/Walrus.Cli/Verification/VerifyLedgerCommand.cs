@@ -18,7 +18,7 @@ internal static class VerifyLedgerCommand
         Option<string> genesis =
             new("--genesis") { Description = "File with the genesis that the ledger must begin with.", HelpName = "FILE" };
         Command command =
-            new("ledger", "Executes a whole ledger again, and checks headers, signatures, certificates, checkpoints and invariants.")
+            new("ledger", "Replays a whole ledger, and checks headers, signatures, certificates, checkpoints and invariants.")
             {
                 source, genesis,
             };

@@ -56,7 +56,7 @@ internal static class VerifyProofCommand
             AvailabilityStatement statement = LightClient.FromGenesis(genesis).Verify(proof, proof.Evidence.BlobId);
             if (statement.BlobId != blob)
                 throw new CommandFailedException(
-                    $"The proof is valid, but of blob {statement.BlobId}, not of {blob}.",
+                    $"The proof is valid, but for blob {statement.BlobId}, not {blob}.",
                     $"Fetch the right one: GET /v1/ledger/proofs/blobs/{blob}.");
             statement.RequireCertified(demand);
             return statement;
@@ -74,7 +74,7 @@ internal static class VerifyProofCommand
         {
             throw new CommandFailedException(
                 $"{invalid.Message} ({invalid.Fault})",
-                "Choose the genesis of the proof's network with --genesis, or a gateway of it with --url.");
+                "Choose the genesis of the proof's network with --genesis, or one of its gateways with --url.");
         }
         catch (InvalidProofException invalid)
         {

@@ -55,7 +55,7 @@ public sealed class ChallengeAudit
         bool applied = _rounds.Count > 0 && 2 * (shards - unproven.Length) >= shards;
         if (_transcript.Events.OfType<TranscriptSettlement>().FirstOrDefault() is { } settlement
             && (settlement.Applied != applied || !settlement.Unproven.Order().SequenceEqual(unproven)))
-            throw new ChallengeAuditException("The ledger settled the challenge otherwise than its commitments and disputes say.");
+            throw new ChallengeAuditException("The ledger's settlement does not match the challenge's commitments and disputes.");
         return new ChallengeAuditReport(
             _transcript.NetworkId, new Epoch(_transcript.Epoch), _rounds.Count, applied,
             [.. _committee.Holders.Select(holder => Find(holder.Key, holder.Value, applied))]);

@@ -37,7 +37,7 @@ public sealed record ChallengeTranscript(
     /// <inheritdoc cref="Read"/>
     internal static ChallengeTranscript Parse(ReadOnlyMemory<byte> file) =>
         JsonSerializer.Deserialize(TextFile.ToUtf8(file).Span, TranscriptJson.Default.ChallengeTranscript)
-        ?? throw new JsonException("A transcript is an object.");
+        ?? throw new JsonException("A transcript must be a JSON object.");
 }
 
 /// <summary>A member of the committee.</summary>

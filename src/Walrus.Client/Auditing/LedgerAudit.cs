@@ -101,7 +101,7 @@ public sealed class LedgerAudit
         ArgumentNullException.ThrowIfNull(handover);
         if (handover.Checkpoint.Header != turn.Header)
             throw new LedgerAuditException(
-                $"The hand-over of epoch {turn.Header.Epoch} is of another block than that at height {turn.Header.Height}.");
+                $"The hand-over of epoch {turn.Header.Epoch} names another block, not the one at height {turn.Header.Height}.");
         handover.Verify(turn.Outgoing, _certificates);
         _handovers++;
     }

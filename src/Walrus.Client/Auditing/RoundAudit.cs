@@ -70,7 +70,7 @@ internal sealed class RoundAudit
     private PairVerdict Judge(TranscriptDispute dispute)
     {
         if (dispute.By.Value >= _committee.Parameters.Shards)
-            throw Wrong($"has a dispute by shard {dispute.By}, which there is not");
+            throw Wrong($"has a dispute by shard {dispute.By}, which does not exist");
         if (!_answers.TryGetValue(dispute.Shard, out ShardAnswers? theirs))
             return PairVerdict.Dispute;
         Bytes32 own = AnswerFormat.Answer(_question.Seed, dispute.By, dispute.Shard, dispute.OwnValues.Span);
@@ -108,7 +108,7 @@ internal sealed class RoundAudit
             throw Wrong($"is of epoch {_transcript.Epoch}, for which no hash chain is long enough");
         if (ChallengeChain.Hash(opening.Preimage, ChallengeChain.ElementOf(new Epoch(_transcript.Epoch), opening.Round))
             != _transcript.ChallengeChainEnd)
-            throw Wrong("was opened with another hash than the next of the network's chain");
+            throw Wrong("was opened with a hash that is not the next in the network's chain");
     }
 
     /// <summary>The inputs of the seed, by ascending node id.</summary>
@@ -158,7 +158,7 @@ internal sealed class RoundAudit
         {
             TranscriptBlob blob = _round.Blobs[i];
             if (blob.Size < 0 || blob.Size > _committee.Parameters.MaxBlobSize || (i > 0 && _round.Blobs[i - 1].Id >= blob.Id))
-                throw Wrong($"lists blob {blob.Id} out of order, or with a size that no blob has");
+                throw Wrong($"lists blob {blob.Id} out of order, or with an invalid size");
             int next = Array.BinarySearch(starts, blob.Id.Bytes);
             // Windows are of one length: if any reaches the blob, then the one that begins last before it.
             int last = next >= 0 ? next : (~next + starts.Length - 1) % Math.Max(starts.Length, 1);

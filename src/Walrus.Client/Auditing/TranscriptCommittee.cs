@@ -15,7 +15,7 @@ internal sealed class TranscriptCommittee
         foreach (TranscriptMember member in members)
         {
             if (!_members.TryAdd(member.Node, member) || !member.Shards.All(shard => _holders.TryAdd(shard, member.Node)))
-                throw new ChallengeAuditException($"Node {member.Node} or one of its shards is twice in the committee.");
+                throw new ChallengeAuditException($"Node {member.Node} or one of its shards appears twice in the committee.");
         }
 
         int shards = _holders.Count;

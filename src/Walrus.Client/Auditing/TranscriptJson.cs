@@ -14,7 +14,7 @@ internal abstract class TextConverter<T>(Func<string, T> parse, Func<T, string> 
 {
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        string text = reader.TokenType == JsonTokenType.String ? reader.GetString()! : throw new JsonException("Expected a text.");
+        string text = reader.TokenType == JsonTokenType.String ? reader.GetString()! : throw new JsonException("Expected a string.");
         try
         {
             return parse(text);

@@ -92,7 +92,7 @@ internal static class LedgerFiles
 
     /// <summary>Programs such as curl save whatever is answered, so the file may hold a gateway's error.</summary>
     private static WrongFileException Refuse(ReadOnlyMemory<byte> file, string predicate, string advice) => FindError(file) is { } message
-        ? new WrongFileException($"holds an error of the gateway: {message}", "Correct the request, then fetch the file again.")
+        ? new WrongFileException($"contains a gateway error: {message}", "Correct the request, then fetch the file again.")
         : new WrongFileException(predicate, advice);
 
     private static string? FindError(ReadOnlyMemory<byte> file)

@@ -28,7 +28,7 @@ internal static class JsonElementAccess
     /// <summary>The text that must be there.</summary>
     /// <exception cref="FormatException">There is none.</exception>
     public static string Text(this JsonElement element, string name) =>
-        element.TryText(name, out string? text) ? text : throw new FormatException($"'{name}' is not a text.");
+        element.TryText(name, out string? text) ? text : throw new FormatException($"'{name}' is not a string.");
 
     /// <summary>The whole number that must be there.</summary>
     /// <exception cref="FormatException">It is missing, negative, no number or too large.</exception>

@@ -82,5 +82,5 @@ internal sealed class ProxyBlame : DelegatingHandler
     }
 
     private static string Describe(Exception failure, string proxy) =>
-        $"{failure.Message.TrimEnd('.')}, through the proxy {proxy}, which NO_PROXY can leave out";
+        $"{failure.Message.TrimEnd('.')}, through the proxy {proxy}, which NO_PROXY can bypass";
 }

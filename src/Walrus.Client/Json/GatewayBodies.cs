@@ -90,7 +90,7 @@ internal sealed record ProblemBody(
 /// <summary><c>GET /v1/read-channels/{reader}</c>.</summary>
 internal sealed record ReadTermsBody(
     Address Gateway, Amount ReadPricePerMib,
-    [Description("Epoch in which a voucher must still be good.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry,
+    [Description("Epoch in which a voucher must still be valid.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry,
     ChannelBody? Channel)
 {
     public static ReadTermsBody Of(PaymentTerms terms) => new(

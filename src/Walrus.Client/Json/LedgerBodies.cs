@@ -52,7 +52,7 @@ internal sealed record FeesBody(
     [Description("FROST for a million bytes of state in the next block.")] Amount StatePrice,
     [Description("Both prices on a quiet network.")] Amount FloorPrice,
     [Description("About what one store pays now, in FROST.")] Amount StoreFee,
-    [Description("The highest fee of a transaction that names none, in FROST.")] Amount DefaultMaxFee,
+    [Description("The default maximum fee of a transaction, in FROST.")] Amount DefaultMaxFee,
     [Description("Units that paying transactions may use in one block.")] ulong BlockUnits,
     [Description("What they used on average in the last blocks.")] ulong RecentBlockUnits);
 

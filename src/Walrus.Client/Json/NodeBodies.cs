@@ -33,7 +33,7 @@ internal sealed record EventIdBody(string TxDigest, Amount EventSeq);
 internal sealed record HealthInfoBody(
     UptimeBody Uptime, uint Epoch, byte[] PublicKey,
     [Keywords("""{"examples":["Active"]}""")] string NodeStatus, EventProgress EventProgress,
-    ShardSummaryBody ShardSummary, [OmitNull, Description("Only when asked for with details.")] ShardDetailBody? ShardDetail,
+    ShardSummaryBody ShardSummary, [OmitNull, Description("Only with detailed=true.")] ShardDetailBody? ShardDetail,
     [Description("Height of the node's ledger.")] ulong? LatestCheckpointSequenceNumber,
     [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
     [OmitNull, Description("The last block that it has precommitted, if the committee orders.")] ulong? VotedHeight = null);

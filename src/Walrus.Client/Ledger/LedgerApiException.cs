@@ -17,7 +17,7 @@ public sealed class LedgerApiException : Exception
         (Code, Reason) = (HttpStatusCode.MisdirectedRequest, NotAGateway);
 
     internal LedgerApiException(HttpStatusCode code, ErrorEnvelope? envelope)
-        : base(envelope?.Message ?? $"The ledger API answered {(int)code}.") =>
+        : base(envelope?.Message ?? $"The ledger API returned {(int)code}.") =>
             (Code, Reason, Status) = (code, envelope?.Reason, envelope?.Status);
 
     internal LedgerApiException(string message, Exception? inner = null) : base(message, inner) { }

@@ -123,8 +123,8 @@ public sealed class LedgerClient(HttpClient http)
         bool asksForInfo = answer.RequestMessage?.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;
         return ((int)answer.StatusCode, answer.Content.Headers.ContentType?.MediaType) switch
         {
-            ( < 500, "application/xml") => "it answers like an S3 server",
-            (200 or 404, "text/html") => "it answers with a web page",
+            ( < 500, "application/xml") => "it responds like an S3 server",
+            (200 or 404, "text/html") => "it returns a web page",
             (404, var type) when type is null || asksForInfo => "it has no ledger API",
             _ => null,
         };
@@ -174,16 +174,16 @@ public sealed class LedgerClient(HttpClient http)
             using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
             using PooledBytes body = await BoundedBody.ReadAsync(
                 answer.Content, limit, http.Timeout, cancellationToken).ConfigureAwait(false)
-                ?? throw new LedgerApiException($"The ledger API's answer exceeds {limit} bytes.");
+                ?? throw new LedgerApiException($"The ledger API's response exceeds {limit} bytes.");
             return read(body.Memory);
         }
         catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException or ProtocolException)
         {
-            throw new LedgerApiException($"The ledger API's answer makes no sense: {nonsense.Message}", nonsense);
+            throw new LedgerApiException($"The ledger API's response is malformed: {nonsense.Message}", nonsense);
         }
         catch (IOException broken)
         {
-            throw new LedgerApiException($"The ledger API's answer broke off: {broken.Message}", broken);
+            throw new LedgerApiException($"The ledger API's response was cut off: {broken.Message}", broken);
         }
     }
 }

@@ -63,7 +63,7 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
             }
             catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException)
             {
-                throw new LedgerApiException($"An event of the ledger API makes no sense: {nonsense.Message}", nonsense);
+                throw new LedgerApiException($"An event of the ledger API is malformed: {nonsense.Message}", nonsense);
             }
         });
         await foreach (SseItem<LedgerEventAnswer> item in parser.EnumerateAsync(cancellationToken).ConfigureAwait(false))

@@ -31,7 +31,7 @@ public static class LedgerNodes
         }
         catch (Exception nonsense) when (nonsense is FormatException or InvalidOperationException)
         {
-            throw new LedgerApiException($"The ledger API's answer makes no sense: {nonsense.Message}", nonsense);
+            throw new LedgerApiException($"The ledger API's response is malformed: {nonsense.Message}", nonsense);
         }
     }
 

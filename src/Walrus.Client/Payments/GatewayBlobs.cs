@@ -57,7 +57,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
 
         if (answer.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent)
             || answer.Content.Headers.ContentLength != length)
-            throw new ReadPaymentException("The gateway sent other bytes than the requested ones.");
+            throw new ReadPaymentException("The gateway did not send the requested range.");
         await CopyAsync(answer.Content, length, destination, cancellationToken).ConfigureAwait(false);
         return null;
     }
@@ -138,7 +138,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
-            throw new ReadPaymentException($"The gateway broke off {left} bytes before the end.", broken);
+            throw new ReadPaymentException($"The gateway disconnected {left} bytes before the end.", broken);
         }
     }
 }

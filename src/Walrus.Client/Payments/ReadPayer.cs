@@ -35,7 +35,7 @@ public sealed class ReadPayer
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.StepBytes, nameof(options));
         if (options.StepBytes % RedStuffParameters.StorageUnit != 0)
-            throw new ArgumentException("Steps are of whole MiB.", nameof(options));
+            throw new ArgumentException("A step must be a whole number of MiB.", nameof(options));
         Channel = new ReadChannelClient(http, reader);
         _blobs = new GatewayBlobs(http, options.Check) { Copied = Count };
         _signer = new VoucherSigner(reader, options.Limit);
@@ -156,7 +156,7 @@ public sealed class ReadPayer
         }
         catch (FormatException nonsense)
         {
-            throw new ReadPaymentException($"The gateway's terms make no sense: {nonsense.Message}", nonsense);
+            throw new ReadPaymentException($"The gateway's terms are invalid: {nonsense.Message}", nonsense);
         }
     }
 }

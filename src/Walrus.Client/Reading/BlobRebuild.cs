@@ -34,7 +34,7 @@ internal sealed class BlobRebuild(
                 slivers.ForEach(sliver => sliver.Dispose());
                 slivers.Clear();
                 if (!await GatherAsync(slivers, Axis.Secondary, inBundles: true, cancellationToken).ConfigureAwait(false))
-                    throw new BlobUnavailableException(metadata.BlobId, "too few slivers can be had", _failures);
+                    throw new BlobUnavailableException(metadata.BlobId, "too few slivers are available", _failures);
             }
 
             return await DecodeAsync(slivers, check, cancellationToken).ConfigureAwait(false);

@@ -21,7 +21,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
             .Select(
                 node => (Func<CancellationToken, Task<VerifiedBlobMetadata>>)(token => ReadAsync(blob, node, committee.Parameters, token)));
         IReadOnlyList<VerifiedBlobMetadata>? answers = await gathering.RunAsync(candidates, cancellationToken).ConfigureAwait(false);
-        return answers?[0] ?? throw new BlobUnavailableException(blob, "no node gave its metadata", gathering.Failures);
+        return answers?[0] ?? throw new BlobUnavailableException(blob, "no node returned its metadata", gathering.Failures);
     }
 
     /// <summary>Another node comes first for every blob, so that all nodes bear the load; nodes that failed come last.</summary>
@@ -64,7 +64,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
         }
         catch (ProtocolException e)
         {
-            throw new InvalidNodeAnswerException(node.Url, $"The metadata of blob {blob} are wrong: {e.Message}", e);
+            throw new InvalidNodeAnswerException(node.Url, $"The metadata of blob {blob} is invalid: {e.Message}", e);
         }
     }
 }

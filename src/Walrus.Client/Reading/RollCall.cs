@@ -44,7 +44,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
         cancellationToken.ThrowIfCancellationRequested();
         if (weight < needed)
         {
-            string what = $"nodes with {weight} of {committee.Parameters.Shards} shards answer, {needed} are needed";
+            string what = $"nodes with {weight} of {committee.Parameters.Shards} shards respond, {needed} are needed";
             throw new BlobUnavailableException(metadata.BlobId, what, failures);
         }
     }

@@ -30,7 +30,7 @@ public sealed class RecoveryTally
         ArgumentNullException.ThrowIfNull(meters);
         Meter meter = meters.Create(WalrusTelemetry.Name);
         _readCounter =
-            meter.CreateCounter<long>("walrus.recovery.read", "By", "Bytes of answers with symbols that were read from other nodes.");
+            meter.CreateCounter<long>("walrus.recovery.read", "By", "Bytes read from other nodes to recover slivers.");
         _sliverCounter = meter.CreateCounter<long>("walrus.recovery.slivers", "By", "Bytes of slivers that were recovered from symbols.");
         _theoryCounter =
             meter.CreateCounter<long>("walrus.recovery.theory", "By", "Bytes of the symbols and proofs that these slivers take.");

@@ -57,7 +57,7 @@ public sealed class SliverRecoverer
             new(lost, fetcher, lost.Sources(committee, self, Reputation.IsSuspect), Reputation.SlowAfter(bytes: 0), _time);
         IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
             ?? throw new BlobUnavailableException(
-                lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} can be had",
+                lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} are available",
                 gathering.Failures);
         Sliver sliver = await _work.RunAsync(() => Decode(lost, symbols), cancellation).ConfigureAwait(false);
         Tally.Recovered(lost.Metadata, lost.Axis);

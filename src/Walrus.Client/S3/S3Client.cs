@@ -319,7 +319,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         }
         catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new S3ClientException(code: null, $"S3 at {Origin} did not answer within {timeout.TotalSeconds} s.", silence);
+            throw new S3ClientException(code: null, $"S3 at {Origin} did not respond within {timeout.TotalSeconds} s.", silence);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
@@ -363,7 +363,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         }
     }
 
-    private S3ClientException Foreign(string sign) => new(code: null, $"{Origin} does not answer like the S3 of a Walrus server: {sign}.");
+    private S3ClientException Foreign(string sign) => new(code: null, $"{Origin} does not look like a Walrus S3 server: {sign}.");
 }
 
 internal static class S3KeyText

@@ -37,7 +37,7 @@ public static class BlobStatusJson
         { Deletable: { } blob } => new BlobStatus.Deletable(From(blob.InitialCertifiedEpoch), From(blob.DeletableCounts)),
         { Invalid: { } blob } => new BlobStatus.Invalid(From(blob.Event)),
         _ when json.ValueKind == JsonValueKind.String && json.ValueEquals(BlobStatusBody.Nonexistent) => new BlobStatus.Nonexistent(),
-        _ => throw new FormatException("The blob status is of no known kind."),
+        _ => throw new FormatException("The blob status is not recognized."),
     };
 
     private static EventIdBody ToBody(EventId id) => new(id.TxDigest, id.EventSeq);

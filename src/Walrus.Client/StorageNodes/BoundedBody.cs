@@ -46,7 +46,7 @@ internal static class BoundedBody
             if (body?.Memory.Length < declared)
             {
                 body.Dispose();
-                throw new IOException($"The answer ends early, before {declared} bytes.");
+                throw new IOException($"The response ends early, before {declared} bytes.");
             }
 
             return body;

@@ -41,7 +41,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         HttpStatusCode.Created => StoreOutcome.Stored,
         HttpStatusCode.OK => StoreOutcome.AlreadyStored,
         HttpStatusCode.Accepted => StoreOutcome.Buffered,
-        _ => throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a PUT."),
+        _ => throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not a valid response to a PUT."),
     };
 
     public async Task<T> SendAsync<T>(
@@ -65,7 +65,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         catch (Exception e) when (TransportFailure.Of(e, cancellationToken, deadline.Token) is { } kind)
         {
             string message = kind == UnreachableKind.TimedOut
-                ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s."
+                ? $"{method} {path} timed out after {timeout.TotalSeconds:0.###} s."
                 : e.Message;
             throw new NodeUnreachableException(url, kind, message, e);
         }
@@ -94,7 +94,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
     {
         int status = (int)response.StatusCode;
         if (status < 400)
-            return new InvalidNodeAnswerException(url, $"HTTP {status} is not an answer of this API.");
+            return new InvalidNodeAnswerException(url, $"HTTP {status} is not a valid response in this API.");
         using PooledBytes? body =
             await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         ErrorEnvelope? envelope = null;
@@ -105,12 +105,12 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 
     private HttpResponseMessage RequireOk(HttpResponseMessage response) => response.StatusCode == HttpStatusCode.OK
         ? response
-        : throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a GET.");
+        : throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not a valid response to a GET.");
 
     private async Task<PooledBytes> ReadBytesAsync(
         HttpResponseMessage response, int limit, CancellationToken cancellationToken, Action? arrived = null) =>
         await BoundedBody.ReadAsync(response.Content, limit, arrived, cancellationToken).ConfigureAwait(false)
-            ?? throw new InvalidNodeAnswerException(url, $"The answer exceeds {limit} bytes.");
+            ?? throw new InvalidNodeAnswerException(url, $"The response exceeds {limit} bytes.");
 
     /// <summary>The data of an answer with status 200.</summary>
     public Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
@@ -128,7 +128,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
         {
             // InvalidOperationException: text in JSON that is not UTF-8.
-            throw new InvalidNodeAnswerException(url, $"The answer is not the JSON of this API: {e.Message}", e);
+            throw new InvalidNodeAnswerException(url, $"The response is not the expected JSON: {e.Message}", e);
         }
     }
 }

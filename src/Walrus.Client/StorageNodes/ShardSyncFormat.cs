@@ -39,6 +39,6 @@ public static class ShardSyncFormat
     internal static void RequireVersion(byte version)
     {
         if (version != Version1)
-            throw new BcsException($"{version} is not a version of an answer of shard synchronisation.");
+            throw new BcsException($"{version} is not a known version of a shard sync response.");
     }
 }

@@ -23,11 +23,11 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
         ShardSyncFormat.RequireVersion(await ByteAsync(cancellationToken).ConfigureAwait(false));
         (int count, _) = await UlebAsync(cancellationToken).ConfigureAwait(false);
         if (count > ShardSyncFormat.MaxSlivers)
-            throw new BcsException($"{count} slivers are more than an answer has.");
+            throw new BcsException($"{count} slivers are too many for one response.");
         for (int i = 0; i < count; i++)
             yield return await SliverAsync(cancellationToken).ConfigureAwait(false);
         if (await _bytes.ReadAsync(_one, cancellationToken).ConfigureAwait(false) != 0)
-            throw new BcsException("The answer continues after its last sliver.");
+            throw new BcsException("The response continues after its last sliver.");
     }
 
     /// <summary>Closes the answer.</summary>

@@ -33,7 +33,7 @@ public sealed class StorageNodeClient
     public StorageNodeClient(HttpClient http, RedStuffParameters parameters, TimeProvider time, StorageNodeClientOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(http);
-        Url = http.BaseAddress ?? throw new ArgumentException("A storage node is reached by its base address.", nameof(http));
+        Url = http.BaseAddress ?? throw new ArgumentException("The HttpClient needs the storage node's base address.", nameof(http));
         _channel = new NodeChannel(http, Url, time);
         _parameters = parameters;
         _options = options ?? new StorageNodeClientOptions();
@@ -206,7 +206,7 @@ public sealed class StorageNodeClient
         HttpResponseMessage response, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellationToken)
     {
         if (response.StatusCode != HttpStatusCode.OK)
-            throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not an answer to a POST.");
+            throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not a valid response to a POST.");
         Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         ShardSyncReader reader = new(stream, StorageNodeLimits.SliverBody(_parameters));
         await using (reader.ConfigureAwait(false))
@@ -274,6 +274,6 @@ public sealed class StorageNodeClient
             return bytes;
         int actual = bytes.Memory.Length;
         bytes.Dispose();
-        throw new InvalidNodeAnswerException(Url, $"The answer has {actual} bytes, not {length}.");
+        throw new InvalidNodeAnswerException(Url, $"The response has {actual} bytes, not {length}.");
     }
 }

@@ -28,7 +28,7 @@ internal static class BlobRequest
                 await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             using PooledBytes body = await BoundedBody.ReadAsync(
                 answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false)
-                ?? throw new StoreRefusedException(answer.StatusCode, null, null, "The gateway's answer is too long.");
+                ?? throw new StoreRefusedException(answer.StatusCode, null, null, "The gateway's response is too long.");
             return read(answer, body.Memory);
         }
         catch (Exception) when (content?.Unreadable is { } unreadable)
@@ -50,7 +50,7 @@ internal static class BlobRequest
             return new StoreRefusedException(code, envelope.Reason, envelope.Status, envelope.Message);
         string text = Encoding.UTF8.GetString(body.Span).Trim();
         return new StoreRefusedException(
-            code, null, null, text.Length > 0 ? text : string.Create(CultureInfo.InvariantCulture, $"The gateway answered {(int)code}."));
+            code, null, null, text.Length > 0 ? text : string.Create(CultureInfo.InvariantCulture, $"The gateway returned {(int)code}."));
     }
 }
 

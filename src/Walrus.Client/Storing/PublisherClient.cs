@@ -148,7 +148,7 @@ public sealed class PublisherClient(HttpClient http)
             new(blob.BlobId, blob.Id, created.SharedBlobObject, new Epoch(blob.Storage.EndEpoch), created.Cost, json),
         { AlreadyCertified: { } existing } => new(existing.BlobId, null, null, new Epoch(existing.EndEpoch), 0, json),
         { MarkedInvalid: { } invalid } =>
-            throw new StoreRefusedException(code, "BLOB_INVALID", null, $"The network knows blob {invalid.BlobId} to be encoded wrongly."),
+            throw new StoreRefusedException(code, "BLOB_INVALID", null, $"Blob {invalid.BlobId} is marked as incorrectly encoded."),
         _ => throw new StoreRefusedException(code, null, null, json.Member("error").Text("errorMsg")),
     };
 

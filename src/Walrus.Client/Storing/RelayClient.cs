@@ -69,7 +69,7 @@ public sealed class RelayClient(HttpClient http)
         }
         catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException or ProtocolException)
         {
-            throw new StoreRefusedException(code, null, null, $"The relay's answer makes no sense: {nonsense.Message}");
+            throw new StoreRefusedException(code, null, null, $"The relay's response is malformed: {nonsense.Message}");
         }
     }
 

@@ -103,7 +103,7 @@ internal static class QuiltPatchFormat
     private static byte[] Slice(IBlobSource stream, long position, int size, long end)
     {
         if (position + size > end)
-            throw new InvalidQuiltException($"The patch ends at byte {end}, within what stands before its contents.");
+            throw new InvalidQuiltException($"The patch ends at byte {end}, inside its header.");
         byte[] bytes = new byte[size];
         stream.Read(position, bytes);
         return bytes;

@@ -35,7 +35,7 @@ public sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
             // Some refusals are plain text.
         }
 
-        return new UploadAnswer(null, false, string.IsNullOrWhiteSpace(body) ? $"The gateway answered {status}." : body);
+        return new UploadAnswer(null, false, string.IsNullOrWhiteSpace(body) ? $"The gateway returned {status}." : body);
     }
 
     private static UploadAnswer Stored(JsonElement blob, bool wasKnown, JsonElement storage) =>

@@ -49,7 +49,7 @@ public sealed record ChallengeView(
             epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null)
         {
             IsPast = !isNow,
-            Consequence = story.Settled switch { null => "so far", { Applied: true } => "not paid", _ => "paid all the same" },
+            Consequence = story.Settled switch { null => "so far", { Applied: true } => "not paid", _ => "paid anyway" },
         };
     }
 

@@ -137,7 +137,7 @@ public sealed partial class NetworkWatch(
             {
                 // The next round may succeed; until then the last view stays, without the parts that are no longer checked.
                 LogFailure(logger, failure);
-                Board?.Report(Failing, $"The dashboard cannot look at the network, and shows old figures: {failure.Message}");
+                Board?.Report(Failing, $"The dashboard cannot query the network, and shows stale data: {failure.Message}");
                 if (_current is { } last)
                     _current = new NetworkView(last.Moment with { Nodes = null, Trouble = Stale });
             }
@@ -212,6 +212,6 @@ public sealed partial class NetworkWatch(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The dashboard could not look at the network")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "The dashboard could not query the network")]
     private static partial void LogFailure(ILogger logger, Exception failure);
 }

@@ -33,7 +33,7 @@ internal sealed class AbiReader(byte[] data)
         return Slice(offset + Bytes32.Length, NumberOf(new Bytes32(Slice(offset, Bytes32.Length))));
     }
 
-    private static ChainException Malformed() => new("A contract's answer does not have the expected form.");
+    private static ChainException Malformed() => new("A contract's return data is malformed.");
 
     private BigInteger Bits(int count) => Number() is var number && (number >> count).IsZero ? number : throw Malformed();
 

@@ -52,7 +52,7 @@ internal sealed class RpcClient : IDisposable
         catch (Exception malformed)
             when (malformed is JsonException or FormatException or OverflowException or InvalidOperationException or KeyNotFoundException)
         {
-            throw new ChainUnreachableException($"The chain at {Name} gave no valid answer to {method} (HTTP {status}).", malformed);
+            throw new ChainUnreachableException($"The chain at {Name} gave no valid response to {method} (HTTP {status}).", malformed);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class RpcClient : IDisposable
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
             string cause = failure is OperationCanceledException
-                ? $"no answer within {_http.Timeout.TotalSeconds:0.#} s"
+                ? $"no response within {_http.Timeout.TotalSeconds:0.#} s"
                 : ConnectionFailure.Describe(failure).TrimEnd('.');
             throw new ChainUnreachableException($"The chain at {Name} cannot be reached: {cause}.", failure);
         }

@@ -24,7 +24,7 @@ internal sealed class MissedChallenges(NetworkClock clock)
             _missed = machine.Epoch;
         return _missed is { } epoch
             ? $"The storage challenge of epoch {epoch} was not held, so no node has proven its data. Too few nodes took part in time. "
-                + "Check that all operators run, and their load and clocks."
+                + "Check that all operators are up, and check their load and clocks."
             : null;
     }
 

@@ -47,7 +47,7 @@ public sealed class AvailabilityProver(
             return await ProveRemotelyAsync(remote, blob, from, cancellation);
         Request request = new(blob, new(TaskCreationOptions.RunContinuationsAsynchronously));
         if (!_requests.Writer.TryWrite(request))
-            throw new ProofUnavailableException("too many proofs are being asked for");
+            throw new ProofUnavailableException("there are too many proof requests");
         try
         {
             (Checkpoint checkpoint, AvailabilityEvidence evidence) =

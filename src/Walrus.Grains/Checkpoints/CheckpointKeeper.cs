@@ -196,7 +196,7 @@ public sealed partial class CheckpointKeeper(
 
         [LoggerMessage(
             2, LogLevel.Critical,
-            "The journal cannot be held against what the committee signed, or is another: nothing is signed on top of it.")]
+            "The journal cannot be verified against the committee's checkpoints, so no further blocks are signed.")]
         public static partial void Refused(ILogger logger, Exception failure);
     }
 }

@@ -23,7 +23,7 @@ internal sealed partial class OutageLog(ILogger logger)
             LogAnswered(logger, peer);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The probe of {Peer} failed. Further failures are not logged until it answers.")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The probe of {Peer} failed. Later failures are not logged until it responds.")]
     private static partial void LogFailed(ILogger logger, string peer, Exception cause);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The probe of {Peer} succeeds again.")]

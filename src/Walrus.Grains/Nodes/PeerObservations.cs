@@ -19,7 +19,7 @@ public sealed class PeerObservations : INodeObserver
     {
         ArgumentNullException.ThrowIfNull(meters);
         _counter = meters.Create(WalrusTelemetry.Name)
-            .CreateCounter<long>("walrus.node.failures", "{failure}", "Answers that storage nodes owed, by what was wrong.");
+            .CreateCounter<long>("walrus.node.failures", "{failure}", "Failed requests to storage nodes, by kind.");
     }
 
     /// <summary>How often the node of this name failed so.</summary>

@@ -185,7 +185,7 @@ public sealed class ClockDriver(
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
             throw new TimeoutException(
-                $"Epoch {stage.Epoch} stayed in {stage.Kind} for {StageTimeout.TotalSeconds} s: too few storage nodes answer.");
+                $"Epoch {stage.Epoch} stayed in {stage.Kind} for {StageTimeout.TotalSeconds} s: too few storage nodes respond.");
         }
     }
 

@@ -110,14 +110,14 @@ public sealed partial class ClockWatch(
     {
         if (_aheadOfOthers != TimeSpan.Zero)
             return (Fault.Contradicted, $"The clock of this machine is {Describe(_aheadOfOthers)} the clocks of other storage nodes, "
-                + "and does not count until it is correct.");
+                + "and is ignored until it is correct.");
         if (clock.Machine.Leap is var leap && leap != TimeSpan.Zero)
-            return (Fault.Leapt, $"The clock of this machine has leapt: it is {Describe(leap)} the steady clock, "
-                + "and does not count until it has held for a minute.");
+            return (Fault.Leapt, $"The clock of this machine has jumped: it is {Describe(leap)} the monotonic clock, "
+                + "and is ignored until it has been stable for a minute.");
         TimeSpan ahead = clock.BehindLedger(replica);
         return ahead > GuardedClock.Tolerance
             ? (Fault.LedgerAhead,
-                $"The ledger's time is {Describe(ahead)} the clock of this machine: epochs stand still until the clock has caught up.")
+                $"The ledger's time is {Describe(ahead)} the clock of this machine: epochs are paused until the clock has caught up.")
             : (Fault.None, null);
     }
 

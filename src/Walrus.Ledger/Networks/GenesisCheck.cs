@@ -24,7 +24,7 @@ internal static class GenesisCheck
             genesis.Shards is >= RedStuffParameters.MinShards and <= RedStuffParameters.MaxShards,
             $"{genesis.Shards} shards are not between {RedStuffParameters.MinShards} and {RedStuffParameters.MaxShards}");
         Require(genesis.EpochDurationMs >= 2, "an epoch must last 2 ms at least");
-        Require(genesis.EpochDurationMs <= long.MaxValue, "an epoch lasts longer than time can be counted");
+        Require(genesis.EpochDurationMs <= long.MaxValue, "the epoch duration is too long");
         Require(genesis.MaxEpochsAhead is >= 1 and <= MaxEpochsAheadBound, $"epochs ahead must be between 1 and {MaxEpochsAheadBound}");
         RequireSupply(genesis);
         RequireParameters(genesis);

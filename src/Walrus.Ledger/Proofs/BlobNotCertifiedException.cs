@@ -9,7 +9,7 @@ public sealed class BlobNotCertifiedException : ProtocolException
         : base(statement.Availability == BlobAvailability.Invalid
             ? $"Blob {statement.BlobId} is certified to be invalid, as of height {statement.Height}."
             : $"Blob {statement.BlobId} is not certified, "
-                + $"as of height {statement.Height} in epoch {statement.Epoch}: never, deleted, or expired.") =>
+                + $"as of height {statement.Height} in epoch {statement.Epoch}: it never was, or it was deleted or has expired.") =>
         Statement = statement;
 
     /// <summary>The proof's statement.</summary>

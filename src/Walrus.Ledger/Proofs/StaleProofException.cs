@@ -7,7 +7,7 @@ public sealed class StaleProofException : ProtocolException
 {
     internal StaleProofException(AvailabilityStatement statement, string demand)
         : base($"The proof is of height {statement.Height}, epoch {statement.Epoch}, "
-            + $"time {statement.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}; demanded is {demand}.") =>
+            + $"time {statement.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}; required: {demand}.") =>
         Statement = statement;
 
     /// <summary>The proof's statement, as of its height.</summary>

@@ -6,5 +6,5 @@ namespace Walrus.Ledger.Snapshots;
 public sealed class InvalidSnapshotException : ProtocolException
 {
     /// <summary>With a message that says what was wrong.</summary>
-    public InvalidSnapshotException(string what) : base($"The snapshot does not hold: {what}.") { }
+    public InvalidSnapshotException(string what) : base($"The snapshot is invalid: {what}.") { }
 }

@@ -236,7 +236,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         if (problem == Unreadable)
             health.Report(Unwritable, null);
         string requests = problem == Unreadable ? "all requests" : "writes";
-        health.Report(problem, $"The S3 database failed, so {requests} are answered 503: {failure.Message}");
+        health.Report(problem, $"The S3 database failed, so {requests} get 503: {failure.Message}");
         return S3Exception.SlowDown("The database of names is not available; the server's log has the cause.");
     }
 

@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace Walrus.S3.Catalog;
 
-internal sealed class SilentDatabaseException() : DbException("It does not answer.");
+internal sealed class SilentDatabaseException() : DbException("It is not responding.");
 
 /// <summary>
 /// Tells a silent database from a busy one. A transaction may wait long for the write lock or a standby, so it has no short timeout.

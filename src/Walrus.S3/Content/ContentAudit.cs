@@ -47,7 +47,7 @@ internal sealed class ContentAudit(
         if (ShardWeights.IsQuorum(held, shards))
             return null;
 
-        string reason = $"only {held} of {shards} shards have the blob{(unknown > 0 ? $", and {unknown} do not answer" : "")}";
+        string reason = $"only {held} of {shards} shards have the blob{(unknown > 0 ? $", and {unknown} do not respond" : "")}";
         return new BlobTrouble(IsLost: held + unknown < committee.Parameters.PrimarySymbols, reason);
 
         int WeightOf(bool? answer) => committee.Members.Where((_, index) => answers[index] == answer).Sum(static member => member.Weight);

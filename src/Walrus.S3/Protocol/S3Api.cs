@@ -178,12 +178,12 @@ internal sealed partial class S3Api(
             S3Exception.AccessDenied("This object's blob is blocked."),
         RefusalException { StatusCode: 404 } =>
             S3Exception.ServiceUnavailable($"The network does not hold this object: {failure.Message}."),
-        BlobUnavailableException => S3Exception.ServiceUnavailable($"Too few storage nodes answer. {failure.Message}"),
+        BlobUnavailableException => S3Exception.ServiceUnavailable($"Too few storage nodes respond. {failure.Message}"),
         SpoolFullException => S3Exception.SlowDown($"The server has no room for this upload: {failure.Message}."),
         InsufficientConfirmationsException => S3Exception.SlowDown("Too few storage nodes have confirmed the upload."),
         RefusalException or MemoryBudgetException or ReadsPausedException or LedgerRefusedException or LedgerSilentException
             or LedgerBehindException => S3Exception.SlowDown($"{failure.Message.TrimEnd('.')}."),
-        _ => LostActor.IsLost(failure) ? S3Exception.SlowDown("A part of the cluster does not answer.") : null,
+        _ => LostActor.IsLost(failure) ? S3Exception.SlowDown("Part of the cluster is not responding.") : null,
     };
 
     [LoggerMessage(1, LogLevel.Error, "S3 {Operation} failed ({RequestId}).")]

@@ -113,7 +113,7 @@ internal sealed class ChunkSource(ClientParts parts)
         RedStuffParameters encoding = parts.Verified?.Limits.Encoding
             ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
         if (bytes.Length > encoding.MaxBlobSize || IdOf(bytes, encoding) != id)
-            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent other bytes than those of blob {id}.");
+            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent bytes that do not match blob {id}.");
 
         try
         {

@@ -71,7 +71,7 @@ internal sealed class FolderScan
             else if (++links < MaxLinks)
                 resolved = Resolve(Path.Combine(resolved, target), links);
             else
-                throw new FolderException($"The link '{next}' leads in a circle.", "Remove it, or leave it out.");
+                throw new FolderException($"The link '{next}' forms a loop.", "Remove it, or leave it out.");
         }
 
         return resolved;

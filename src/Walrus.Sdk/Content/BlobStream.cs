@@ -53,7 +53,7 @@ internal sealed class BlobStream : SeekableReadStream
         catch (IOException broken)
         {
             throw new WalrusException(
-                WalrusError.Unavailable, $"The read broke off at byte {Position} of {Length}: {broken.Message}", broken);
+                WalrusError.Unavailable, $"The read failed at byte {Position} of {Length}: {broken.Message}", broken);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class Download(Stream body, long totalLength, Action stop) : IDi
                 await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), offset + length, answer.Dispose);
         answer.Dispose();
         throw new WalrusException(
-            WalrusError.VerificationFailed, $"The gateway's answer has no length, or does not start at byte {offset}.");
+            WalrusError.VerificationFailed, $"The gateway's response has no length, or does not start at byte {offset}.");
     }
 
     public static Download Produce(BlobRead read) => Produce(read.Metadata.UnencodedLength, async (destination, stop) =>

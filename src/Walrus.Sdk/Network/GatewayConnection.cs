@@ -111,7 +111,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
                 : "";
             if (envelope is null && answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
                 await RequireGatewayAsync(cancellationToken).ConfigureAwait(false);
-            throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway answered {(int)answer.StatusCode}{reason}.");
+            throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway returned {(int)answer.StatusCode}{reason}.");
         }
     }
 
@@ -161,7 +161,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     public static WalrusException? Translate(Exception failure) => failure switch
     {
         WalrusException known => known,
-        OperationCanceledException => new(WalrusError.Unavailable, "The network did not answer in time.", failure),
+        OperationCanceledException => new(WalrusError.Unavailable, "The network did not respond in time.", failure),
         HttpRequestException => new(WalrusError.Unavailable, ConnectionFailure.Describe(failure), failure),
         _ => ErrorOf(failure) is { } error ? new(error, failure.Message, failure) : null,
     };

@@ -176,7 +176,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     {
         if (info.GetProperty("epoch").GetUInt32() != proven.Epoch.Value)
             throw new WalrusException(
-                WalrusError.StaleState, $"The gateway lists the storage nodes of another epoch than the proven epoch {proven.Epoch}.");
+                WalrusError.StaleState, $"The gateway lists the storage nodes of an epoch other than the proven epoch {proven.Epoch}.");
         CommitteeMember[] members = ReadMembers(info.GetProperty("committee"));
         CommitteeRoster claimed = new(
             proven.Epoch,

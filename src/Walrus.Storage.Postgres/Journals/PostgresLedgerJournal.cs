@@ -288,7 +288,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new NpgsqlException(
-                $"it confirmed no write within {_options.LockPatience.TotalSeconds:F0} s; a synchronous standby may be away");
+                $"it confirmed no write within {_options.LockPatience.TotalSeconds:F0} s; a synchronous standby may be down");
         }
     }
 

@@ -67,14 +67,14 @@ internal sealed class PostgresWriter : IAsyncDisposable
         if (!await IsAnsweredAsync(answer))
         {
             _abandoned = AbandonAsync(answer, givingUp);
-            throw new NpgsqlException("the database does not answer");
+            throw new NpgsqlException("the database is not responding");
         }
 
         givingUp.Dispose();
         try
         {
             object? result = await answer;
-            return _warning is { } warning ? throw new NpgsqlException($"the database does not vouch for the commit: {warning}") : result;
+            return _warning is { } warning ? throw new NpgsqlException($"the database did not confirm the commit: {warning}") : result;
         }
         catch (InvalidOperationException broken) when (_session.State != ConnectionState.Open)
         {

@@ -298,7 +298,7 @@ public sealed class LocalEventLog : ILedgerEventLog
                 if (!await walk.NextAsync(cancellationToken))
                     throw new EventLogDamagedException(
                         Path.Combine(_device.Location, file.Name),
-                        $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is not as it was written");
+                        $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is corrupt");
                 _index.Add(segments[i], walk.Point);
                 if (isWanted(walk.Run))
                     yield return walk.Run with { Bytes = walk.Run.Bytes.ToArray() };
@@ -311,11 +311,11 @@ public sealed class LocalEventLog : ILedgerEventLog
 }
 
 /// <summary>
-/// A log of events is not as it was written. Without its folder and that of the snapshots, the next start makes it again from the journal.
+/// A log of events is corrupt. Without its folder and that of the snapshots, the next start rebuilds it from the journal.
 /// </summary>
 public sealed class EventLogDamagedException(string file, string what)
-    : StorageException($"The log of events is damaged: {file}: {what}. "
-        + "Delete its folder and that of the snapshots: the next start makes it again from the journal.")
+    : StorageException($"The event log is damaged: {file}: {what}. "
+        + "Delete its folder and that of the snapshots: the next start rebuilds it from the journal.")
 {
     /// <summary>The file.</summary>
     public string File { get; } = file;

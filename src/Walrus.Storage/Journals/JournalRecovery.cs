@@ -97,7 +97,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (await JournalFiles.ReadHeaderAsync(device, file, cancellationToken) is not { } header)
             throw JournalFiles.Corrupted(device, file, 0, "the segment's header is incomplete or damaged");
         if (header.First != segment)
-            throw JournalFiles.Corrupted(device, file, 0, $"the segment begins with position {header.First}, which its name denies");
+            throw JournalFiles.Corrupted(device, file, 0, $"the segment begins with position {header.First}, which contradicts its name");
         if (_previous is not { } previous)
             return header.First == 0
                 ? header

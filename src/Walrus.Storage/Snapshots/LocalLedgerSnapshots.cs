@@ -61,7 +61,7 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
         using IStorageFile file = _device.Open(SnapshotFile.Name(position), FileAccess.Read);
         byte[] magic = await ReadAsync(file, 0, SnapshotFile.Magic.Length, cancellationToken);
         if (!magic.AsSpan(0, magic.Length - 1).SequenceEqual(SnapshotFile.Magic[..^1]))
-            throw Damaged(file, "it does not begin as a snapshot does");
+            throw Damaged(file, "it has no snapshot header");
         if (!magic.AsSpan().SequenceEqual(SnapshotFile.Magic))
             throw new StorageFormatException(
                 $"{PathOf(file)} is of format version {(char)magic[^1]}; this program reads version {(char)SnapshotFile.Magic[^1]}.");
@@ -75,7 +75,7 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
             byte[] frame = await ReadAsync(file, offset, isEnd ? sizeof(ulong) : length, cancellationToken);
             offset += frame.Length;
             if (BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(4)) != Checksum.Of(frame, (uint)number))
-                throw Damaged(file, $"frame {number} does not have its checksum");
+                throw Damaged(file, $"frame {number} does not match its checksum");
             if (!isEnd)
             {
                 yield return frame;

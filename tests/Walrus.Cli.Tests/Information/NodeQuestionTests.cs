@@ -67,7 +67,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
         string[] ask = ["health", "--node-urls", "http://node-9.test"];
         CliRun text = await network.RunAsync(ask);
         text.AssertDone();
-        Assert.Contains("does not answer", text.Out, StringComparison.Ordinal);
+        Assert.Contains("no response", text.Out, StringComparison.Ordinal);
         JsonElement json = (await network.RunAsync([.. ask, "--json"])).Json().GetProperty("healthInfo")[0];
         Assert.Contains("refused", json.GetProperty("healthInfo").GetProperty("Err").GetString(), StringComparison.Ordinal);
     }

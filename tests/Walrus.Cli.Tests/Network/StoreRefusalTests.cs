@@ -14,7 +14,7 @@ public sealed class StoreRefusalTests
     [InlineData(HttpStatusCode.TooManyRequests, Reason.EStorageExceeded, "Nothing was spent. Try fewer epochs")]
     [InlineData(HttpStatusCode.TooManyRequests, null, "Nothing was spent. Try again in a few seconds.")]
     [InlineData(HttpStatusCode.RequestEntityTooLarge, null, "Split the file")]
-    [InlineData(HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB", "does not take this blob")]
+    [InlineData(HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB", "does not accept this blob")]
     [InlineData(HttpStatusCode.Unauthorized, null, "that you may use")]
     [InlineData(HttpStatusCode.GatewayTimeout, "INSUFFICIENT_CONFIRMATIONS", "`walrus health`")]
     [InlineData(HttpStatusCode.InternalServerError, "INTERNAL_ERROR", "does not pay twice")]

@@ -28,7 +28,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
         Assert.Equal((300, 7), (later.GetProperty("storagePrice").GetInt64(), later.GetProperty("writePrice").GetInt64()));
 
         string[] retire = ["node", "retire", "--node-id", node, "--wallet", wallet];
-        (await network.RunAsync(retire)).AssertFails(1, "no terminal to ask at");
+        (await network.RunAsync(retire)).AssertFails(1, "not running in a terminal");
         Assert.Equal("kept     newcomer", (await network.RunAsync("n", retire)).Out.Trim());
         Assert.Equal("retired  newcomer", (await network.RunAsync([.. retire, "--yes"])).Out.Trim());
         (await network.RunAsync("stake", "--node-ids", node, "--amounts", "1", "--wallet", await network.CreateWalletAsync()))

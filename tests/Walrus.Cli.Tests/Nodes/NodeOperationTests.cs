@@ -69,8 +69,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
             1, "node-1 is registered at", "walrus node replace");
         (await RunAsync("add", "http://node-4.test", "--node-name", "../treasury")).AssertFails(2, "Invalid value");
         (await RunAsync("move", "node-1", "http://node-2.test")).AssertFails(1, "node-2 is registered at");
-        (await RunAsync("move", "node-1", "http://node-4.test")).AssertFails(1, "Another node answers at");
-        (await RunAsync("move", "node-1", "http://node-9.test")).AssertFails(1, "answers at its present URL, but not at");
+        (await RunAsync("move", "node-1", "http://node-4.test")).AssertFails(1, "Another node responds at");
+        (await RunAsync("move", "node-1", "http://node-9.test")).AssertFails(1, "responds at its current URL, but not at");
         (await RunAsync("replace", "node-1", "http://node-9.test")).AssertFails(1, "two machines must not run as one node");
         (await RunAsync("retire", "node-9", "--yes")).AssertFails(1, "There is no storage node 'node-9'");
         CliRun kept = await _live.RunAsync("n", ["node", "retire", "node-1", "--keys", _live.WriteKeys()]);

@@ -34,7 +34,7 @@ public sealed class RehearseCommandTests
 
     [Theory]
     [InlineData("token", null, "cannot be reached")]
-    [InlineData("token", "<html>", "not the report of a rehearsal")]
+    [InlineData("token", "<html>", "not a rehearsal report")]
     [InlineData("token", "{}", "'blobs' is missing")]
     [InlineData("two\nlines", "{}", "one line of text")]
     public void A_wrong_address_or_token_file_is_explained(string token, string? answer, string cause) =>

@@ -74,7 +74,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
         string wallet = await network.CreateWalletAsync();
         string blob = (await StoreAsync("ask first", wallet)).GetProperty("id").GetString()!;
         string[] delete = ["delete", "--object-ids", blob, "--wallet", wallet];
-        (await network.RunAsync(delete)).AssertFails(1, "no terminal to ask at", "Nothing was done. Use --yes");
+        (await network.RunAsync(delete)).AssertFails(1, "not running in a terminal", "Nothing was done. Use --yes");
         CliRun no = await network.RunAsync(answer: "n", delete);
         Assert.Equal((0, $"kept     {blob}"), (no.ExitCode, no.Out.Trim()));
         Assert.Contains("Delete this blob object? [y/N]", no.Error, StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
         string other = (await StoreAsync("of another", await network.CreateWalletAsync())).GetProperty("id").GetString()!;
         (await network.RunAsync("delete", "--object-ids", other, "--yes", "--wallet", wallet))
             .AssertFails(1, "belongs to another account (ENotOwner)");
-        CliRun.Of("delete", "--yes").AssertFails(2, "Say what to delete");
+        CliRun.Of("delete", "--yes").AssertFails(2, "Specify what to delete");
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
         JsonElement[] blobs = [await StoreAsync("burn one", wallet, "--permanent"), await StoreAsync("burn two", wallet)];
         string first = blobs[0].GetProperty("id").GetString()!;
         Assert.Equal("Destroyed 0 blob objects.", (await network.RunAsync("burn-blobs", "--all-expired", "--wallet", wallet)).Out.Trim());
-        (await network.RunAsync("burn-blobs", "--object-ids", first, "--wallet", wallet)).AssertFails(1, "no terminal to ask at");
+        (await network.RunAsync("burn-blobs", "--object-ids", first, "--wallet", wallet)).AssertFails(1, "not running in a terminal");
         (await network.RunAsync("burn-blobs", "--object-ids", "0x77", "--yes", "--wallet", wallet))
             .AssertFails(1, "There is no blob object 0x");
         Assert.Equal(

@@ -167,7 +167,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 
         string outside = _folder.Write("outside", [2]);
         (string Target, string Error)[] refused =
-            [("../outside", "outside the folder"), ("missing", "points to nothing"), (".", "above it"), ("link", "circle")];
+            [("../outside", "outside the folder"), ("missing", "points to nothing"), (".", "above it"), ("link", "forms a loop")];
         foreach ((string target, string error) in refused)
         {
             FileSystemInfo link = File.CreateSymbolicLink(Path.Join(Site, "link"), target);
@@ -259,7 +259,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
                 return body;
             });
             CliRun run = await Task.Run(() => CliRun.Of(liar, "download", $"{id}", Copy));
-            run.AssertFails(1, blob == id ? "sent other bytes" : "do not have the listed SHA-256");
+            run.AssertFails(1, blob == id ? "do not match blob" : "do not have the listed SHA-256");
             Assert.True(!Directory.Exists(Copy) || FilesIn(Copy) is []);
         }
     }

@@ -81,7 +81,7 @@ public sealed class S3CommandTests : IDisposable
         _server.Listen();
         (await AnswerAsync(S3Run.OfAsync(arguments), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{", resets: true))
             .AssertFails(1, $"{Url} failed");
-        (await S3Run.OfAsync(new FastTimers(), arguments)).AssertFails(1, $"{Url} did not answer within 30 s");
+        (await S3Run.OfAsync(new FastTimers(), arguments)).AssertFails(1, $"{Url} did not respond within 30 s");
     }
 
     [Theory]

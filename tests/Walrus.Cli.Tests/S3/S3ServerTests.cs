@@ -74,7 +74,7 @@ public sealed class S3ServerTests : IDisposable
         (await server.Gateway.PostAsync("/dev/v1/nodes/0/stop", content: null)).EnsureSuccessStatusCode();
         CliRun run = await RunAsync("verify --bucket photos");
         Assert.Equal(1, run.ExitCode);
-        Assert.Matches(@"at risk +photos/large \(version \w+\) +only 0 of 10 shards have the blob, and 10 do not answer", run.Out);
+        Assert.Matches(@"at risk +photos/large \(version \w+\) +only 0 of 10 shards have the blob, and 10 do not respond", run.Out);
     }
 
     private async Task FindServerAsync(ServerProcessHandle server)

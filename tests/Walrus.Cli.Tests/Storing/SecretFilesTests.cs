@@ -53,7 +53,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [Theory]
     [InlineData("balance --wallet KEY", "takes the name of a key file")]
     [InlineData("info --cluster-secret=KEY", "There is no option '--cluster-secret'.")]
-    [InlineData("node rehearse 0 --admin-token-file KEY --url http://127.0.0.1:9", "There is no file of the name")]
+    [InlineData("node rehearse 0 --admin-token-file KEY --url http://127.0.0.1:9", "--admin-token-file does not exist")]
     [InlineData("info --url http://ann:a/KEY@walrus.test", "http://***@walrus.test")]
     [InlineData("info --url ftp://ann:KEY@walrus.test", "ftp://***@walrus.test")]
     public void No_error_repeats_a_secret(string line, string words)

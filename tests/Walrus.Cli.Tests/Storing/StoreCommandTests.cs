@@ -107,7 +107,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         string[] files = [_folder.Write("one", new byte[2048]), _folder.Write("two", new byte[1024])];
         CliRun run = await Task.Run(() => CliRun.OfWatched(way, ["store", .. files, "--wallet", wallet]));
         Assert.Equal(0, run.ExitCode);
-        Assert.Contains($": 2 KiB sent, the storage nodes confirm", run.Error, StringComparison.Ordinal);
+        Assert.Contains($": 2 KiB sent, waiting for confirmations", run.Error, StringComparison.Ordinal);
         Assert.Contains("\r2 KiB of 3 KiB stored. Storing ", run.Error, StringComparison.Ordinal);
         Assert.EndsWith(" \r", run.Error, StringComparison.Ordinal);
         string id = run.Out.Split('\n')[1].Split(' ')[^1];

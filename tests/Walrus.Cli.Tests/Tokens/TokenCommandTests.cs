@@ -42,7 +42,7 @@ public sealed class TokenCommandTests : IDisposable
             "--trace-cli", $"file={trace}");
         Assert.Equal(["GET /v1/ledger/info ", $"PUT /v1/blobs Bearer {tokens[0]}", $"PUT /v1/blobs Bearer {tokens[1]}"], gateway.Requests);
         Assert.All(tokens, token => Assert.DoesNotContain(token, run.Out + run.Error + File.ReadAllText(trace), StringComparison.Ordinal));
-        Assert.Contains("`walrus token` makes them", run.Error, StringComparison.Ordinal);
+        Assert.Contains("`walrus token` creates them", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class TokenCommandTests : IDisposable
         foreach (string[] wrong in (string[][])[["store", file, "--token", "hush.hush.hush"], ["token", "--secret", "hush"]])
         {
             CliRun run = CliRun.Of(gateway, wrong);
-            run.AssertFails(1, "There is no file", "other users can see a command line");
+            run.AssertFails(1, "does not exist", "other users can see a command line");
             Assert.DoesNotContain("hush", run.Error, StringComparison.Ordinal);
         }
 

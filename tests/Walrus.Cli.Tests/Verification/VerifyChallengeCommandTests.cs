@@ -32,11 +32,11 @@ public sealed class VerifyChallengeCommandTests
         using TemporaryFolder folder = new();
         ChallengeTranscript transcript = TranscribedChallenge.Create();
         CliRun.Of("verify", "challenge", Write(folder, transcript with { Epoch = 4 }))
-            .AssertFails(1, "the next of the network's chain", "forged or damaged");
+            .AssertFails(1, "the next in the network's chain", "forged or damaged");
         CliRun.Of("verify", "challenge", folder.Write("hello.txt", "hello"u8.ToArray()))
             .AssertFails(1, "hello.txt' is not a transcript, or it is damaged in line 1.");
         CliRun.Of("verify", "challenge", folder.Write("error", """{"error":{"message":"there is no transcript of epoch 1"}}"""u8.ToArray()))
-            .AssertFails(1, "error' holds an error of the gateway: there is no transcript of epoch 1");
+            .AssertFails(1, "error' contains a gateway error: there is no transcript of epoch 1");
         CliRun.Of("verify", "challenge", folder.Of("nowhere")).AssertFails(1, "There is no file");
         CliRun.Of("verify", "challenge").AssertFails(2, "--help' shows how to use it.");
     }

@@ -67,14 +67,14 @@ public sealed class VerifyProofCommandTests
         using TemporaryFolder folder = new();
         (byte[] proof, byte[] genesis) = ReadExample();
         CliRun.Of("verify", "proof", Example, "--genesis", Example, "--min-height", "16")
-            .AssertFails(1, "height 15", "demanded is height 16");
+            .AssertFails(1, "height 15", "required: height 16");
         CliRun.Of("verify", "proof", Example, "--genesis", Example, "--blob-id", new string('A', 43))
-            .AssertFails(1, $"The proof is valid, but of blob {Blob}, not of {new string('A', 43)}.");
+            .AssertFails(1, $"The proof is valid, but for blob {Blob}, not {new string('A', 43)}.");
         CliRun.Of("verify", "proof", folder.Write("cut", proof[..^1]), "--genesis", Example)
             .AssertFails(1, "cut' is not a proof, or it is damaged: ");
         CliRun.Of(
             "verify", "proof", folder.Write("error", """{"error":{"message":"the blob is unknown"}}"""u8.ToArray()), "--genesis", Example)
-            .AssertFails(1, "error' holds an error of the gateway: the blob is unknown");
+            .AssertFails(1, "error' contains a gateway error: the blob is unknown");
         CliRun.Of("verify", "proof", folder.Write("json", "{\"proof\":7}"u8.ToArray()), "--genesis", Example)
             .AssertFails(1, "json' is not a proof, or it is damaged: the JSON has no \"proof\"");
         string text = folder.Write("hello.txt", "hello"u8.ToArray());

@@ -18,7 +18,7 @@ public sealed class ChallengeAuditTests
     {
         { "nonce", "did not sign" },
         { "quorum", "before a quorum" },
-        { "preimage", "the next of the network's chain" },
+        { "preimage", "the next in the network's chain" },
         { "seed", "has the seed" },
         { "windows", "does not challenge blob" },
         { "order", "out of order" },
@@ -26,7 +26,7 @@ public sealed class ChallengeAuditTests
         { "values", "not behind its answer" },
         { "symbol", "shows no symbol" },
         { "holder", "does not hold it" },
-        { "settlement", "otherwise than" },
+        { "settlement", "settlement does not match" },
         { "committee", "twice in the committee" },
     };
 

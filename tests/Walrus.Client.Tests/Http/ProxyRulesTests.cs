@@ -29,7 +29,7 @@ public sealed class ProxyRulesTests
     public async Task A_failure_names_the_proxy_without_its_password()
     {
         Assert.Equal(
-            "Connection refused, through the proxy proxy.test:3128, which NO_PROXY can leave out",
+            "Connection refused, through the proxy proxy.test:3128, which NO_PROXY can bypass",
             await FailAsync("https://walrus.example/", () => throw new HttpRequestException("Connection refused")));
         Assert.Equal(
             "Connection refused", await FailAsync("http://localhost/", () => throw new HttpRequestException("Connection refused")));

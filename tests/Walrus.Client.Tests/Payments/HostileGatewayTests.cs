@@ -37,7 +37,7 @@ public sealed class HostileGatewayTests
         ReadPayer payer = Payer(limit: 50, static _ => Json(HttpStatusCode.PaymentRequired,
             new ErrorEnvelope(ErrorStatus.PaymentRequired, Reason.EVoucherShrunken, ErrorDomains.Daemon, "more").ToJsonUtf8()));
         ReadPaymentException nonsense = await Assert.ThrowsAsync<ReadPaymentException>(() => payer.ReadAsync(Blob, Stream.Null));
-        Assert.Contains("make no sense", nonsense.Message, StringComparison.Ordinal);
+        Assert.Contains("terms are invalid", nonsense.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,9 +66,9 @@ public sealed class PublisherClientTests
         HttpStatusCode.OK, """{"error":{"blobId":null,"failurePhase":"encode","errorMsg":"cannot be encoded"}}""", "cannot be encoded")]
     [InlineData(
         HttpStatusCode.InternalServerError,
-        """{"markedInvalid":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","event":{}}}""", "encoded wrongly")]
+        """{"markedInvalid":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","event":{}}}""", "incorrectly encoded")]
     [InlineData(HttpStatusCode.RequestEntityTooLarge, "the body exceeds the limit", "the body exceeds the limit")]
-    [InlineData(HttpStatusCode.BadGateway, "", "The gateway answered 502.")]
+    [InlineData(HttpStatusCode.BadGateway, "", "The gateway returned 502.")]
     [InlineData(HttpStatusCode.OK, "{}", "{}")]
     public async Task A_refusal_is_told_in_whatever_form_it_comes(HttpStatusCode code, string body, string message)
     {

@@ -35,9 +35,9 @@ public sealed class RelayClientTests
     [InlineData(HttpStatusCode.BadRequest, "the body is blob X", "the body is blob X")]
     [InlineData(HttpStatusCode.OK, "{}", "'confirmation_certificate' is missing")]
     [InlineData(
-        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[-1],"serialized_message":[],"signature":""}}""", "makes no sense")]
+        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[-1],"serialized_message":[],"signature":""}}""", "is malformed")]
     [InlineData(
-        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[1],"serialized_message":[],"signature":""}}""", "makes no sense")]
+        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[1],"serialized_message":[],"signature":""}}""", "is malformed")]
     public async Task Any_other_answer_is_a_refusal(HttpStatusCode code, string body, string message)
     {
         using StubHandler relay = new((_, _) => Task.FromResult(Answer(code, body)));

@@ -8,7 +8,7 @@ public sealed class UploadAnswerTests
     [InlineData(0, "", "The gateway cannot be reached from this browser.")]
     [InlineData(400, """{"error":{"code":400,"message":"'epochs' is too large"}}""", "'epochs' is too large")]
     [InlineData(429, "try again later", "try again later")]
-    [InlineData(502, "", "The gateway answered 502.")]
+    [InlineData(502, "", "The gateway returned 502.")]
     public void What_the_gateway_says_against_it_is_passed_on(int status, string body, string trouble) =>
         Assert.Equal(new UploadAnswer(null, false, trouble), UploadAnswer.Read(status, body));
 

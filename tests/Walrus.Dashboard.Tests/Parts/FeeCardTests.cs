@@ -17,7 +17,7 @@ public sealed class FeeCardTests : BunitContext
     public void A_network_without_fees_shows_neither_them_nor_their_rules()
     {
         Assert.Empty(Show().Markup.Trim());
-        Assert.DoesNotContain(Rules.Of(LedgerFacts.Of(_ledger.Machine)), static rule => rule.Name == "Default limit of a fee");
+        Assert.DoesNotContain(Rules.Of(LedgerFacts.Of(_ledger.Machine)), static rule => rule.Name == "Default maximum fee");
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class FeeCardTests : BunitContext
         string[] facts = [.. Show().FindAll("dd").Select(static fact => fact.TextContent)];
 
         Assert.Equal(["about 0.000000176 WAL", "40,000 FROST", "40,000 FROST", "49% full", "49% left", "100% left"], facts);
-        Assert.Contains(("Default limit of a fee", "10 WAL"), Rules.Of(LedgerFacts.Of(_ledger.Machine)));
+        Assert.Contains(("Default maximum fee", "10 WAL"), Rules.Of(LedgerFacts.Of(_ledger.Machine)));
     }
 
     [Fact]

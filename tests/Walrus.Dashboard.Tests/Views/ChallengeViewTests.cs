@@ -53,7 +53,7 @@ public sealed class ChallengeViewTests
         _bench.Ok(Node(0), _bench.Opening(0));
         _bench.Ok(Node(0), _bench.Answers(Node(0), 0));
         _bench.End();
-        Assert.Equal(("did not answer", 0ul, "paid all the same"), (ProofOf(3).Reason, ProofOf(3).Lost, See(1).Consequence));
+        Assert.Equal(("did not answer", 0ul, "paid anyway"), (ProofOf(3).Reason, ProofOf(3).Lost, See(1).Consequence));
     }
 
     [Fact]

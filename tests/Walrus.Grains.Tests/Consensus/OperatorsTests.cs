@@ -44,7 +44,7 @@ public sealed class OperatorsTests
         Assert.Equal("before", await ReadAsync(third, before));
 
         third.IsCutOff = true;
-        Assert.Contains("node-0 does not answer, node-2 does not answer", await RefuseStoreAsync(second), StringComparison.Ordinal);
+        Assert.Contains("node-0 does not respond, node-2 does not respond", await RefuseStoreAsync(second), StringComparison.Ordinal);
         long asked = Stopwatch.GetTimestamp();
         Assert.Contains("only 6 of 13 shards can vote", await RefuseStoreAsync(second), StringComparison.Ordinal);
         Timing.Report("a refusal during a known halt", Stopwatch.GetElapsedTime(asked), TimeSpan.FromSeconds(5));

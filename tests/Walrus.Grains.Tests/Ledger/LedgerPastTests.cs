@@ -28,7 +28,7 @@ public sealed class LedgerPastTests
         Assert.Equal(1u, await past.ReadAsync(0, static machine => machine.Epoch.Value, Cancel));
         LedgerPastException refusal =
             await Assert.ThrowsAsync<LedgerPastException>(() => past.ReadAsync(1_000_000, static machine => machine.Epoch, Cancel));
-        Assert.StartsWith("Block 1000000 is not made yet", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Block 1000000 does not exist yet", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

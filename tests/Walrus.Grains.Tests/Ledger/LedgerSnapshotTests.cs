@@ -111,7 +111,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         using LedgerReplica replica = new(other, Founding, new NetworkClock(TimeProvider.System, Begin), Store(), logger: _warnings);
         await replica.StartAsync(Cancel);
         await replica.CatchUpAsync(Cancel);
-        Assert.Contains("another entry", Assert.Single(_warnings.Lines), StringComparison.Ordinal);
+        Assert.Contains("its head block", Assert.Single(_warnings.Lines), StringComparison.Ordinal);
         Assert.Equal(first.Read(static machine => machine.StateHash()), replica.Read(static machine => machine.StateHash()));
         await replica.StopAsync(Cancel);
     }

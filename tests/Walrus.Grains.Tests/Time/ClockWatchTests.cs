@@ -36,7 +36,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
         _machine.Off = TimeSpan.FromHours(hours);
         await process.WatchAsync(10);
         Assert.Equal(_machine.Now, await process.MakeBlockAsync(), Second);
-        Assert.StartsWith("The clock of this machine has leapt", process.Watch.Trouble, StringComparison.Ordinal);
+        Assert.StartsWith("The clock of this machine has jumped", process.Watch.Trouble, StringComparison.Ordinal);
         _machine.Off = TimeSpan.Zero;
         await process.WatchAsync(1);
         Assert.Null(process.Watch.Trouble);

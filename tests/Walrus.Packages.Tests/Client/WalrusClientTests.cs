@@ -216,7 +216,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 
         foreach (Task call in
             new Task[] { walrus.StoreAsync(NewContent()), walrus.OpenReadAsync(default(BlobId)), walrus.FindAsync(default) })
-            Assert.Contains("not a Walrus gateway: it answers like an S3 server", (await FailsAsync(WalrusError.Refused, call)).Message);
+            Assert.Contains("not a Walrus gateway: it responds like an S3 server", (await FailsAsync(WalrusError.Refused, call)).Message);
     }
 
     [Fact]

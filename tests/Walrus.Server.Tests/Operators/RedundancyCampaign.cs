@@ -79,7 +79,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
         Assert.Equal(-1, (await Witness.GetStatusAsync()).Tolerance.Writes);
         WalrusRequestException refusal = await Assert.ThrowsAsync<WalrusRequestException>(Witness.StoreAsync);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.Code);
-        Assert.Contains($"{oneTooMany.Name} does not answer", refusal.Body, StringComparison.Ordinal);
+        Assert.Contains($"{oneTooMany.Name} does not respond", refusal.Body, StringComparison.Ordinal);
     }
 
     /// <summary>Waits until the victim is in this state, and all others work.</summary>

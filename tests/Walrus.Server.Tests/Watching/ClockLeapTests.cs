@@ -34,7 +34,8 @@ public sealed class ClockLeapTests
         {
             await File.WriteAllTextAsync(offset, leap, Cancel);
             await client.StoreAsync(Encoding.ASCII.GetBytes(leap), epochs: 1);
-            await UntilHealthAsync(server, $"Degraded\nclock_wrong: The clock of this machine has leapt: it is {said} the steady clock");
+            await UntilHealthAsync(
+                server, $"Degraded\nclock_wrong: The clock of this machine has jumped: it is {said} the monotonic clock");
         }
 
         await File.WriteAllTextAsync(offset, "+0", Cancel);

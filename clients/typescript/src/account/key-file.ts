@@ -21,7 +21,7 @@ function fromSuiKey(text: string): Uint8Array {
   const words = Array.from(letters, (letter) => BECH32_LETTERS.indexOf(letter));
   const prefix = Array.from(SUI_PREFIX, (letter) => letter.charCodeAt(0));
   if (checksumOf([...prefix.map((code) => code >> 5), 0, ...prefix.map((code) => code & 31), ...words]) !== 1) {
-    throw new TypeError('Invalid key: its checksum is wrong, so a letter was changed.');
+    throw new TypeError('Invalid key: its checksum is wrong, so it may have a typo.');
   }
   const bits = words.slice(0, -CHECKSUM_LETTERS).reduce((all, word) => all + word.toString(2).padStart(5, '0'), '');
   return Uint8Array.from(bits.match(/.{8}/g) ?? [], (byte) => Number.parseInt(byte, 2));

@@ -27,6 +27,6 @@ export async function* readBlob(
 export async function requireBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<void> {
   const fits = bytes.length <= maxBlobSize(await network.getShards(signal));
   if (!fits || (await network.computeBlobId(bytes, signal)) !== blobId) {
-    throw new WalrusError('VerificationFailed', `The gateway sent bytes that are not those of blob ${blobId}.`);
+    throw new WalrusError('VerificationFailed', `The gateway sent bytes that do not match blob ${blobId}.`);
   }
 }

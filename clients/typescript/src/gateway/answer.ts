@@ -49,7 +49,7 @@ export class Answer {
 
   async json<T>(shape: json.Shape<T>): Promise<T> {
     const text = new TextDecoder().decode(await this.bytes(MAX_JSON_BYTES));
-    return parsing('VerificationFailed', "The gateway's answer", () => json.parse(text, shape));
+    return parsing('VerificationFailed', "The gateway's response", () => json.parse(text, shape));
   }
 
   /** Closes the connection without reading the body. */
@@ -72,7 +72,7 @@ export class Answer {
         reason,
       });
     }
-    return new WalrusError(codeOf(this.status), `The gateway answered ${this.status}${shown && `: ${shown}`}`, {
+    return new WalrusError(codeOf(this.status), `The gateway returned ${this.status}${shown && `: ${shown}`}`, {
       status: this.status,
       reason,
       retryAfter: seconds > 0 ? 1000 * seconds : undefined,

@@ -29,7 +29,7 @@ export class Exchange {
       this.#cancellation?.throwIfAborted();
       return await step();
     } catch (cause) {
-      const problem = this.signal.aborted ? `was silent for ${timeout} ms` : `is unreachable or broke the connection: ${describe(cause)}`;
+      const problem = this.signal.aborted ? `sent nothing for ${timeout} ms` : `is unreachable or broke the connection: ${describe(cause)}`;
       this.end(false);
       this.#cancellation?.throwIfAborted();
       throw new WalrusError('Unavailable', `The gateway at ${this.#origin} ${problem}.`, { cause });

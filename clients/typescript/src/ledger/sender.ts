@@ -92,7 +92,7 @@ export class Sender {
         sent++;
         return (await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal })).bytes(MAX_EFFECTS_BYTES);
       });
-      const { height, reason } = parsing('VerificationFailed', "The gateway's answer", () => readOutcome(effects, digest));
+      const { height, reason } = parsing('VerificationFailed', "The gateway's response", () => readOutcome(effects, digest));
       this.#height = Math.max(this.#height, height);
       if (reason !== undefined) throw new WalrusError('Refused', `The ledger aborted the transaction: ${reason}.`, { reason });
     } catch (error) {

@@ -74,7 +74,7 @@ async function inspect(scan: Scan, path: string, found: string, isLink: boolean)
   const refuse = (problem: string, cause?: unknown): never => {
     throw new Error(`${JSON.stringify(path)} cannot be published: ${problem}.`, { cause });
   };
-  const location = isLink ? await realpath(found).catch((cause: unknown) => refuse('it is a link that leads nowhere', cause)) : found;
+  const location = isLink ? await realpath(found).catch((cause: unknown) => refuse('it is a broken link', cause)) : found;
   const fromRoot = relative(scan.root, location);
   if (!scan.followLinks && (fromRoot.split(sep)[0] === '..' || isAbsolute(fromRoot))) {
     refuse('it is a link that leaves the folder. Ignore it, or set followLinks');

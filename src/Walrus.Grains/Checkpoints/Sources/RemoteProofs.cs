@@ -26,12 +26,12 @@ public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
         }
         catch (LedgerApiException failure)
         {
-            throw new ProofUnavailableException($"the cluster that orders the ledger gives none: {failure.Message}");
+            throw new ProofUnavailableException($"the cluster that orders the ledger returned no proof: {failure.Message}");
         }
 
         if (await keeper.AcceptAsync(proof.Checkpoint) is null || proof.Evidence.BlobId != blob
             || !proof.Evidence.IsShownBy(proof.Checkpoint.Header))
-            throw new ProofUnavailableException("the cluster that orders the ledger gave one that does not hold");
+            throw new ProofUnavailableException("the cluster that orders the ledger returned an invalid proof");
         return (proof.Checkpoint, proof.Evidence);
     }
 }

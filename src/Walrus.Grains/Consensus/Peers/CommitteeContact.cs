@@ -78,7 +78,7 @@ internal sealed class CommitteeContact(
             claims = await GatherClaimsAsync(cancellationToken);
         }
 
-        ulong target = claims.Target ?? throw new IOException("Too few members of the committee answer.");
+        ulong target = claims.Target ?? throw new IOException("Too few members of the committee respond.");
         await replica.WaitForHeightAsync(target, Timeout.InfiniteTimeSpan, clock.Underlying, cancellationToken);
     }
 
@@ -109,7 +109,7 @@ internal sealed class CommitteeContact(
     private static string? ExplainAbsence(Seat seat, ProbeResult? result) => (seat.Own, result) switch
     {
         ({ } own, _) => own is { CanVote: true, Node.Stopped: false } ? null : "does not vote",
-        (_, { IsReachable: false }) => "does not answer",
+        (_, { IsReachable: false }) => "does not respond",
         (_, { Health: { } health }) when health.Problems.Any(NodeHandicaps.StopsVotes) => "does not vote",
         _ => null,
     };

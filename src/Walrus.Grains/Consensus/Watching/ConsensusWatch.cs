@@ -105,7 +105,7 @@ internal sealed partial class ConsensusWatch
             _replica.Answering.Fail(new TimeoutException(
                 $"the committee has not decided block {context.Height}. It needs nodes with {context.Validators.Quorum} of "
                 + $"{context.Validators.TotalWeight} shards, and clocks that agree. Reads continue. "
-                + "`walrus status` shows which nodes are away."));
+                + "`walrus status` shows which nodes are down."));
         }
 
         foreach (Voter voter in voters)

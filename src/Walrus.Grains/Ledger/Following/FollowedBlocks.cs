@@ -43,7 +43,7 @@ internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : I
         PreparedBlock prepared = writer.Machine.PrepareClaimed(block);
         return prepared.Produced.Block.Header == block.Header
             ? prepared
-            : throw new LedgerDivergedException(block.Header.Height, "its transactions give another header");
+            : throw new LedgerDivergedException(block.Header.Height, "its transactions produce a different header");
     }
 
     private async Task AppendAsync(PreparedBlock block)

@@ -63,5 +63,5 @@ internal sealed class LedgerSources(FollowSettings settings, CommitteeDirectory 
 
 /// <summary>A source has other blocks than this process has followed.</summary>
 internal sealed class LedgerForkedException(Uri source, ulong height) : IOException(
-    $"The ledger at {source} has another block {height} than this process has followed. Its operator may have restored a backup. "
+    $"The ledger at {source} and this process disagree about block {height}. Its operator may have restored a backup. "
     + "Nothing is deleted. To drop the blocks that it lost and follow it again, start this process once with --ledger-was-restored.");

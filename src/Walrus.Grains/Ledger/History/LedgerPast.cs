@@ -32,7 +32,7 @@ public sealed class LedgerPast(
         ArgumentNullException.ThrowIfNull(query);
         ulong head = replica.Read(static machine => machine.Head.Height);
         if (height > head)
-            throw new LedgerPastException($"Block {height} is not made yet: the last one is {head}.");
+            throw new LedgerPastException($"Block {height} does not exist yet: the last one is {head}.");
         await _turn.WaitAsync(cancellation);
         try
         {
@@ -52,7 +52,7 @@ public sealed class LedgerPast(
         (ulong start, long? snapshot) = await FindStartAsync(height, cancellationToken);
         if (height - start > MostBlocks)
             throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. "
-                + $"No more than {MostBlocks} blocks are executed again.");
+                + $"No more than {MostBlocks} blocks can be replayed.");
         if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
             throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
         LedgerMachine machine = snapshot is { } kept

@@ -55,7 +55,7 @@ internal sealed partial class SnapshotLoader(
             throw new InvalidSnapshotException($"it covers {position} entries, and the journal has fewer");
         return BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last && last.Block.Header == header.Head
             ? new RestoredLedger(machine, header)
-            : throw new InvalidSnapshotException($"the journal has another entry {position - 1} than the block at its head");
+            : throw new InvalidSnapshotException($"the journal does not have its head block at entry {position - 1}");
     }
 
     private void RequireHandovers(LedgerMachine machine, SnapshotHeader header)
@@ -66,7 +66,7 @@ internal sealed partial class SnapshotLoader(
         for (Epoch epoch = new(1); epoch < machine.Epoch; epoch = epoch.Plus(1))
         {
             if (!known.Contains(epoch))
-                throw new InvalidSnapshotException($"the hand-over out of epoch {epoch} was not kept, and it skips what that takes");
+                throw new InvalidSnapshotException($"the hand-over out of epoch {epoch} was not kept, and it lacks the data to rebuild it");
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class SnapshotLoader(
     {
         [LoggerMessage(
             1, LogLevel.Warning,
-            "The ledger's snapshot of {Position} entries is passed over, and history before it executed again as far as need be: {What}")]
+            "The ledger's snapshot of {Position} entries is skipped, and its blocks are replayed instead: {What}")]
         public static partial void PassedOver(ILogger logger, long position, string what);
     }
 }

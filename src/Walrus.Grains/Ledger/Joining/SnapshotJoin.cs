@@ -176,7 +176,7 @@ internal sealed class SnapshotJoin(
         }
         catch (Exception broken) when (broken is IOException or OperationCanceledException)
         {
-            throw new InvalidDataException($"The download broke off: {broken.Message}", broken);
+            throw new InvalidDataException($"The download was interrupted: {broken.Message}", broken);
         }
 
         hasher.Update(bytes);

@@ -10,7 +10,7 @@ internal sealed class BlockMetrics(IMeterFactory meters)
         "walrus.journal.append.duration", "Time until a block is durable in the journal.");
 
     private readonly Histogram<double> _block = meters.CreateDuration(
-        "walrus.block.duration", "Time from the begin of a block until its transactions are answered.");
+        "walrus.block.duration", "Time from the start of a block until its results are returned.");
 
     /// <summary>A block became durable.</summary>
     /// <param name="append">Since it was handed to the journal.</param>

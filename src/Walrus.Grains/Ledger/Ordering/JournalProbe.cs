@@ -34,7 +34,7 @@ internal sealed class JournalProbe(ILedgerJournal journal, TimeProvider time, Fu
         }
         catch (TimeoutException)
         {
-            return "The ledger's journal does not answer.";
+            return "The ledger's journal is not responding.";
         }
     }
 

@@ -58,7 +58,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         {
             throw new TimeoutException(_replica.Trouble is { } trouble
                 ? $"{trouble} Send again."
-                : $"The ledger's orderer is catching up with the journal and stands at entry {_replica.Position}; send again.");
+                : $"The ledger's orderer is catching up with the journal and is at entry {_replica.Position}; send again.");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
             machine => (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds((long)machine.Head.Header.TimestampMs)).TotalSeconds);
         meter.CreateObservableGauge(
             "walrus.clock.leap", () => clock.Confirmed.Leap.TotalSeconds, "s",
-            "How far the machine's clock is ahead of the time that this process goes by, or behind it if negative; 0 while it counts.");
+            "How far the machine's clock is ahead of the time that this process uses, or behind it if negative; 0 while it is trusted.");
         Observe(meter, "walrus.epoch.number", "{epoch}", "The current epoch.", static machine => machine.Epoch.Value);
         Observe(meter, "walrus.epoch.overdue", "s", "Time since the next step of the epoch was due; 0 before.",
             machine => machine.EpochStatus.NextDeadline() is { } due ? Math.Max(0, (clock.GetUtcNow() - due).TotalSeconds) : 0);

@@ -27,7 +27,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         if (request.Header(EncryptionHeaders.Own) is not null)
-            throw S3Exception.InvalidArgument($"{EncryptionHeaders.Own} is a header of stores. A read decrypts by itself.");
+            throw S3Exception.InvalidArgument($"{EncryptionHeaders.Own} applies only to writes. Reads decrypt automatically.");
 
         bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
 
