@@ -1,8 +1,11 @@
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Invariants;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.State;
 
@@ -23,7 +26,7 @@ public static class LedgerInvariants
 
     internal static IReadOnlyList<string> Check(LedgerState state) =>
     [
-        .. Conservation(state), .. Space(state), .. Blobs(state),
+        .. Conservation(state), .. Space(state), .. LiveBytes(state), .. Blobs(state),
         .. StakeInvariants.Check(state),
         .. ActiveSetInvariants.Check(state),
         .. CommitteeInvariants.Check(state),
@@ -64,6 +67,22 @@ public static class LedgerInvariants
         // Event blobs of this epoch alone may exceed the capacity.
         if ((UInt128)state.System.Value.TotalCapacity + state.Markets.EventBlobs.Value.UnpaidBytes < state.System.Value.UsedCapacity)
             yield return $"S3: {state.System.Value.UsedCapacity} bytes are sold, of {state.System.Value.TotalCapacity}";
+    }
+
+    // Burned blobs and event blobs are counted but have no object, so the objects give only a lower bound.
+    private static IEnumerable<string> LiveBytes(LedgerState state)
+    {
+        if (!state.IsActive(Feature.AssuredRenewals))
+            yield break;
+        LiveSpace live = state.Renewals.Space.Value;
+        if (live.Bytes > state.System.Value.UsedCapacity)
+            yield return $"Renewals 1: {live.Bytes} bytes are live, but only {state.System.Value.UsedCapacity} are sold";
+        foreach (IGrouping<Epoch, Occupancy> ending in LiveSpace.ListOccupancies(state).GroupBy(static space => space.Storage.End))
+        {
+            ulong bytes = ending.Aggregate(0UL, static (sum, space) => sum + space.LiveBytes);
+            if (bytes > live.EndingAt(ending.Key))
+                yield return $"Renewals 1: {bytes} bytes end at epoch {ending.Key}, but only {live.EndingAt(ending.Key)} are counted";
+        }
     }
 
     // S6, and the aggregates of 5.6

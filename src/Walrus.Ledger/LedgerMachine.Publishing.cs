@@ -42,8 +42,7 @@ public sealed partial class LedgerMachine
         .MaxBy(static shared => shared.Blob.End);
 
     /// <summary>A stranger could wrap a blob in a huge reservation, which would eat whatever is paid for it.</summary>
-    private bool Fits(BlobObject copy) =>
-        Pricing.Units(copy.Storage.Size) == Pricing.Units((ulong)_state.Rules.Encoding.EncodedLength((long)copy.Size));
+    private bool Fits(BlobObject copy) => Occupancy.Of(_state, copy).EmptyBytes == 0;
 
     /// <summary>The epoch until which nobody can delete a blob; null if it has no certified permanent copy.</summary>
     internal Epoch? FindPermanentEnd(BlobId blob) =>

@@ -16,7 +16,21 @@ public sealed partial class LedgerMachine
     internal Release ReleaseOf(StorageNode node) => ReleaseAgreement.Of(_state, node);
 
     /// <summary>The members that keep the ledger from accepting proposals that release 1.0 does not know.</summary>
-    internal IReadOnlyList<StorageNode> LaggingMembers() => [.. ReleaseAgreement.Lagging(_state)];
+    internal IReadOnlyList<StorageNode> LaggingMembers() => LaggingMembers(Release.OfOpenNetwork);
+
+    /// <summary>The members that keep the ledger from accepting the proposals that a release has brought.</summary>
+    internal IReadOnlyList<StorageNode> LaggingMembers(Release release) => [.. ReleaseAgreement.Lagging(_state, release)];
+
+    /// <summary>Whether a feature is on, or has passed its vote.</summary>
+    internal bool HasAdopted(Feature feature) =>
+        IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
+
+    /// <summary>The open proposal for a feature that has the most nodes in favor; null if there is none.</summary>
+    internal Proposal? FindProposal(Feature feature) => Proposals()
+        .Where(open => open.Change == new GovernedChange.Activate(feature))
+        // A proposal that names a later epoch would put the feature off.
+        .Where(open => open.Earliest <= Epoch.Plus(2))
+        .MaxBy(static open => open.NodeVotes.Count(static vote => vote.Value));
 
     /// <summary>Refuses to go on under rules that this release does not know. Call it before decoding the next block.</summary>
     /// <exception cref="UpgradeRequiredException">A later release's feature is on, or its parameter is set.</exception>

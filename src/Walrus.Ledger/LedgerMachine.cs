@@ -9,6 +9,7 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Transactions;
 
@@ -174,6 +175,7 @@ public sealed partial class LedgerMachine
         EpochChange.EndVoting(draft.State, nowMs: 0, bodies.Add);
         EpochChange.Begin(draft.State, nowMs: 0, bodies.Add);
         GenesisMarks.SwitchOnFeatures(draft.State, Genesis);
+        RenewalState.Start(draft.State, draft.State.System.Value.TotalCapacity);
         draft.State.System.Value = draft.State.System.Value with { NextEventPosition = (ulong)bodies.Count };
         ImmutableArray<LedgerEvent> events =
             [.. bodies.Select(static (body, i) => new LedgerEvent((ulong)i, 0, LedgerEvent.NoTransaction, (uint)i, body))];

@@ -79,6 +79,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
                 OrdersByCommittee = options is { Operators: > 1, StartsWithOneOrderer: false },
                 Development = true,
                 OpenNetwork = options.OpenNetwork,
+                WithoutNewRules = options.WithoutNewRules,
             },
             _keys);
         Holder = new WalrusTestHolder(this, _keys.Account(NetworkFounder.DevelopmentAccount));

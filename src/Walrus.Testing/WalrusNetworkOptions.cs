@@ -40,6 +40,9 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public bool OpenNetwork { get; init; }
 
+    /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
+    internal bool WithoutNewRules { get; init; }
+
     /// <summary>Whether the nodes state their release, as a server's do. Otherwise tests see no transactions for that.</summary>
     internal bool StatesReleases { get; init; }
 

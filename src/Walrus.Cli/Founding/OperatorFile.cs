@@ -59,7 +59,7 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         };
         foreach ((int index, OperatorFile file) in operators.Index())
             shared = file.StakeOwner is { } owner ? shared.WithStakeOwner(index, owner) : shared;
-        return shared.With(GovernedParameter.CommitteeOrdering, 1).With(Feature.OpenNetwork);
+        return shared.With(GovernedParameter.CommitteeOrdering, 1).With(Feature.OpenNetwork).WithNewRules();
     }
 
     /// <exception cref="CommandFailedException">It is not an operator's file, or its proof of possession is wrong.</exception>

@@ -33,6 +33,9 @@ internal static class LedgerFailure
         [Reason.EStorageExceeded] = ("the network does not have enough free space", "Try fewer epochs, or try again later."),
         [Reason.EInvalidBlobId] =
             ("the blob id does not match the root hash and the size", "Copy all three from the output of `walrus encode`."),
+        [Reason.EPriceSpike] = (
+            "storage costs more than twice the recent price",
+            "Meanwhile a shared blob's funds buy only three epochs, and only when at most ten are left."),
         [Reason.EBlobDenied] = ("the network has blocked this blob", "It cannot be registered."),
         [Reason.EInvalidEpochsAhead] =
             ("the network does not store blobs for that long", "Try fewer epochs: `walrus info epoch` shows the maximum."),

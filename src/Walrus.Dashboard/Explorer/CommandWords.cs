@@ -58,6 +58,8 @@ public static class CommandWords
         InvalidateBlobId => $"proves that a blob is invalid",
         ShareBlob c => $"shares blob object {c.Blob}",
         FundSharedBlob c => $"funds shared blob {c.SharedBlob} with {Words.Wal(c.Amount)}",
+        RenewSharedBlob c => $"renews shared blob {c.SharedBlob} from its funds",
+        RenewBlob c => $"renews blob {c.Blob} by {Words.Count(c.Epochs, "epoch")}",
         ExtendSharedBlob c => $"extends shared blob {c.SharedBlob} by {Words.Count(c.Epochs, "epoch")}",
         AddAttributes c => $"adds {Words.Count(c.Attributes.Pairs.Length, "attribute")} to blob object {c.Blob}",
         ReplaceAttributes c => $"replaces the attributes of blob object {c.Blob}",

@@ -109,7 +109,8 @@ internal sealed class KeptBlobRenewer(
 
     /// <summary>The most urgent come first. Among equals each process has its own order, so that gateways rarely race.</summary>
     private ObjectId[] FindDue() => replica.Read(static machine => machine.Published
-        .KeptEndingWithin(machine.Epoch, Keeping.Of(machine).Window)
+        .Renewals.List((machine.Epoch.Plus(1), default), machine.Epoch.Plus(Keeping.Of(machine).Window))
+        .Select(static blob => blob.Id)
         .Where(id => EpochsDue(machine, id) > 0)
         .OrderBy(id => (machine.FindBlobObject(id)!.End, id.GetHashCode()))
         .ToArray());

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Accounting;
@@ -7,26 +8,40 @@ namespace Walrus.Ledger.Accounting;
 /// <summary>Selling space in the ring, and taking fees into it (control plane 1.3, 2.3, 2.4).</summary>
 internal static class SpaceMarket
 {
-    /// <summary>Counts <paramref name="size"/> bytes in every epoch of the period and returns what the buyer owes, in FROST.</summary>
-    public static ulong Sell(LedgerState state, Epoch start, Epoch end, ulong size)
-    {
-        SystemState system = state.System.Value;
-        ulong perEpoch = Pricing.PerEpoch(system.Prices.Storage, size);
-        FutureAccounting ring = system.Ring.Add(start, end, size, perEpoch);
-        // Always against today's capacity, also for epochs ahead.
-        for (uint ahead = start.Value - state.Now.Value; ahead < end.Value - state.Now.Value; ahead++)
-            LedgerException.Require(ring.Lookup(ahead).UsedCapacity <= system.TotalCapacity, Reason.EStorageExceeded);
-        state.System.Value = system with { Ring = ring };
-        return Pricing.Storage(system.Prices.Storage, size, end.Value - start.Value);
-    }
+    /// <summary>The bytes that may be sold for an epoch. Today's capacity also counts for the epochs ahead.</summary>
+    public static ulong Capacity(LedgerState state) =>
+        state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Space.Value.Capacity : state.System.Value.TotalCapacity;
 
-    /// <summary>Sells <paramref name="size"/> bytes for <paramref name="epochs"/> more epochs after <paramref name="end"/>.</summary>
-    public static ulong SellExtension(LedgerState state, Epoch end, uint epochs, ulong size)
+    /// <summary>Counts <paramref name="size"/> bytes in every epoch of the period and returns what the buyer owes, in FROST.</summary>
+    public static ulong Sell(LedgerState state, Epoch start, Epoch end, ulong size) => Sell(state, start, end, size, Capacity(state));
+
+    /// <summary>Sells a reservation's size for more epochs after its end.</summary>
+    public static ulong SellExtension(LedgerState state, Occupancy occupancy, uint epochs)
     {
+        Epoch end = occupancy.Storage.End;
         LedgerException.Require(epochs > 0, Reason.EInvalidEpochsAhead);
         LedgerException.Require(end.Value - state.Now.Value + (ulong)epochs <= state.Rules.MaxEpochsAhead, Reason.EInvalidEpochsAhead);
-        return Sell(state, end, end.Plus(epochs), size);
+        return Sell(state, end, end.Plus(epochs), occupancy.Storage.Size, LimitFor(state, occupancy));
     }
+
+    /// <summary>By how many epochs a reservation can be extended, after <paramref name="pendingBytes"/> were sold for each.</summary>
+    public static uint EpochsForSale(LedgerState state, Occupancy occupancy, UInt128 pendingBytes = default) =>
+        EpochsWithRoom(state, occupancy.Storage.End, pendingBytes + occupancy.Storage.Size, LimitFor(state, occupancy));
+
+    /// <summary>How many epochs in a row can take so many more bytes without exceeding a limit.</summary>
+    public static uint EpochsWithRoom(LedgerState state, Epoch start, UInt128 bytes, ulong limit)
+    {
+        FutureAccounting ring = state.System.Value.Ring;
+        uint first = start.Value - state.Now.Value;
+        uint ahead = first;
+        while (ahead < state.Rules.MaxEpochsAhead && ring.Lookup(ahead).UsedCapacity + bytes <= limit)
+            ahead++;
+        return ahead - first;
+    }
+
+    /// <summary>Today's price of so many bytes. It cannot overflow.</summary>
+    public static UInt128 PricePerEpoch(LedgerState state, ulong bytes) =>
+        (UInt128)state.System.Value.Prices.Storage * Pricing.Units(bytes);
 
     /// <summary>Adds the fee for writing <paramref name="encodedBytes"/> to the current bucket and returns it.</summary>
     public static ulong TakeWriteFee(LedgerState state, ulong encodedBytes)
@@ -38,4 +53,23 @@ internal static class SpaceMarket
 
     public static void AddToCurrentBucket(LedgerState state, ulong frost) =>
         state.System.Value = state.System.Value with { Ring = state.System.Value.Ring.AddNow(frost) };
+
+    /// <summary>How full an extension may make an epoch. Blobs are on the disks already, so only empty space needs capacity.</summary>
+    private static ulong LimitFor(LedgerState state, Occupancy occupancy)
+    {
+        if (!state.IsActive(Feature.AssuredRenewals))
+            return Capacity(state);
+        return occupancy.EmptyBytes == 0 ? ulong.MaxValue : ulong.CreateSaturating((UInt128)Capacity(state) + occupancy.LiveBytes);
+    }
+
+    private static ulong Sell(LedgerState state, Epoch start, Epoch end, ulong size, ulong limit)
+    {
+        SystemState system = state.System.Value;
+        ulong perEpoch = Pricing.PerEpoch(system.Prices.Storage, size);
+        FutureAccounting ring = system.Ring.Add(start, end, size, perEpoch);
+        for (uint ahead = start.Value - state.Now.Value; ahead < end.Value - state.Now.Value; ahead++)
+            LedgerException.Require(ring.Lookup(ahead).UsedCapacity <= limit, Reason.EStorageExceeded);
+        state.System.Value = system with { Ring = ring };
+        return Pricing.Storage(system.Prices.Storage, size, end.Value - start.Value);
+    }
 }

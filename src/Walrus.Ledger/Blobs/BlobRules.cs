@@ -7,6 +7,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Blobs;
 
@@ -23,6 +24,7 @@ internal static class BlobRules
         BlobId derived = BlobIdDerivation.Derive(EncodingType.RS2, command.Size, command.RootHash);
         LedgerException.Require(derived == command.BlobId, Reason.EInvalidBlobId);
         BlobInfo info = BlobRegistry.GetAllowed(context.State, command.BlobId);
+        LiveSpace.Admit(context.State, storage.End, encodedSize);
         context.Pay(SpaceMarket.TakeWriteFee(context.State, encodedSize), CostKind.Write);
 
         BlobObject blob = new(
@@ -57,7 +59,7 @@ internal static class BlobRules
     {
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
         RequireExtensible(context, blob);
-        ulong cost = SpaceMarket.SellExtension(context.State, blob.End, command.Epochs, blob.Storage.Size);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(context.State, blob), command.Epochs);
         context.Pay(cost, CostKind.Storage);
         context.Put(ExtendBought(context, blob, command.Epochs, cost));
     }
@@ -80,6 +82,7 @@ internal static class BlobRules
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
         context.Remove(blob.Id);
         context.Put(blob.Storage);
+        LiveSpace.Remove(context.State, blob.End, EncodedSize(context, blob.Size));
         context.Emit(new BlobDeleted(context.Now, blob.BlobId, blob.End, blob.Id, blob.CertifiedEpoch is not null));
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).Deleted(blob.Id));
     }
@@ -120,6 +123,7 @@ internal static class BlobRules
         BlobInfo info = BlobRegistry.Get(context.State, blob.BlobId);
         BlobRegistry.Put(context.State, info.Extended(blob.Id, storage.End, place));
         context.State.Expiry.Add(storage.End, blob.BlobId);
+        LiveSpace.Extend(context.State, Occupancy.Of(context.State, blob), storage.End);
         return blob with { Storage = storage };
     }
 

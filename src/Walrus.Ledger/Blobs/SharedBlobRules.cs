@@ -3,7 +3,9 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Blobs;
 
@@ -34,9 +36,19 @@ internal static class SharedBlobRules
         SharedBlob shared = context.Shared<SharedBlob>(command.SharedBlob);
         BlobObject blob = shared.Blob;
         BlobRules.RequireExtensible(context, blob);
-        ulong cost = SpaceMarket.SellExtension(context.State, blob.End, command.Epochs, blob.Storage.Size);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(context.State, blob), command.Epochs);
         LedgerException.Require(shared.Funds >= cost, Reason.EInsufficientBalance);
+        if (context.State.IsActive(Feature.AssuredRenewals) && SpendsEarlierFunds(context, shared, cost))
+        {
+            LedgerException.Require(command.Epochs <= PriceSpikes.AllowedEpochs(context.State, shared.Id, blob.End), Reason.EPriceSpike);
+            PriceSpikes.NoteExtension(context.State, shared.Id, blob.End);
+        }
+
         BlobObject extended = BlobRules.ExtendBought(context, blob, command.Epochs, cost);
         context.Put(shared with { Blob = extended, Funds = shared.Funds - cost });
     }
+
+    /// <summary>What a transaction has added to the funds is its sender's money, which it may spend at any price.</summary>
+    private static bool SpendsEarlierFunds(TransactionContext context, SharedBlob shared, ulong cost) =>
+        context.State.Parent?.Objects.Find(shared.Id) is SharedBlob before && shared.Funds - cost < before.Funds;
 }

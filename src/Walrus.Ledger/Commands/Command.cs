@@ -2,6 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Commands;
 
@@ -15,6 +16,9 @@ public abstract partial record Command : IBcs<Command>
 
     /// <summary>How many objects the command creates, when it succeeds.</summary>
     internal virtual ushort CreatedObjects => 0;
+
+    /// <summary>The feature without which the ledger treats the command as unknown.</summary>
+    internal virtual Feature? RequiredFeature => null;
 
     /// <summary>The certificate that the command rests on, and what it must certify; null when it rests on none.</summary>
     internal virtual (Certificate Certificate, IntentType Type)? Evidence => null;

@@ -8,6 +8,7 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Pools;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.State;
 
@@ -60,6 +61,7 @@ internal static class EpochChange
         ChallengeSettlement.Report(state, settled, emit);
         GovernanceEpoch.Turn(state, epochs.Current, emit);
         AbsenceRules.Turn(state, epochs.Current, emit);
+        RenewalState.BeginEpoch(state, epochs.VotedCapacity);
     }
 
     /// <summary>Earliest voting end, in milliseconds.</summary>

@@ -49,6 +49,9 @@ public static class Reason
     public const string EDuplicateMetadata = nameof(EDuplicateMetadata);
     public const string EMissingMetadata = nameof(EMissingMetadata);
 
+    // Renewals.
+    public const string EPriceSpike = nameof(EPriceSpike);
+
     // Certificates (6.1).
     public const string EInvalidBitmap = nameof(EInvalidBitmap);
     public const string ENotEnoughStake = nameof(ENotEnoughStake);

@@ -6,6 +6,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.EventBlobs;
@@ -54,6 +55,7 @@ internal static class EventBlobRules
         Epoch end = context.Now.Plus(context.Rules.MaxEpochsAhead);
         // Free, and exempt from the capacity limit: the network must be able to tell its own history.
         state.System.Value = state.System.Value with { Ring = state.System.Value.Ring.Add(context.Now, end, encodedSize, 0) };
+        LiveSpace.Add(state, end, encodedSize);
         context.Emit(new StorageReserved(context.Now, id, context.Now, end, encodedSize, Cost: 0));
         EventPlace registered = context.Emit(new BlobRegistered(
             context.Now, command.BlobId, command.Size, command.EncodingType, end, Deletable: false, id));

@@ -47,6 +47,9 @@ internal sealed class TransactionContext
     /// <summary>The time of the block before.</summary>
     public ulong PreviousTimestampMs { get; init; }
 
+    /// <summary>The fee for each blob that the transaction renews; null unless it is a batch in the renewal lane.</summary>
+    public ulong? RenewalFee { get; private set; }
+
     public NetworkRules Rules => State.Rules;
 
     public Epoch Now => State.Now;
@@ -64,9 +67,10 @@ internal sealed class TransactionContext
     private Transaction Transaction => _transaction ?? throw new InvalidOperationException("No transaction has started.");
 
     /// <summary>Forgets the transaction before, whose changes are kept or undone, and begins with another.</summary>
-    public void Begin(Transaction transaction)
+    public void Begin(Transaction transaction, ulong? renewalFee = null)
     {
         _transaction = transaction;
+        RenewalFee = renewalFee;
         _firstEventPosition = State.System.Value.NextEventPosition;
         _created = 0;
         _events.Clear();

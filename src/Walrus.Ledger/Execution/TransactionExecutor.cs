@@ -35,16 +35,16 @@ internal sealed class TransactionExecutor
     /// <summary>The state with the changes of the transaction that was tried, until they are kept or undone.</summary>
     public LedgerState Pending => _layer;
 
-    public TransactionEffects Run(Transaction transaction, uint transactionIndex)
+    public TransactionEffects Run(Transaction transaction, uint transactionIndex, ulong? renewalFee = null)
     {
-        TransactionStatus status = Try(transaction);
+        TransactionStatus status = Try(transaction, renewalFee);
         return status.IsOk ? Keep(transactionIndex) : Abort(transaction, status);
     }
 
     /// <summary>Executes the commands. <see cref="Keep"/>, <see cref="Abort"/> or <see cref="Undo"/> must follow.</summary>
-    public TransactionStatus Try(Transaction transaction)
+    public TransactionStatus Try(Transaction transaction, ulong? renewalFee = null)
     {
-        _context.Begin(transaction);
+        _context.Begin(transaction, renewalFee);
         UseNonce(_layer, transaction);
         for (int i = 0; i < transaction.Commands.Length; i++)
         {

@@ -1,3 +1,4 @@
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
@@ -24,6 +25,8 @@ internal static class TransactionGate
     {
         if (transaction.Bytes.Length > TransactionLimits.MaxBytes || transaction.Commands.Length > TransactionLimits.MaxCommands)
             return Reason.ETransactionTooLarge;
+        if (HasUnknownCommand(state, transaction))
+            return Reason.EUnknownCommand;
         if (transaction.Network != network)
             return Reason.EWrongNetwork;
         if (transaction.MaxFee is not null && !state.IsActive(Feature.OpenNetwork))
@@ -33,5 +36,17 @@ internal static class TransactionGate
         if (transaction.Expiry > state.Now.Plus(TransactionLimits.MaxExpiryAhead))
             return Reason.EInvalidExpiry;
         return !needsBalance || state.Accounts.Find(transaction.Sender) is { Balance: > 0 } ? null : Reason.EInsufficientBalance;
+    }
+
+    /// <summary>Whether a command needs a feature that is off. Earlier releases could not decode a block with it.</summary>
+    public static bool HasUnknownCommand(LedgerState state, Transaction transaction)
+    {
+        foreach (Command command in transaction.Commands)
+        {
+            if (command.RequiredFeature is { } feature && !state.IsActive(feature))
+                return true;
+        }
+
+        return false;
     }
 }

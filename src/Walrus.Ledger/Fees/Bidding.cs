@@ -14,6 +14,9 @@ internal static class Bidding
         if (Duties.IsMembers(state, transaction) || Duties.IsCommonStep(state, transaction))
             return new Bid(Lane.Duty, units, MaxFee: 0, Fee: 0);
 
+        if (tariff.TakesRenewals && RenewalBatches.FindFee(state, tariff, transaction) is { } batchFee)
+            return new Bid(Lane.Renewal, units, transaction.MaxFee ?? batchFee, batchFee);
+
         ulong renewalFee = tariff.FloorFee(units, stateBytes: 0);
         if (tariff.TakesRenewals && Renewals.FindSpareFunds(state, transaction) is { } spare && renewalFee <= spare)
             return new Bid(Lane.Renewal, units, Math.Min(transaction.MaxFee ?? renewalFee, spare), renewalFee);

@@ -100,6 +100,11 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
     /// <summary>The copies of a blob cost a renewal neither a fee nor room: strangers may have made them.</summary>
     private TransactionEffects RunRenewal(Transaction transaction, Bid bid, uint index)
     {
+        _renewalUnits += bid.Units;
+        _renewalBytes += WorkUnits.BytesOf(transaction);
+        if (RenewalBatches.IsBatch(transaction))
+            return executor.Run(transaction, index, _tariff.RenewalFee);
+
         SharedBlob? shared = Renewals.FindSharedPayer(block, transaction);
         if (shared is null)
             WalRules.Debit(block, transaction.Sender, bid.Fee);
@@ -107,8 +112,6 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
             block.Objects.Set(shared.Id, shared with { Funds = shared.Funds - bid.Fee });
         WalRules.Destroy(block, bid.Fee);
         Renewals.Mark(block, transaction);
-        _renewalUnits += bid.Units;
-        _renewalBytes += WorkUnits.BytesOf(transaction);
         return WithFee(executor.Run(transaction, index), shared is null ? bid.Fee : 0);
     }
 

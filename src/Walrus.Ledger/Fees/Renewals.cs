@@ -1,8 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Transactions;
 
@@ -17,7 +19,10 @@ internal static class Renewals
     private const uint Quarters = 4;
 
     /// <summary>What one command extends.</summary>
-    private readonly record struct Extension(ObjectId Id, Epoch Start, StorageReservation Storage, uint Epochs);
+    private readonly record struct Extension(ObjectId Id, Epoch Start, Occupancy Space, uint Epochs)
+    {
+        public StorageReservation Storage => Space.Storage;
+    }
 
     /// <summary>The FROST that the payer has left for a fee after a renewal's storage; null if the transaction is no renewal.</summary>
     public static ulong? FindSpareFunds(LedgerState state, Transaction transaction)
@@ -32,9 +37,11 @@ internal static class Renewals
                 return null;
             if (!IsDue(state, extension.Id, extension.Start, extension.Storage.End))
                 return null;
-            bytes += extension.Storage.Size;
             if (!(seen ??= []).Add(extension.Id) || !CanBeSold(state, extension, bytes))
                 return null;
+            if (command is ExtendSharedBlob && ExceedsSpikeLimit(state, extension))
+                return null;
+            bytes += extension.Storage.Size;
             cost += (UInt128)state.System.Value.Prices.Storage * Pricing.Units(extension.Storage.Size) * extension.Epochs;
         }
 
@@ -76,11 +83,11 @@ internal static class Renewals
         return command switch
         {
             ExtendBlob own when Resolve(own.Blob) is BlobObject { CertifiedEpoch: not null } blob && blob.Owner == transaction.Sender =>
-                new Extension(blob.Id, blob.RegisteredEpoch, blob.Storage, own.Epochs),
+                new Extension(blob.Id, blob.RegisteredEpoch, Occupancy.Of(state, blob), own.Epochs),
             ExtendSharedBlob any when FindSharedPayer(state, transaction) is { Blob.CertifiedEpoch: not null } shared =>
-                new Extension(shared.Id, shared.Blob.RegisteredEpoch, shared.Blob.Storage, any.Epochs),
+                new Extension(shared.Id, shared.Blob.RegisteredEpoch, Occupancy.Of(state, shared.Blob), any.Epochs),
             ExtendPool own when WorkUnits.FindPool(state, transaction.Digest, own.Pool) is { } pool && Controls(own.Pool, pool) =>
-                new Extension(pool.Id, pool.Storage.Start, pool.Storage, own.Epochs),
+                new Extension(pool.Id, pool.Storage.Start, Occupancy.Of(pool), own.Epochs),
             _ => null,
         };
 
@@ -94,19 +101,10 @@ internal static class Renewals
             : pool.Owner == transaction.Sender;
     }
 
-    /// <summary>Whether each new epoch is for sale, and has room for the <paramref name="bytes"/> of all extensions so far.</summary>
-    private static bool CanBeSold(LedgerState state, Extension extension, UInt128 bytes)
-    {
-        uint first = extension.Storage.End.Value - state.Now.Value;
-        if (extension.Epochs == 0 || (ulong)first + extension.Epochs > state.Rules.MaxEpochsAhead)
-            return false;
-        SystemState system = state.System.Value;
-        for (uint ahead = first; ahead < first + extension.Epochs; ahead++)
-        {
-            if (system.Ring.Lookup(ahead).UsedCapacity + bytes > system.TotalCapacity)
-                return false;
-        }
+    /// <summary>Whether each new epoch is for sale, and has room beside the bytes of the extensions before this one.</summary>
+    private static bool CanBeSold(LedgerState state, Extension extension, UInt128 pendingBytes) =>
+        extension.Epochs > 0 && extension.Epochs <= SpaceMarket.EpochsForSale(state, extension.Space, pendingBytes);
 
-        return true;
-    }
+    private static bool ExceedsSpikeLimit(LedgerState state, Extension extension) =>
+        state.IsActive(Feature.AssuredRenewals) && extension.Epochs > PriceSpikes.AllowedEpochs(state, extension.Id, extension.Storage.End);
 }

@@ -40,7 +40,7 @@ internal static class StateGrowth
         TransferObject or VoteWithStake or VoteForSlashing or VoteUpgrade => Entry,
         RegisterBlob or RegisterPooledBlob or AttestEventBlob => Blob,
         InvalidateBlobId or DeleteDeniedBlob => AnyObject,
-        ExtendBlob or ExtendBlobWithReservation or ExtendSharedBlob => End,
+        ExtendBlob or ExtendBlobWithReservation or ExtendSharedBlob or RenewBlob or RenewSharedBlob => End,
         SetAttribute set => OfAttribute(set.Key, set.Value),
         SetPooledAttribute set => OfAttribute(set.Key, set.Value),
         RegisterNode node => Node + Of(node.Profile),

@@ -44,6 +44,9 @@ internal sealed class Tariff
 
     public ulong Floor { get; }
 
+    /// <summary>What each blob in a batch of renewals pays, in FROST.</summary>
+    public ulong RenewalFee => FloorFee(RenewalBatches.UnitsPerBlob, stateBytes: 0);
+
     /// <summary>The highest fee of a transaction that names none, in FROST.</summary>
     public ulong DefaultMaxFee { get; }
 

@@ -59,6 +59,8 @@ public static class NetworkFounder
             genesis = genesis.With(GovernedParameter.CommitteeOrdering, 1);
         if (plan.OpenNetwork || !plan.Development)
             genesis = genesis.With(Feature.OpenNetwork);
+        if (!plan.WithoutNewRules)
+            genesis = genesis.WithNewRules();
         return genesis with
         {
             ChallengeChainEnd = plan.OrdersByCommittee ? default : ChallengeChain.Of(opener, plan.Name).End,

@@ -39,6 +39,9 @@ public sealed record NetworkPlan
     /// <summary>Whether a development network starts with <c>Feature.OpenNetwork</c>. All others do.</summary>
     internal bool OpenNetwork { get; init; }
 
+    /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
+    internal bool WithoutNewRules { get; init; }
+
     /// <summary>Whether the account of S3 starts with funds.</summary>
     internal bool FundsS3 { get; init; }
 

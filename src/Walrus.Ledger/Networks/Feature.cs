@@ -22,13 +22,23 @@ public enum Feature : ushort
     /// orders, blocks have a budget and transactions pay fees.
     /// </summary>
     OpenNetwork = 3,
+
+    /// <summary>
+    /// Capacity cannot block the extension of a stored blob, blobs are renewed in batches, and a price spike cannot use up the funds of
+    /// a shared blob.
+    /// </summary>
+    AssuredRenewals = 4,
 }
 
 /// <summary>The one list of features.</summary>
 public static class Features
 {
     /// <summary>Every feature, by number.</summary>
-    public static readonly ImmutableArray<Feature> All = [Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork];
+    public static readonly ImmutableArray<Feature> All =
+        [Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork, Feature.AssuredRenewals];
+
+    /// <summary>The rules of release 1.2. Every new network has them, and an older one adopts them together.</summary>
+    internal static readonly ImmutableArray<Feature> NewRules = [Feature.AssuredRenewals];
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);

@@ -29,6 +29,9 @@ internal static class GenesisMarks
         return genesis.WithMark([.. FeaturePrefix, .. number]);
     }
 
+    /// <summary>This genesis with the features that every new network has.</summary>
+    public static Genesis WithNewRules(this Genesis genesis) => Features.NewRules.Aggregate(genesis, With);
+
     /// <summary>This genesis with the first stake of a node owned by another account than the node's. Each half takes one mark.</summary>
     public static Genesis WithStakeOwner(this Genesis genesis, int node, Address owner)
     {

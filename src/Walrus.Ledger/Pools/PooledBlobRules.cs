@@ -6,6 +6,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Pools;
 
@@ -20,6 +21,7 @@ internal static class PooledBlobRules
         LedgerException.Require(encodedSize <= pool.Unused, Reason.EInsufficientCapacity);
         LedgerException.Require(!pool.Blobs.ContainsKey(command.BlobId), Reason.EFieldAlreadyExists);
         BlobInfo info = BlobRegistry.GetAllowed(context.State, command.BlobId);
+        LiveSpace.Admit(context.State, pool.End, encodedSize);
         context.Pay(SpaceMarket.TakeWriteFee(context.State, encodedSize), CostKind.Write);
 
         PooledBlob blob = new(
@@ -55,6 +57,7 @@ internal static class PooledBlobRules
         PooledBlob blob = Find(pool, command.BlobId);
         LedgerException.Require(blob.Deletable, Reason.EBlobNotDeletable);
         context.Put(pool.Without(blob, EncodedSize(context, blob)));
+        LiveSpace.Remove(context.State, pool.End, EncodedSize(context, blob));
         context.Emit(new PooledBlobDeleted(context.Now, blob.BlobId, blob.Id, blob.CertifiedEpoch is not null, pool.Id));
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).PooledGone(blob.Id));
     }

@@ -6,6 +6,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Pools;
 
@@ -36,10 +37,11 @@ internal static class StoragePoolRules
     {
         StoragePool pool = PoolAccess.Require(context, command.Pool);
         PoolAccess.RequireUnexpired(context, pool);
-        ulong cost = SpaceMarket.SellExtension(context.State, pool.End, command.Epochs, pool.Capacity);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(pool), command.Epochs);
         context.Pay(cost, CostKind.Storage);
         StoragePool extended = pool with { Storage = pool.Storage with { End = pool.End.Plus(command.Epochs) } };
         context.Put(extended);
+        LiveSpace.Extend(context.State, Occupancy.Of(pool), extended.End);
         PoolSchedule.Remove(context.State, pool.End, pool.Id);
         PoolSchedule.Add(context.State, extended.End, pool.Id);
         context.Emit(new StoragePoolExtended(context.Now, pool.Id, extended.End));

@@ -2,6 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Publishing;
 
@@ -14,18 +15,20 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     /// <summary>The attribute with which a shared blob asks to be renewed.</summary>
     public const string Attribute = "walrus-keep";
 
-    // A renewal's transaction, rounded up.
-    private const ulong RenewalUnits = 400;
-
     /// <summary>A blob is due when at most this many epochs are left.</summary>
-    public uint Window => (MaxEpochsAhead + 3) / 4;
+    public uint Window => RenewalRules.Window(MaxEpochsAhead);
 
     private uint EpochsPerRenewal => Math.Max(1, MaxEpochsAhead - Window);
 
     public static Keeping Of(LedgerMachine machine) => new(
-        machine.Genesis.MaxEpochsAhead, machine.Prices.Storage, Tariff.Frost((UInt128)RenewalUnits * machine.Fees.FloorPrice));
+        machine.Genesis.MaxEpochsAhead,
+        machine.Prices.Storage,
+        Tariff.Frost((UInt128)RenewalBatches.UnitsPerBlob * machine.Fees.FloorPrice));
 
-    public static bool IsKept(SharedBlob shared) =>
+    /// <summary>Only a permanent copy counts, because only its certificate proves that the blob stays.</summary>
+    public static bool IsKept(SharedBlob shared) => AsksForRenewal(shared) && !shared.Blob.Deletable;
+
+    public static bool AsksForRenewal(SharedBlob shared) =>
         shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Find(Attribute) is not null;
 
     /// <summary>The funds that pay for more epochs of so many encoded bytes.</summary>

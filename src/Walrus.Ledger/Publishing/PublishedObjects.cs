@@ -12,7 +12,6 @@ internal sealed class PublishedObjects
 
     public const string TypeAttribute = "content-type";
 
-    private readonly SortedSet<(Epoch End, ObjectId Id)> _kept = [];
     private readonly SortedSet<(Address Account, ObjectId Id)> _keptRoots = [];
 
     /// <summary>The roots of collections, shared ones included.</summary>
@@ -22,6 +21,8 @@ internal sealed class PublishedObjects
 
     /// <summary>What is meant to last: sites, and the roots of kept collections.</summary>
     public ObjectIndex SitesAndKept { get; } = new(static item => IsSite(item) || IsKeptRoot(item));
+
+    public RenewalQueue Renewals { get; } = new();
 
     /// <summary>The kept roots that name an account as the one that kept them, in ascending order.</summary>
     public IEnumerable<ObjectId> CollectionsKeptBy(Address account, ObjectId? after)
@@ -35,10 +36,6 @@ internal sealed class PublishedObjects
             .SkipWhile(id => id == after);
     }
 
-    /// <summary>The kept blobs that have not ended and have at most so many epochs left, the most urgent first.</summary>
-    public IEnumerable<ObjectId> KeptEndingWithin(Epoch now, uint epochs) =>
-        _kept.GetViewBetween((now.Plus(1), default), (now.Plus(epochs + 1), default)).Select(static kept => kept.Id);
-
     public void Follow(LedgerObject? before, LedgerObject? after)
     {
         Collections.Follow(before, after);
@@ -48,10 +45,7 @@ internal sealed class PublishedObjects
             _keptRoots.Remove(formerRoot);
         if (FindKeptRoot(after) is { } root)
             _keptRoots.Add(root);
-        if (before is SharedBlob former)
-            _kept.Remove((former.Blob.End, former.Id));
-        if (after is SharedBlob shared && Keeping.IsKept(shared))
-            _kept.Add((shared.Blob.End, shared.Id));
+        Renewals.Follow(before, after);
     }
 
     private static bool IsRoot(LedgerObject? item) =>

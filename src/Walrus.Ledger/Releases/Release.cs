@@ -15,6 +15,9 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     /// <summary>The release that brought <see cref="Networks.Feature.OpenNetwork"/>.</summary>
     public static readonly Release OfOpenNetwork = new(1, 1);
 
+    /// <summary>The release that brought <see cref="Networks.Features.NewRules"/>.</summary>
+    public static readonly Release OfNewRules = new(1, 2);
+
     /// <summary>The release of this program.</summary>
     public static readonly Release Current = new(1, 2);
 

@@ -20,20 +20,33 @@ internal static class ReleaseAgreement
         _ => false,
     };
 
-    /// <summary>Whether a change may be proposed, if this program knows it.</summary>
-    public static bool Admits(LedgerState state, GovernedChange change) => IsKnownToFirstRelease(change) || !Lagging(state).Any();
+    /// <summary>The first release that knows a change.</summary>
+    public static Release RequiredFor(GovernedChange change)
+    {
+        if (change is GovernedChange.Activate activation && Features.NewRules.Contains(activation.Feature))
+            return Release.OfNewRules;
+        return IsKnownToFirstRelease(change) ? Release.First : Release.OfOpenNetwork;
+    }
 
-    /// <summary>The members that hold back the changes of release 1.1, by id.</summary>
-    public static IEnumerable<StorageNode> Lagging(LedgerState state) => state.IsActive(Feature.OpenNetwork)
-        ? []
-        : Members(state).Where(node => Of(state, node) < Release.OfOpenNetwork);
+    /// <summary>Whether a change may be proposed, if this program knows it.</summary>
+    public static bool Admits(LedgerState state, GovernedChange change) => !Lagging(state, RequiredFor(change)).Any();
+
+    /// <summary>The members that hold back the changes of a release, by id.</summary>
+    public static IEnumerable<StorageNode> Lagging(LedgerState state, Release release) =>
+        release <= Implied(state) ? [] : Members(state).Where(node => Of(state, node) < release);
 
     /// <summary>The earliest release that a member runs.</summary>
     public static Release Agreed(LedgerState state) => Members(state).Min(node => Of(state, node));
 
     /// <summary>The release that a node has stated, and at least the one without which it could not follow this ledger.</summary>
-    public static Release Of(LedgerState state, StorageNode node) =>
-        Release.Max(Release.StatedIn(node.Profile), state.IsActive(Feature.OpenNetwork) ? Release.OfOpenNetwork : Release.First);
+    public static Release Of(LedgerState state, StorageNode node) => Release.Max(Release.StatedIn(node.Profile), Implied(state));
+
+    private static Release Implied(LedgerState state)
+    {
+        if (Features.NewRules.Any(state.IsActive))
+            return Release.OfNewRules;
+        return state.IsActive(Feature.OpenNetwork) ? Release.OfOpenNetwork : Release.First;
+    }
 
     /// <summary>Until the next committee is chosen, the nodes that the present stakes would choose stand in for it.</summary>
     private static IEnumerable<StorageNode> Members(LedgerState state)

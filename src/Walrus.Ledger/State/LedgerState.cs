@@ -8,6 +8,7 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.State;
@@ -40,6 +41,7 @@ internal sealed class LedgerState
         Certified = Own(new Cell<CertifiedBlobs>(CertifiedBlobs.None));
         Names = Own(new NodeNames());
         Fees = Own(new FeeState());
+        Renewals = Own(new RenewalState());
     }
 
     private LedgerState(LedgerState parent)
@@ -62,6 +64,7 @@ internal sealed class LedgerState
         Certified = Own(new Cell<CertifiedBlobs>(parent.Certified));
         Names = Own(new NodeNames(parent.Names));
         Fees = Own(new FeeState(parent.Fees));
+        Renewals = Own(new RenewalState(parent.Renewals));
     }
 
     /// <summary>The layer below; null for the bottom.</summary>
@@ -104,6 +107,8 @@ internal sealed class LedgerState
     public NodeNames Names { get; }
 
     public FeeState Fees { get; }
+
+    public RenewalState Renewals { get; }
 
     /// <summary>The current epoch (control plane 1.2).</summary>
     public Epoch Now => Epochs.Value.Current.Epoch;

@@ -72,6 +72,10 @@ internal static class StateFormat
             state.Challenge.Value = source.Next(EpochChallenge.Read);
         if (Tariff.Applies(state))
             state.Fees.Read(source);
+        if (state.IsActive(Feature.AssuredRenewals))
+            state.Renewals.Read(source);
+        else
+            state.Renewals.EstimatePrices(state.System.Value);
         state.Certified.Value = CertifiedBlobs.Of(state);
         return state;
     }
@@ -100,7 +104,8 @@ internal static class StateFormat
             .Concat(WriteTable(state.Slashings, writer, static (w, _, proposal) => proposal.Write(w)))
             .Concat(WriteTable(state.Blobs, writer, static (w, _, info) => info.Write(w)))
             .Concat(WriteChallenge(state.Challenge.Value, writer))
-            .Concat(Tariff.Applies(state) ? state.Fees.Write(writer) : []);
+            .Concat(Tariff.Applies(state) ? state.Fees.Write(writer) : [])
+            .Concat(state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Write(writer) : []);
     }
 
     // Networks without challenges keep the bytes that they had before there were any.

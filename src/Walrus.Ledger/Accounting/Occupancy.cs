@@ -1,0 +1,19 @@
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Accounting;
+
+/// <summary>A reservation, and how much of it blobs fill.</summary>
+/// <param name="Storage">The reservation.</param>
+/// <param name="LiveBytes">The encoded size of its blobs.</param>
+internal readonly record struct Occupancy(StorageReservation Storage, ulong LiveBytes)
+{
+    /// <summary>The bytes that hold nothing. A reservation that is only rounded up to a whole unit counts as full.</summary>
+    public ulong EmptyBytes => Pricing.Units(Storage.Size) == Pricing.Units(LiveBytes) ? 0 : Storage.Size - LiveBytes;
+
+    public static Occupancy Of(LedgerState state, BlobObject blob) =>
+        new(blob.Storage, (ulong)state.Rules.Encoding.EncodedLength((long)blob.Size));
+
+    public static Occupancy Of(StoragePool pool) => new(pool.Storage, pool.UsedBytes);
+}

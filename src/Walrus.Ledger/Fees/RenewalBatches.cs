@@ -1,0 +1,42 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Renewing;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>Which transactions of <see cref="RenewBlob"/> and <see cref="RenewSharedBlob"/> use the renewal lane (renewals 2).</summary>
+internal static class RenewalBatches
+{
+    /// <summary>What each renewed blob pays for, whatever else is in its batch: a transaction of its own, rounded up.</summary>
+    public const ulong UnitsPerBlob = 400;
+
+    // Skipped commands are free, so without a limit they could fill the lane.
+    private const int MaxCommandsPerRenewal = 4;
+
+    public static bool IsBatch(Transaction transaction) =>
+        !transaction.Commands.IsEmpty && transaction.Commands.All(static command => command is RenewBlob or RenewSharedBlob);
+
+    /// <summary>The fees of all renewals in a batch; null if it cannot use the lane.</summary>
+    public static ulong? FindFee(LedgerState state, Tariff tariff, Transaction transaction)
+    {
+        if (!IsBatch(transaction))
+            return null;
+        RenewalTerms terms = new(transaction.Sender, Bidding.BalanceOf(state, transaction), tariff.RenewalFee);
+        HashSet<ObjectId> renewed = [];
+        foreach (Command command in transaction.Commands)
+        {
+            if (RenewalRules.Plan(state, command, terms) is not { } purchase || !renewed.Add(purchase.Target.Id))
+                continue;
+            terms = terms with
+            {
+                Balance = terms.Balance - purchase.SenderCost,
+                PendingBytes = terms.PendingBytes + purchase.Blob.Storage.Size,
+            };
+        }
+
+        bool renewsEnough = renewed.Count * MaxCommandsPerRenewal >= transaction.Commands.Length;
+        return renewsEnough ? tariff.RenewalFee * (ulong)renewed.Count : null;
+    }
+}

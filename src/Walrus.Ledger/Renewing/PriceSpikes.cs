@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Renewing;
+
+/// <summary>Keeps a short-lived high price from using up funds that were meant for years (renewals 3).</summary>
+internal static class PriceSpikes
+{
+    private const uint Factor = 2;
+    private const uint MarginEpochs = 10;
+    private const uint FewEpochs = 3;
+
+    public static bool IsOn(LedgerState state) => state.System.Value.Prices.Storage > (UInt128)state.Renewals.Prices.Value.Median * Factor;
+
+    /// <summary>Blobs that end later than this can wait for a better price.</summary>
+    public static Epoch UrgentUntil(LedgerState state) =>
+        state.Now.Plus(Math.Min(MarginEpochs, RenewalRules.Window(state.Rules.MaxEpochsAhead)));
+
+    /// <summary>The most epochs to add to a blob at today's price.</summary>
+    public static uint AllowedEpochs(LedgerState state, ObjectId id, Epoch end)
+    {
+        if (!IsOn(state))
+            return uint.MaxValue;
+        if (end > UrgentUntil(state))
+            return 0;
+        if (state.Renewals.SpikeMarks.Find(id) is not { } first)
+            return FewEpochs;
+
+        // A short spike costs a blob only a few epochs in all. In a longer one, the blob gets its margin back.
+        bool isShort = state.Now < first.At.Plus(FewEpochs);
+        Epoch limit = (isShort ? first.FormerEnd : UrgentUntil(state)).Plus(FewEpochs);
+        return limit > end ? limit.Value - end.Value : 0;
+    }
+
+    /// <summary>Call it before a blob that has this end is extended.</summary>
+    public static void NoteExtension(LedgerState state, ObjectId id, Epoch end)
+    {
+        if (state.IsActive(Feature.AssuredRenewals) && IsOn(state) && state.Renewals.SpikeMarks.Find(id) is null)
+            state.Renewals.SpikeMarks.Set(id, new SpikeMark(state.Now, end));
+    }
+
+    public static void BeginEpoch(LedgerState state)
+    {
+        RenewalState renewals = state.Renewals;
+        renewals.Prices.Value = renewals.Prices.Value.Append(state.System.Value.Prices.Storage);
+        if (IsOn(state))
+            return;
+        foreach ((ObjectId id, _) in renewals.SpikeMarks.Unordered().ToList())
+            renewals.SpikeMarks.Remove(id);
+    }
+}
+
+/// <summary>A blob's first extension during a price spike.</summary>
+/// <param name="At">When it was extended.</param>
+/// <param name="FormerEnd">Its end before that.</param>
+internal sealed record SpikeMark(Epoch At, Epoch FormerEnd);
+
+/// <summary>The storage prices with which the last epochs began, oldest first. Immutable.</summary>
+internal sealed class PriceHistory(ImmutableArray<ulong> prices)
+{
+    public const int Length = 29;
+
+    public ImmutableArray<ulong> Prices { get; } = prices;
+
+    /// <summary>The recent price. It follows a new price after 15 epochs.</summary>
+    public ulong Median { get; } = prices.Order().ElementAt(Length / 2);
+
+    public static PriceHistory Steady(ulong price) => new([.. Enumerable.Repeat(price, Length)]);
+
+    public PriceHistory Append(ulong price) => new([.. Prices.Skip(1), price]);
+}

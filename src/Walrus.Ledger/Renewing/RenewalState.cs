@@ -1,0 +1,91 @@
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Renewing;
+
+/// <summary>The state of <see cref="Feature.AssuredRenewals"/>. It is in snapshots and hashes only while the feature is on.</summary>
+internal sealed class RenewalState(RenewalState? parent = null) : ILayer
+{
+    public Cell<LiveSpace> Space { get; } = parent is null ? new(LiveSpace.None) : new(parent.Space);
+
+    /// <summary>Without the feature it only advises gateways, and may differ between replicas, so no rule may read it then.</summary>
+    public Cell<PriceHistory> Prices { get; } = parent is null ? new(PriceHistory.Steady(0)) : new(parent.Prices);
+
+    /// <summary>By the id of the blob object or shared blob.</summary>
+    public Table<ObjectId, SpikeMark> SpikeMarks { get; } = new(parent?.SpikeMarks);
+
+    /// <summary>Fills the state at the end of block 0, and again when the feature is adopted.</summary>
+    public static void Start(LedgerState state, ulong votedCapacity)
+    {
+        state.Renewals.Prices.Value = PriceHistory.Steady(state.System.Value.Prices.Storage);
+        if (state.IsActive(Feature.AssuredRenewals))
+            state.Renewals.Space.Value = LiveSpace.Count(state, votedCapacity);
+    }
+
+    /// <summary>Call it after the new epoch's prices and features have taken effect.</summary>
+    public static void BeginEpoch(LedgerState state, ulong votedCapacity)
+    {
+        PriceSpikes.BeginEpoch(state);
+        if (!state.Markets.Governance.Value.Features.TryGetValue(Feature.AssuredRenewals, out Epoch since))
+            return;
+        if (since == state.Now)
+            Start(state, votedCapacity);
+        else
+            state.Renewals.Space.Value = state.Renewals.Space.Value.InNewEpoch(state.Now, votedCapacity);
+    }
+
+    public void Commit()
+    {
+        Space.Commit();
+        Prices.Commit();
+        SpikeMarks.Commit();
+    }
+
+    public void Clear()
+    {
+        Space.Clear();
+        Prices.Clear();
+        SpikeMarks.Clear();
+    }
+
+    /// <summary>Appends value by value, and says after each how many bytes there are.</summary>
+    public IEnumerable<int> Write(BcsWriter writer)
+    {
+        Space.Value.Write(writer);
+        foreach (ulong price in Prices.Value.Prices)
+            writer.U64(price);
+        IReadOnlyList<KeyValuePair<ObjectId, SpikeMark>> marks = SpikeMarks.Sorted();
+        writer.U32((uint)marks.Count);
+        foreach ((ObjectId id, SpikeMark mark) in marks)
+        {
+            writer.Value(id);
+            writer.U32(mark.At.Value);
+            writer.U32(mark.FormerEnd.Value);
+            yield return writer.Written.Length;
+        }
+    }
+
+    /// <summary>Fills the bottom layer with what was written.</summary>
+    public void Read(ValueSource source)
+    {
+        Space.Value = source.Next(LiveSpace.Read);
+        IEnumerable<ulong> prices = Enumerable.Range(0, PriceHistory.Length).Select(_ => source.Next(static (ref BcsReader r) => r.U64()));
+        Prices.Value = new PriceHistory([.. prices]);
+        foreach ((ObjectId id, SpikeMark mark) in source.Table(ReadMark))
+            SpikeMarks.Set(id, mark);
+    }
+
+    /// <summary>A snapshot without the feature has no past prices. What was paid for the next epoch shows roughly what they were.</summary>
+    public void EstimatePrices(SystemState system)
+    {
+        RingEntry next = system.Ring.Entries.ElementAtOrDefault(1);
+        ulong paid = next.UsedCapacity == 0 ? ulong.MaxValue : next.Rewards / Pricing.Units(next.UsedCapacity);
+        Prices.Value = PriceHistory.Steady(Math.Min(paid, system.Prices.Storage));
+    }
+
+    private static KeyValuePair<ObjectId, SpikeMark> ReadMark(ref BcsReader reader) =>
+        new(ObjectId.Read(ref reader), new SpikeMark(new Epoch(reader.U32()), new Epoch(reader.U32())));
+}
