@@ -7,6 +7,7 @@ using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Blobs.Storing;
 using Walrus.Gateway.Collections;
 using Walrus.Grains.Challenges;
@@ -59,6 +60,7 @@ internal sealed class BlobServices
     public static void Register(IServiceCollection services, GatewaySettings settings)
     {
         services.AddSingleton(provider => new BlobServices(provider, settings));
+        services.AddRenewals();
 
         // For the dashboard, which does not reference this project.
         services.AddSingleton(static provider => provider.GetRequiredService<BlobServices>().Quilts);

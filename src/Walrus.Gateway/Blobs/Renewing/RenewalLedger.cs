@@ -1,0 +1,44 @@
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Gateway.Blobs.Renewing;
+
+/// <summary>All that renewals need from a process, so that a simulation can run them on a bare ledger.</summary>
+internal interface IRenewalLedger
+{
+    /// <summary>The journal entries that have been applied.</summary>
+    long Position { get; }
+
+    bool IsBehind { get; }
+
+    T Read<T>(Func<LedgerMachine, T> read);
+
+    Task CatchUpAsync(CancellationToken cancellationToken);
+
+    /// <summary>Completes at the next change after this call.</summary>
+    Task NextMove();
+
+    /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
+    /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
+    Task SubmitAsync(Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken);
+}
+
+/// <summary>The ledger as this process reaches it.</summary>
+internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters submitters, ILedgerOrderer orderer) : IRenewalLedger
+{
+    public long Position => replica.Position;
+
+    public bool IsBehind => replica.IsBehind;
+
+    public T Read<T>(Func<LedgerMachine, T> read) => replica.Read(read);
+
+    public Task CatchUpAsync(CancellationToken cancellationToken) => replica.RequireCaughtUpAsync(cancellationToken);
+
+    public Task NextMove() => replica.NextMove();
+
+    public Task SubmitAsync(Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken) =>
+        submitters.For(sender).SubmitAsync(commands, signed => orderer.SubmitAsync(signed with { Fence = fence }), cancellationToken);
+}

@@ -1,0 +1,205 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Fees;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
+using Walrus.Ledger.Renewing;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Gateway.Blobs.Renewing;
+
+/// <summary>One transaction of renewals.</summary>
+/// <param name="Commands">Its commands.</param>
+/// <param name="MaxFee">Its highest fee; null to leave that to the sender's fee budget.</param>
+/// <param name="FencedBlob">Set if the commands could apply twice, so that the orderer must refuse a stale plan.</param>
+internal sealed record RenewalBatch(Command[] Commands, ulong? MaxFee, BlobId? FencedBlob);
+
+/// <summary>What to send now, earliest end first, and why the rest is not sent.</summary>
+/// <param name="Batches">The transactions.</param>
+/// <param name="Due">The present ends of all blobs that need a renewal, sent or not, in ascending order.</param>
+/// <param name="Waiting">How many wait for a lower price or fee.</param>
+/// <param name="Obstacle">Why a blob cannot be renewed at all.</param>
+internal sealed record RenewalPlan(RenewalBatch[] Batches, IReadOnlyList<Epoch> Due, int Waiting, string? Obstacle);
+
+/// <summary>Decides how far each blob is extended, and with which transactions. It only reads the ledger, and makes one plan.</summary>
+internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
+{
+    // A batch that has lost a race leaves the lane. It may pay this many times the floor to use its nonce, and so unblock the account.
+    private const ulong StaleFeeFactor = 100;
+
+    private readonly LedgerState _state = machine.State;
+    private readonly Keeping _keeping = Keeping.Of(machine);
+    private readonly FeeStatus _fees = machine.Fees;
+    private readonly bool _isAssured = machine.IsActive(Feature.AssuredRenewals);
+    private readonly bool _isLaneOpen = new Tariff(machine.State).TakesRenewals;
+    private ulong _balance = machine.FindAccount(payer.Account.Address)?.Balance ?? 0;
+    private UInt128 _plannedBytes;
+    private int _waiting;
+    private string? _obstacle;
+
+    private sealed record Extension(LedgerObject Target, BlobObject Blob, uint Epochs);
+
+    public RenewalPlan Plan(IEnumerable<DueBlob> blobs)
+    {
+        Extension[] due = [.. blobs.Select(FindWanted).OfType<Extension>().OrderBy(static wanted => wanted.Blob.End)];
+        Extension[] timely = [.. due.Select(LimitByPrice).OfType<Extension>()];
+        uint fairShare = FindFairShare(timely);
+        List<Extension> inLane = [], outside = [];
+        foreach (Extension wanted in timely)
+        {
+            if (Buy(wanted, fairShare) is { } extension)
+                (UsesLane(extension) ? inLane : outside).Add(extension);
+        }
+
+        // A transaction that can be outbid would hold up the nonces behind it, so those come with the next plan.
+        List<Extension> sent = inLane.Count > 0 ? inLane : outside;
+        RenewalBatch[] batches = [.. sent.Chunk(BatchSize(sent)).Select(ToBatch)];
+        return new RenewalPlan(batches, [.. due.Select(static wanted => wanted.Blob.End)], _waiting, _obstacle);
+    }
+
+    /// <summary>Returns null if the blob has ended, lasts long enough, or has spent its funds.</summary>
+    private Extension? FindWanted(DueBlob due)
+    {
+        LedgerObject? target = machine.FindObject(due.Id);
+        if (RenewalRules.FindRenewable(_state, target, payer.Account.Address) is not { } blob)
+            return null;
+        uint until = Math.Min(due.Until.Value, machine.Epoch.Value + _keeping.MaxEpochsAhead);
+        if (until <= blob.End.Value)
+            return null;
+        uint epochs = payer.UsesBlobFunds ? EpochsFromFunds((SharedBlob)target!) : until - blob.End.Value;
+        return epochs > 0 ? new Extension(target!, blob, epochs) : null;
+    }
+
+    private uint EpochsFromFunds(SharedBlob shared)
+    {
+        // Only in the lane do the funds pay the fee.
+        if (!_isAssured && _fees.IsCharged && !IsInLastQuarter(shared.Id, shared.Blob))
+            return 0;
+
+        // The operator does not answer for a stranger's oversized reservation that finds no room.
+        var occupancy = Occupancy.Of(_state, shared.Blob);
+        if (occupancy.EmptyBytes > 0 && SpaceMarket.EpochsForSale(_state, occupancy) == 0)
+            return 0;
+        return _keeping.EpochsToAdd(shared, machine.Epoch);
+    }
+
+    /// <summary>Returns null if the blob should wait for a lower price or fee.</summary>
+    private Extension? LimitByPrice(Extension wanted)
+    {
+        if (payer.CannotWait)
+            return wanted;
+        uint allowed = PriceSpikes.AllowedEpochs(_state, wanted.Target.Id, wanted.Blob.End);
+        if (allowed == 0 || WaitsForLowerFees(wanted))
+        {
+            _waiting++;
+            return null;
+        }
+
+        // Without the feature, only extending to the limit keeps two gateways from both paying.
+        return _isAssured ? wanted with { Epochs = Math.Min(wanted.Epochs, allowed) } : wanted;
+    }
+
+    private bool WaitsForLowerFees(Extension wanted)
+    {
+        if (!_fees.IsAboveFloor || UsesLane(wanted))
+            return false;
+        bool hasLaneNextEpoch = _isAssured && _isLaneOpen && wanted.Blob.End > machine.Epoch.Plus(1);
+        return hasLaneNextEpoch || wanted.Blob.End > PriceSpikes.UrgentUntil(_state);
+    }
+
+    /// <summary>When the balance is short, all blobs get a few epochs instead of a few blobs getting all.</summary>
+    private uint FindFairShare(Extension[] wanted)
+    {
+        UInt128 perEpoch = 0, total = 0;
+        foreach (Extension extension in wanted)
+        {
+            perEpoch += PricePerEpoch(extension);
+            total += PricePerEpoch(extension) * extension.Epochs;
+        }
+
+        ulong spendable = _balance - Math.Min(_balance, _keeping.RenewalFee * (ulong)wanted.Length);
+        return total <= spendable ? uint.MaxValue : Math.Max(1, uint.CreateSaturating(spendable / perEpoch));
+    }
+
+    /// <summary>Shortens an extension to what is for sale and affordable, and sets that aside. Returns null if nothing is.</summary>
+    private Extension? Buy(Extension wanted, uint fairShare)
+    {
+        uint forSale = SpaceMarket.EpochsForSale(_state, Occupancy.Of(_state, wanted.Blob), _plannedBytes);
+        if (forSale == 0)
+        {
+            string remedy = _isAssured ? "Add capacity." : "Add capacity, or run `walrus node adopt-rules`.";
+            return Block($"Epoch {wanted.Blob.End} is sold out, so the blob {wanted.Target.Id} cannot be renewed. {remedy}");
+        }
+
+        Extension extension = wanted with { Epochs = Math.Min(wanted.Epochs, forSale) };
+        _plannedBytes += wanted.Blob.Storage.Size;
+        if (!payer.UsesBlobFunds)
+            return PayFromBalance(extension with { Epochs = Math.Min(extension.Epochs, fairShare) });
+        return _fees.IsCharged && !_isLaneOpen
+            ? Block($"The renewal lane is full. Vote for a higher {nameof(GovernedParameter.TargetUnitsPerDay)}.")
+            : extension;
+    }
+
+    private Extension? PayFromBalance(Extension extension)
+    {
+        UInt128 cost = PricePerEpoch(extension) * extension.Epochs + _keeping.RenewalFee;
+        if (cost > _balance)
+        {
+            string remedy = $"Fund it: walrus send-wal --to {payer.Account.Address} --amount 1000";
+            return Block($"The account of {payer.Name} cannot pay to renew a blob that ends at epoch {extension.Blob.End}. {remedy}");
+        }
+
+        _balance -= (ulong)cost;
+        return extension;
+    }
+
+    private Extension? Block(string reason)
+    {
+        _obstacle ??= reason;
+        return null;
+    }
+
+    private bool UsesLane(Extension extension)
+    {
+        if (!_fees.IsCharged || !_isLaneOpen)
+            return false;
+        if (payer.UsesBlobFunds)
+            return true;
+        return _isAssured
+            ? !RenewalRules.HasUsedLane(_state, extension.Target.Id)
+            : extension.Target is BlobObject own && IsInLastQuarter(own.Id, own);
+    }
+
+    private int BatchSize(List<Extension> extensions)
+    {
+        if (_isAssured || extensions.TrueForAll(static extension => extension.Target is BlobObject))
+            return TransactionLimits.MaxCommands;
+        return payer.UsesBlobFunds ? 1 : TransactionLimits.MaxCommands / 2;
+    }
+
+    private RenewalBatch ToBatch(Extension[] extensions)
+    {
+        ulong? maxFee = UsesLane(extensions[0]) ? StaleFeeFactor * _keeping.RenewalFee * (ulong)extensions.Length : null;
+        BlobId? fenced = _isAssured || payer.UsesBlobFunds ? null : extensions[0].Blob.BlobId;
+        return new RenewalBatch([.. extensions.SelectMany(ToCommands)], maxFee, fenced);
+    }
+
+    private Command[] ToCommands(Extension extension)
+    {
+        (ObjectId id, Epoch end, uint epochs) = (extension.Target.Id, extension.Blob.End, extension.Epochs);
+        if (_isAssured)
+            return [payer.UsesBlobFunds ? new RenewSharedBlob(id, end) : new RenewBlob(id, end, epochs, _keeping.StoragePrice)];
+        if (extension.Target is BlobObject)
+            return [new ExtendBlob(id, epochs)];
+        ulong funding = payer.UsesBlobFunds ? 0 : (ulong)PricePerEpoch(extension) * epochs;
+        return funding == 0 ? [new ExtendSharedBlob(id, epochs)] : [new FundSharedBlob(id, funding), new ExtendSharedBlob(id, epochs)];
+    }
+
+    private bool IsInLastQuarter(ObjectId id, BlobObject blob) => Renewals.IsDue(_state, id, blob.RegisteredEpoch, blob.End);
+
+    private UInt128 PricePerEpoch(Extension extension) => SpaceMarket.PricePerEpoch(_state, extension.Blob.Storage.Size);
+}

@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Renewing;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Gateway.Blobs.Renewing;
+
+/// <summary>
+/// Renews blobs for S3, the keeper and kept blobs, which only say what is due and who pays. It plans from the ledger, sends, and plans
+/// again for what is left. It stores nothing, so it may be stopped anywhere, and any number of gateways may run it.
+/// </summary>
+internal sealed class RenewalService(IRenewalLedger ledger)
+{
+    /// <summary>So many blobs fill the pipeline.</summary>
+    public const int PageSize = RenewalPipeline.Depth * TransactionLimits.MaxCommands;
+
+    private const int MaxFruitlessAttempts = 3;
+
+    private readonly RenewalPipeline _pipeline = new(ledger);
+    private readonly ConcurrentDictionary<string, BacklogWatch> _watches = new(StringComparer.Ordinal);
+
+    /// <summary>During a price spike, blobs that end later than this wait. Null at other times.</summary>
+    public Epoch? LatestEndToRenew =>
+        ledger.Read<Epoch?>(static machine => machine.IsPriceSpike ? PriceSpikes.UrgentUntil(machine.State) : null);
+
+    /// <summary>The payers of this process, by name.</summary>
+    public IReadOnlyList<RenewalBacklog> Backlogs =>
+    [
+        .. _watches.Values
+            .Select(watch => watch.Read(Now, LatestEndToRenew))
+            .OrderBy(static backlog => backlog.Name, StringComparer.Ordinal),
+    ];
+
+    private Epoch Now => ledger.Read(static machine => machine.Epoch);
+
+    /// <summary>Says what is still due after a payer's round.</summary>
+    public void ReportBacklog(string payerName, long due, Epoch? earliestEnd) =>
+        WatchOf(payerName).NoteBacklog(due, earliestEnd, Now, LatestEndToRenew);
+
+    /// <summary>Does ahead of time what could be outbid when the first blob is due.</summary>
+    public Task PrepareAsync(RenewalPayer payer, CancellationToken cancellationToken) =>
+        _pipeline.OpenSignersAsync(payer, needsOne: false, cancellationToken);
+
+    /// <summary>Extends each blob at most once, and returns when this process's replica shows the result.</summary>
+    /// <exception cref="Grains.Ledger.LedgerSilentException">The ledger does not answer.</exception>
+    public async Task<RenewalResult> RenewAsync(RenewalPayer payer, IReadOnlyCollection<DueBlob> due, CancellationToken cancellationToken)
+    {
+        RenewalResult result = RenewalResult.None;
+        if (due.Count == 0)
+            return result;
+
+        // An account must not pay, or be told that a blob is gone, on the word of an old replica.
+        if (!payer.UsesBlobFunds)
+            await ledger.CatchUpAsync(cancellationToken);
+        foreach (DueBlob[] page in SortByEnd(due).Chunk(PageSize))
+            result = result.Plus(await RenewPageAsync(payer, [.. page], cancellationToken));
+        if (!payer.CannotWait && result != RenewalResult.None)
+            WatchOf(payer.Name).NoteResult(result);
+        return result;
+    }
+
+    private static Epoch? EndOf(LedgerMachine machine, DueBlob blob) => machine.FindBlobObject(blob.Id)?.End;
+
+    private IEnumerable<DueBlob> SortByEnd(IEnumerable<DueBlob> due) =>
+        due.DistinctBy(static blob => blob.Id).OrderBy(blob => ledger.Read(machine => EndOf(machine, blob)));
+
+    private async Task<RenewalResult> RenewPageAsync(RenewalPayer payer, List<DueBlob> open, CancellationToken cancellationToken)
+    {
+        Dictionary<DueBlob, Epoch?> formerEnds = ledger.Read(machine => open.ToDictionary(blob => blob, blob => EndOf(machine, blob)));
+        string? refusal = null;
+        for (int fruitless = 0; ; fruitless++)
+        {
+            long position = ledger.Position;
+            if (ledger.Read(machine => open.RemoveAll(blob => EndOf(machine, blob) > formerEnds[blob])) > 0)
+                fruitless = 0;
+            RenewalPlan plan = ledger.Read(machine => new RenewalPlanner(machine, payer).Plan(open));
+            if (plan.Batches.Length == 0)
+                return ToResult(plan, plan.Obstacle);
+            if (fruitless == MaxFruitlessAttempts)
+                return ToResult(plan, $"The ledger refuses the renewals for {payer.Name}: {refusal ?? "it skips them"}.");
+
+            refusal = await _pipeline.SendAsync(payer, plan.Batches, position, cancellationToken);
+            if (refusal is not null)
+                await ledger.CatchUpAsync(cancellationToken);
+        }
+
+        RenewalResult ToResult(RenewalPlan last, string? failure) => new(formerEnds.Count - open.Count, last.Waiting, failure)
+        {
+            StillDue = last.Due.Count,
+            EarliestEnd = last.Due.Count > 0 ? last.Due[0] : null,
+        };
+    }
+
+    private BacklogWatch WatchOf(string payerName) => _watches.GetOrAdd(payerName, static name => new BacklogWatch(name));
+}
+
+internal static class RenewalServices
+{
+    public static IServiceCollection AddRenewals(this IServiceCollection services)
+    {
+        services.TryAddSingleton<IRenewalLedger, RenewalLedger>();
+        services.TryAddSingleton<RenewalService>();
+        return services;
+    }
+}
