@@ -136,6 +136,35 @@ groups:
         annotations:
           summary: All capacity is sold in {{ printf "%.0f" $value }} days.
 
+      - alert: WalrusRunningOut
+        expr: walrus_outlook_left_seconds{owner="operator"} < 28 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: On {{ $labels.instance }}, {{ $labels.kind }} {{ $labels.name }} runs out in {{ humanizeDuration $value }}.
+
+      - alert: WalrusRunsOutThisWeek
+        expr: walrus_outlook_left_seconds{owner="operator"} < 7 * 86400
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: On {{ $labels.instance }}, {{ $labels.kind }} {{ $labels.name }} runs out in {{ humanizeDuration $value }}.
+
+      # Any user can cause this one, so it should not page anybody.
+      - alert: WalrusContentExpires
+        expr: min by (kind) (walrus_outlook_left_seconds{owner="user"}) < 28 * 86400
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: The next {{ $labels.kind }} expires in {{ humanizeDuration $value }}.
+
+      - alert: WalrusRedundancyLow
+        expr: walrus_shards_held_percent < 50
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Only {{ printf "%.0f" $value }}% of the shards hold their data. Reads need a third.
+
       - alert: WalrusFeesHigh
         expr: walrus_fee_surge > 100
         for: 10m

@@ -18,6 +18,7 @@ using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
@@ -80,6 +81,7 @@ public static class WalrusHostingExtensions
             builder.Services.AddHostedService(static services => services.GetRequiredService<S3Host>());
         }
 
+        builder.Services.AddOutlook(parts);
         return builder;
     }
 

@@ -18,7 +18,8 @@ internal static class StatusCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> url = NetworkOptions.Url();
-        Command command = new("status", Description) { url };
+        Option<string> jobs = Flag.Create("--jobs", "List the periodic jobs of each process instead.");
+        Command command = new("status", Description) { url, jobs };
         command.SetAction(parsed =>
         {
             NetworkStatusBody? status = null;
@@ -27,7 +28,8 @@ internal static class StatusCommand
                 using Gateway gateway = new(parsed.Gateway(url), console.Network);
                 status = await AskAsync(gateway.Ledger, cancellationToken);
             });
-            Report report = new(output => Write(output, status!), json => ApiJson.Write(json, status!));
+            Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
+            Report report = new(output => write(output, status!), json => ApiJson.Write(json, status!));
             console.Write(report, parsed.Has(SharedOptions.Json));
             return status!.Status switch
             {
@@ -95,7 +97,50 @@ internal static class StatusCommand
         }
 
         processes.WriteTo(output);
+        WriteOutlook(output, status.Outlook);
         WriteProblems(output, status);
+    }
+
+    private static void WriteOutlook(TextWriter output, OutlookBody[]? outlook)
+    {
+        output.WriteLine();
+        if (outlook is null)
+        {
+            output.WriteLine("The gateway runs a release before 1.2, so it cannot say what runs out first.");
+            return;
+        }
+
+        TextTable table = new("OUTLOOK", "RUNS OUT", "STATE");
+        foreach (OutlookBody entry in outlook)
+            table.Add(entry.Title, entry.DescribeTimeLeft() + entry.DescribeDate(), entry.State);
+        table.WriteTo(output);
+
+        foreach (OutlookBody entry in outlook.Where(static entry => entry.NeedsAction()))
+        {
+            output.WriteLine();
+            output.WriteLine($"{(entry.NeedsOperator() ? "Warning" : "Note")}: {entry.Headline()}{entry.DescribeDate()}.".Visible());
+            string?[] advice = [entry.Consequence, entry.Remedy, entry.Command];
+            foreach (string line in advice.OfType<string>())
+                output.WriteLine($"  {line.Visible()}");
+        }
+    }
+
+    private static void WriteJobs(TextWriter output, NetworkStatusBody status)
+    {
+        TextTable table = new("PROCESS", "JOB", "STATE", "LAST RUN", "TOOK", "DETAILS");
+        foreach ((string process, JobBody job) in status.ListJobs())
+        {
+            string details = job.Failure ?? job.Progress ?? "";
+            table.Add(process, job.Name, job.DescribeState(), job.DescribeLastRun(), job.DescribeDuration(), details);
+        }
+
+        table.WriteTo(output);
+
+        foreach (ProcessStatusBody process in status.Processes.Where(static process => process.Jobs is null))
+        {
+            string cause = process.Answers ? "runs a release before 1.2" : "does not answer";
+            output.WriteLine($"{process.Name} {cause}, so its jobs are not listed.".Visible());
+        }
     }
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)

@@ -15,7 +15,8 @@ internal sealed record NetworkStatusBody(
     [Description("Why there are no storage challenges; null if there are.")] string? NoChallenges,
     NodeStatusBody[] Nodes,
     [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes,
-    [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null)
+    [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null,
+    [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -32,12 +33,20 @@ internal sealed record NetworkStatusBody(
            select (string.Join(", ", same), same.Key),
     ];
 
-    /// <summary>The same without the reasons of problems, which name hosts and folders.</summary>
+    /// <summary>The jobs of all processes, failing ones first.</summary>
+    public IEnumerable<(string Process, JobBody Job)> ListJobs() =>
+        from process in Processes
+        from job in process.Jobs ?? []
+        orderby job.FailuresInARow == 0
+        select (process.Name, job);
+
+    /// <summary>The same without the reasons of problems and failed jobs, which name hosts and folders.</summary>
     public NetworkStatusBody WithoutReasons() => this with
     {
         Processes = [.. Processes.Select(static process => process with
         {
             Problems = [.. process.Problems.Select(static problem => problem.WithoutSecrets())],
+            Jobs = process.Jobs?.Select(static job => job with { Failure = null }).ToArray(),
         })],
     };
 }
@@ -114,7 +123,9 @@ internal sealed record ProcessStatusBody(
     bool IsOrderer,
     ulong Height,
     FundsBody[] Funds,
-    ActiveProblemBody[] Problems)
+    ActiveProblemBody[] Problems,
+    [OmitNull, Description("Absent if it does not answer, or runs a release before 1.2.")] JobBody[]? Jobs = null,
+    [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 }

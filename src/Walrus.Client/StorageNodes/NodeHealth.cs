@@ -27,6 +27,14 @@ public sealed record NodeHealth(
 
     /// <summary>The last block that it has helped to decide; null unless the committee orders the ledger.</summary>
     internal ulong? VotedHeight { get; init; }
+
+    /// <summary>Whether it has lost its store or missed epochs, and is rebuilding what it should hold.</summary>
+    internal bool IsRecovering => NodeStatus.StartsWith("Recovery", StringComparison.Ordinal);
+
+    /// <summary>How many of its shards lack data. A shard in transfer does not count, because its previous owner still serves it.</summary>
+    /// <param name="assigned">Its shards according to the ledger.</param>
+    internal int CountIncomplete(int assigned) =>
+        IsRecovering || Problems.Contains(NodeHandicaps.ForeignData) ? assigned : Math.Min(assigned, ShardSummary.InRecovery);
 }
 
 /// <summary>How far a node follows the ledger's events.</summary>

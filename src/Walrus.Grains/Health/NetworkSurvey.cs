@@ -6,6 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
@@ -63,7 +64,7 @@ internal sealed class NetworkSurvey(
         string? orderer = proposer is null
             ? processes.FirstOrDefault(static process => process.IsOrderer)?.Name
             : LedgerStatusBody.Committee;
-        return replica.Read(machine =>
+        NetworkStatusBody status = replica.Read(machine =>
         {
             Committee planned = machine.ForecastCommittee();
             NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
@@ -76,6 +77,21 @@ internal sealed class NetworkSurvey(
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
                 ShardWarnings.Of(machine));
         });
+        return AddOutlook(status, probed);
+    }
+
+    private static NetworkStatusBody AddOutlook(NetworkStatusBody status, ProbeResult[] probed)
+    {
+        int held = status.Nodes.Zip(probed, CountHeld).Sum();
+        OutlookBody redundancy = ClusterOutlook.DescribeRedundancy(held, status.Shards, status.Tolerance);
+        return status with
+        {
+            Outlook = status.Ledger.CatchingUpTo is null ? ClusterOutlook.Combine(status.Processes, redundancy) : [],
+            Processes = [.. status.Processes.Select(static process => process with { Outlook = null })],
+        };
+
+        static int CountHeld(NodeStatusBody node, ProbeResult result) =>
+            result.Health is { } health ? node.Shards - health.CountIncomplete(node.Shards) : 0;
     }
 
     private string JournalKind => journal.GetType().Name.Replace("LedgerJournal", "", StringComparison.Ordinal).ToLowerInvariant();
@@ -133,7 +149,7 @@ internal sealed class NetworkSurvey(
         string[] problems = result.ListProblems(machine, height);
         bool isCatchingUp = problems.Contains(NodeHandicaps.CatchingUp);
         string state = result.Health is not { } health ? NodeStatusBody.Down
-            : isCatchingUp || health.NodeStatus.StartsWith("Recovery", StringComparison.Ordinal) ? NodeStatusBody.Recovering
+            : isCatchingUp || health.IsRecovering ? NodeStatusBody.Recovering
             : NodeStatusBody.Up;
         return new NodeStatusBody(
             node.Id, node.Name, node.Url, state, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0, planned.Find(node.Id)?.Weight ?? 0,

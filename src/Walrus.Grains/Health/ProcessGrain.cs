@@ -3,7 +3,10 @@ using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Health;
 
@@ -14,17 +17,29 @@ namespace Walrus.Grains.Health;
 internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
 
 /// <summary>Describes this process.</summary>
-internal sealed class ProcessReporter(ProcessIdentity identity, HealthBoard board, LedgerReplica replica)
+internal sealed class ProcessReporter(
+    ProcessIdentity identity, HealthBoard board, LedgerReplica replica, NetworkClock clock,
+    JobBoard? jobs = null, OutlookBoard? outlook = null)
 {
     public ProcessStatusBody Report()
     {
         ActiveProblemBody[] problems =
             [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
+        JobBody[]? running = jobs?.List().Select(Describe).ToArray();
+        OutlookBody[]? entries = outlook?.Describe();
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems));
+            problems, running, entries));
+    }
+
+    private JobBody Describe(JobStatus job)
+    {
+        long? secondsAgo = clock.Underlying.GetUtcNow() - job.LastStart is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
+        return new JobBody(
+            job.Name, job.State.ToString().ToLowerInvariant(), job.Steps, job.FailuresInARow,
+            secondsAgo, (long?)job.LastDuration?.TotalMilliseconds, job.Progress, job.Failure);
     }
 }
 

@@ -17,7 +17,6 @@ internal enum OutlookKind
     Site,
     Collection,
     Endowment,
-    Redundancy,
 }
 
 /// <summary>One thing that can run out. Anyone may read its strings, so they name no paths, buckets or private URLs.</summary>
@@ -30,8 +29,11 @@ internal sealed record OutlookEntry(OutlookKind Kind, string Name, string Title,
     /// <summary>When it runs out, on the network's clock, if the source can compute that. A past date means that it has.</summary>
     public DateTimeOffset? RunsOut { get; init; }
 
-    /// <summary>The amount left, in any unit. The outlook keeps its history and forecasts a date. The earlier date counts.</summary>
+    /// <summary>The bytes, FROST or gas left. The outlook keeps its history and forecasts a date. The earlier date counts.</summary>
     public double? Left { get; init; }
+
+    /// <summary>Whether it is too early for a forecast.</summary>
+    public bool LacksHistory { get; init; }
 
     /// <summary>A sentence on what happens then, such as "Objects expire after that."</summary>
     public string? Consequence { get; init; }

@@ -12,8 +12,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Whether the storage nodes of the committee answer this gateway. Each scrape starts a probe, and the next scrape reports it:
-/// without scrapes, nothing is sent.
+/// Whether the storage nodes of the committee answer this gateway, and hold their data. Each scrape starts a probe, and the next scrape
+/// reports it: without scrapes, nothing is sent.
 /// </summary>
 internal sealed class NodeLiveness(
     CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters, ILogger<NodeLiveness> logger)
@@ -26,12 +26,15 @@ internal sealed class NodeLiveness(
     private readonly OutageLog _outages = new(logger);
     private readonly CancellationTokenSource _stopping = new();
     private volatile Measurement<int>[] _answers = [];
+    private volatile Measurement<double>[] _held = [];
     private Task _round = Task.CompletedTask;
     private long? _started;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
+        Meter meter = meters.Create(WalrusTelemetry.Name);
+        meter.CreateObservableGauge<double>("walrus.shards.held", () => _held, "%", "Shards that are reachable and hold their data.");
+        meter.CreateObservableGauge(
             "walrus.node.up", Measure, unit: null, "1 when the storage node responds to this gateway, 0 when it does not.");
         return Task.CompletedTask;
     }
@@ -68,27 +71,32 @@ internal sealed class NodeLiveness(
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
         using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);
-        Measurement<int>[] answers = await Task.WhenAll(committees.Current.Members.Select(async member =>
-            new Measurement<int>(
-                await AnswersAsync(member, either.Token) ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name))));
-        if (!_stopping.IsCancellationRequested)
-            _answers = answers;
+        CommitteeSnapshot committee = committees.Current;
+        int?[] held = await Task.WhenAll(committee.Members.Select(member => CountHeldAsync(member, either.Token)));
+        if (_stopping.IsCancellationRequested)
+            return;
+        _answers = [.. committee.Members.Zip(held, IsUp)];
+        _held = [new Measurement<double>(100.0 * held.Sum().GetValueOrDefault() / committee.Parameters.Shards)];
+
+        static Measurement<int> IsUp(CommitteeMember member, int? shards) =>
+            new(shards is null ? 0 : 1, new KeyValuePair<string, object?>("node", member.Name));
     }
 
-    private async Task<bool> AnswersAsync(CommitteeMember member, CancellationToken cancellationToken)
+    /// <summary>The member's shards that hold their data; null if it does not answer.</summary>
+    private async Task<int?> CountHeldAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         try
         {
-            await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
+            NodeHealth health = await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
             _outages.Answered(member.Name);
-            return true;
+            return member.Weight - health.CountIncomplete(member.Weight);
         }
         // Whatever the cause, a node without a valid answer counts as down.
         catch (Exception failure)
         {
             if (!_stopping.IsCancellationRequested)
                 _outages.Failed(member.Name, failure);
-            return false;
+            return null;
         }
     }
 }

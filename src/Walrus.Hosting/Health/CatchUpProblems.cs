@@ -10,6 +10,7 @@ internal static class CatchUpProblems
     [
         "capacity_low", "challenge_missed", "epoch_overdue", "gateway_funds", "ledger_behind", "node_funds", "node_idle", "node_repairs",
         "node_stalled", "node_unproven", "rules_outdated", "s3_funds_low", "s3_maintenance_failing", "s3_objects_lost", "shards_overdue",
+        "running_out",
     ];
 
     // While the process replays, the committee that it asks may be an old one.

@@ -275,6 +275,41 @@ tests:
           - exp_labels: {instance: 'a:1', severity: warning}
             exp_annotations: {summary: 'One node alone can halt the ledger, because it holds a third of the shards or more.'}
 
+  - name: A disk fills, a user's site nears its end, and nodes lose their data
+    interval: 1m
+    input_series:
+      - series: 'walrus_outlook_left_seconds{instance="a:1", kind="disk", name="node-0", owner="operator"}'
+        values: 2505600x19 864000x19 86400x20
+      - {series: 'walrus_outlook_left_seconds{instance="a:1", kind="site", name="next", owner="user"}', values: 86400x60}
+      - {series: 'walrus_shards_held_percent{instance="a:1"}', values: 70x9 40x10}
+    alert_rule_test:
+      - alertname: WalrusRunningOut
+        eval_time: 34m
+      - alertname: WalrusRunningOut
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', kind: disk, name: node-0, owner: operator, severity: warning}
+            exp_annotations: {summary: 'On a:1, disk node-0 runs out in 10d 0h 0m 0s.'}
+      - alertname: WalrusRunsOutThisWeek
+        eval_time: 54m
+      - alertname: WalrusRunsOutThisWeek
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', kind: disk, name: node-0, owner: operator, severity: critical}
+            exp_annotations: {summary: 'On a:1, disk node-0 runs out in 1d 0h 0m 0s.'}
+      - alertname: WalrusContentExpires
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {kind: site, severity: info}
+            exp_annotations: {summary: 'The next site expires in 1d 0h 0m 0s.'}
+      - alertname: WalrusRedundancyLow
+        eval_time: 14m
+      - alertname: WalrusRedundancyLow
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', severity: critical}
+            exp_annotations: {summary: 'Only 40% of the shards hold their data. Reads need a third.'}
+
   - name: A keeper runs out of gas, and then its light client is about to freeze
     interval: 1m
     input_series:

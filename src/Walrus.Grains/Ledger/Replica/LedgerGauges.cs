@@ -12,8 +12,6 @@ namespace Walrus.Grains.Ledger;
 /// <summary>The ledger's state as this process knows it. The gauges read the replica only when they are collected.</summary>
 internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, NetworkClock clock) : IHostedService
 {
-    private readonly CapacityForecast _forecast = new(clock);
-
     public Task StartAsync(CancellationToken cancellationToken)
     {
         Meter meter = meters.Create(WalrusTelemetry.Name);
@@ -31,8 +29,6 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
             machine.UsedCapacity);
         Observe(meter, "walrus.capacity.offered", "By", "Encoded bytes that may be sold for each epoch.", static machine =>
             machine.TotalCapacity);
-        Observe(meter, "walrus.capacity.left", "d", "Time until all capacity is sold, if sales continue as in the last week.",
-            machine => _forecast.DaysLeft(machine.UsedCapacity, machine.TotalCapacity));
         meter.CreateObservableGauge("walrus.epoch.phase", Phases, unit: null, "1 for the phase that the epoch is in, 0 for the others.");
         ObserveFees(meter);
         return Task.CompletedTask;
@@ -70,40 +66,4 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
 
     /// <summary>Before the genesis there is nothing to look at.</summary>
     private bool HasStarted => replica.Position > 0;
-}
-
-/// <summary>In how many days all capacity is sold, if sales continue as in the last week. It remembers one total an hour.</summary>
-/// <param name="time">The network's time.</param>
-internal sealed class CapacityForecast(TimeProvider time)
-{
-    private static readonly TimeSpan Step = TimeSpan.FromHours(1);
-    private static readonly TimeSpan Memory = TimeSpan.FromDays(7);
-
-    private readonly Lock _lock = new();
-    private readonly Queue<(DateTimeOffset At, ulong Sold)> _past = new();
-    private DateTimeOffset _last = DateTimeOffset.MinValue;
-
-    /// <summary>Takes note of what is sold now. Infinite while sales do not grow, and within the first hour.</summary>
-    /// <param name="sold">Bytes that are sold.</param>
-    /// <param name="offered">Bytes that may be sold in all.</param>
-    public double DaysLeft(ulong sold, ulong offered)
-    {
-        lock (_lock)
-        {
-            DateTimeOffset now = time.GetUtcNow();
-            if (now - _last >= Step)
-            {
-                _past.Enqueue((now, sold));
-                _last = now;
-            }
-
-            while (now - _past.Peek().At > Memory)
-                _past.Dequeue();
-            (DateTimeOffset since, ulong before) = _past.Peek();
-            if (now - since < Step || sold <= before)
-                return double.PositiveInfinity;
-            double soldPerDay = (sold - before) / (now - since).TotalDays;
-            return sold >= offered ? 0 : (offered - sold) / soldPerDay;
-        }
-    }
 }

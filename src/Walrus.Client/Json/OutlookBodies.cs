@@ -1,0 +1,90 @@
+using System.ComponentModel;
+using System.Globalization;
+using Walrus.Client.Text;
+
+namespace Walrus.Client.Json;
+
+/// <summary>One thing that can run out: when it does, and what to do.</summary>
+internal sealed record OutlookBody(
+    [Description("disk, capacity, account, gas, renewals, site, collection, endowment or redundancy.")] string Kind,
+    string Name,
+    string Title,
+    [Description("ok; unknown: no forecast yet; notice: its owner should act; warning or critical: the operator must act.")] string Level,
+    [Description("Today's figures.")] string State,
+    [Keywords(KeywordsAttribute.Time), Description("null if no end is in sight.")] string? RunsOutAt = null,
+    [Description("By the network's clock; 0 once it has run out.")] long? SecondsLeft = null,
+    [Description("Whether stored data is lost when it runs out.")] bool LosesData = false,
+    string? Consequence = null,
+    string? Remedy = null,
+    [Description("The command that applies the remedy.")] string? Command = null)
+{
+    public const string Ok = "ok", Unknown = "unknown", Notice = "notice", Warning = "warning", Critical = "critical";
+    public const string Disk = "disk", Redundancy = "redundancy";
+
+    public bool NeedsOperator() => Level is Warning or Critical;
+
+    public bool NeedsAction() => NeedsOperator() || Level == Notice;
+
+    /// <summary>Whether it is something that a user has published.</summary>
+    public bool IsContent() => Kind is "site" or "collection" or "endowment";
+
+    /// <summary>"The site demo expires in 6 days".</summary>
+    public string Headline()
+    {
+        (string future, string past) = Kind switch
+        {
+            Disk => ("will be full", "is full"),
+            "capacity" => ("sells out", "is sold out"),
+            "renewals" => ("are behind: the first blob expires", "are behind: blobs have expired"),
+            _ when IsContent() => ("expires", "has expired"),
+            _ => ("runs out", "has run out"),
+        };
+        return SecondsLeft switch
+        {
+            null => Kind == Redundancy ? $"{Title} is low" : $"{Title} needs attention",
+            0 => $"{Title} {past}",
+            _ => $"{Title} {future} {DescribeTimeLeft()}",
+        };
+    }
+
+    public string DescribeTimeLeft() => SecondsLeft switch
+    {
+        0 => IsContent() ? "expired" : "now",
+        { } seconds => $"in {RoundText.Duration(seconds)}",
+        null when Level == Unknown => "too little history",
+        null when NeedsAction() => "at risk",
+        null => Kind is Redundancy or "renewals" ? "good" : "no end in sight",
+    };
+
+    /// <summary>The date, if it is still ahead.</summary>
+    public DateTimeOffset? FindDate() =>
+        SecondsLeft > 0 && DateTimeOffset.TryParse(RunsOutAt, CultureInfo.InvariantCulture, out DateTimeOffset date) ? date : null;
+
+    /// <summary>", on 2027-01-31", or an empty string.</summary>
+    public string DescribeDate() => FindDate()?.ToString("', on 'yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "";
+
+    /// <summary>What, when and what to do, in one line.</summary>
+    public string Describe()
+    {
+        string?[] sentences = [$"{Headline()}{DescribeDate()}.", State, Consequence, Remedy, Command is null ? null : $"Run `{Command}`."];
+        return string.Join(' ', sentences.OfType<string>());
+    }
+}
+
+/// <summary>A periodic job of a process.</summary>
+internal sealed record JobBody(
+    string Name,
+    [Description("idle, running, failing or finished.")] string State,
+    [Description("Steps since the process started.")] long Steps,
+    int FailuresInARow,
+    [Description("Time since the last step began; null before the first.")] long? SecondsAgo,
+    [Description("How long the last complete step took.")] long? DurationMs,
+    string? Progress,
+    [OmitNull, Description("Why the last step failed. Only for the server's own user, on loopback.")] string? Failure)
+{
+    public string DescribeState() => FailuresInARow > 1 ? $"{State} ({FailuresInARow} times)" : State;
+
+    public string DescribeLastRun() => SecondsAgo is { } seconds ? $"{RoundText.Duration(seconds)} ago" : "not yet";
+
+    public string DescribeDuration() => DurationMs is { } duration ? $"{duration} ms" : "";
+}

@@ -1,0 +1,52 @@
+using Walrus.Client.Json;
+using Walrus.Core.Parameters;
+
+namespace Walrus.Grains.Outlook;
+
+/// <summary>Combines the outlooks of a cluster's processes into one list, with the most urgent entry first.</summary>
+internal static class ClusterOutlook
+{
+    public static OutlookBody[] Combine(IEnumerable<ProcessStatusBody> processes, OutlookBody redundancy)
+    {
+        // Each process has its own disks, and may have its own accounts. For the rest, the worst report counts.
+        (string Process, OutlookBody Entry)[] distinct =
+        [
+            .. from process in processes
+               from entry in process.Outlook ?? []
+               let place = entry.Kind == OutlookBody.Disk ? process.Name : FindAccount(process, entry)
+               group (process.Name, entry) by (entry.Kind, entry.Name, place) into same
+               select same.MinBy(static report => (!report.entry.NeedsOperator(), Rank(report.entry))),
+        ];
+        var namesakes = distinct.ToLookup(static report => (report.Entry.Kind, report.Entry.Name));
+        IEnumerable<OutlookBody> entries =
+            from report in distinct
+            let isAmbiguous = namesakes[(report.Entry.Kind, report.Entry.Name)].Count() > 1
+            select isAmbiguous ? report.Entry with { Title = $"{report.Entry.Title} on {report.Process}" } : report.Entry;
+        return [.. entries.Append(redundancy).OrderBy(Rank)];
+    }
+
+    public static OutlookBody DescribeRedundancy(int held, int shards, ToleranceBody tolerance)
+    {
+        int toRead = new RedStuffParameters(shards).PrimarySymbols;
+        string level = held < toRead ? OutlookBody.Critical
+            : held < ShardWeights.MinCorrect(shards) ? OutlookBody.Warning
+            : OutlookBody.Ok;
+        return new OutlookBody(
+            OutlookBody.Redundancy, "shards", "Redundancy", level, $"{held} of {shards} shards hold their data. {tolerance.Describe()}",
+            LosesData: true,
+            Consequence: $"A blob needs {toRead} shards to be read or rebuilt.",
+            Remedy: "Start the nodes that are down, and let repairs finish before you stop another.");
+    }
+
+    private static string? FindAccount(ProcessStatusBody process, OutlookBody entry) =>
+        process.Funds.FirstOrDefault(funds => funds.Account == entry.Name)?.Address.ToString();
+
+    /// <summary>Content that has expired comes after everything that can still be saved.</summary>
+    private static (int Group, long SecondsLeft) Rank(OutlookBody entry) => entry switch
+    {
+        { Level: OutlookBody.Notice, SecondsLeft: 0 } => (1, 0),
+        _ when entry.NeedsAction() => (0, entry.SecondsLeft ?? 0),
+        { SecondsLeft: { } seconds } => (2, seconds),
+        _ => (entry.Level == OutlookBody.Unknown ? 4 : 3, 0),
+    };
+}

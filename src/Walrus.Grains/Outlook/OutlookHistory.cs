@@ -1,0 +1,87 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Files;
+
+namespace Walrus.Grains.Outlook;
+
+/// <summary>Hourly readings of the last five weeks. It is not thread-safe.</summary>
+/// <param name="file">Has a line for each reading: Unix time, amount and series. Null keeps the readings in memory.</param>
+/// <param name="logger">Is told of damaged lines.</param>
+internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistory> logger)
+{
+    public const string FileName = "outlook.txt";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+    private static readonly long LatestSeconds = DateTimeOffset.MaxValue.ToUnixTimeSeconds();
+
+    private Dictionary<string, List<Reading>>? _series;
+    private bool _hasChanged;
+
+    /// <summary>Keeps the reading if one is due, and returns those of the series, oldest first.</summary>
+    public IReadOnlyList<Reading> Add(string name, Reading reading)
+    {
+        _series ??= Load();
+        _hasChanged |= Append(_series, name, reading);
+        return _series[name];
+    }
+
+    /// <summary>The file is not synced, because losing it only delays the forecasts.</summary>
+    public void Save()
+    {
+        if (file is null || _series is null || !_hasChanged)
+            return;
+        IEnumerable<string> lines =
+            from series in _series
+            from reading in series.Value
+            select string.Create(CultureInfo.InvariantCulture, $"{reading.At.ToUnixTimeSeconds()} {reading.Left} {series.Key}");
+        string unfinished = $"{file}.new";
+        File.WriteAllLines(unfinished, lines);
+        PortableFile.Move(unfinished, file, overwrite: true);
+        _hasChanged = false;
+    }
+
+    private static bool Append(Dictionary<string, List<Reading>> series, string name, Reading reading)
+    {
+        if (!series.TryGetValue(name, out List<Reading>? readings))
+            series[name] = readings = [];
+
+        // Readings from the future were taken by a clock that has since been set back.
+        readings.RemoveAll(old => old.At > reading.At || reading.At - old.At > Forecast.LongestWindow);
+        if (readings is [.., var last] && reading.At - last.At < Interval)
+            return false;
+        readings.Add(reading);
+        return true;
+    }
+
+    private Dictionary<string, List<Reading>> Load()
+    {
+        Dictionary<string, List<Reading>> series = [];
+        if (!File.Exists(file))
+            return series;
+
+        int damaged = 0;
+        foreach (string line in File.ReadLines(file))
+        {
+            if (line.Split(' ', 3) is [var time, var amount, var name] && Parse(time, amount) is { } reading)
+                Append(series, name, reading);
+            else
+                damaged++;
+        }
+
+        if (damaged > 0)
+            LogDamaged(logger, damaged, file);
+        return series;
+    }
+
+    private static Reading? Parse(string time, string amount)
+    {
+        if (!long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) || seconds > LatestSeconds)
+            return null;
+        if (!double.TryParse(amount, CultureInfo.InvariantCulture, out double left) || !double.IsFinite(left))
+            return null;
+        return new Reading(DateTimeOffset.FromUnixTimeSeconds(seconds), left);
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Skipped {Count} damaged lines of {File}. Forecasts use the other readings.")]
+    private static partial void LogDamaged(ILogger logger, int count, string file);
+}

@@ -1,0 +1,80 @@
+using Walrus.Client.Text;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Outlook;
+
+/// <summary>Reads every source, adds forecasts from the history, and publishes the result.</summary>
+internal sealed class OutlookJob(
+    IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookBoard board, LedgerReplica replica, NetworkClock clock) : IJob
+{
+    private static readonly Problem Failing = new("outlook_failing") { Grace = TimeSpan.FromMinutes(1) };
+    private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<IOutlookSource, OutlookEntry[]> _entries = [];
+
+    public JobOptions Options { get; } = new("outlook") { Problem = Failing, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(_entries.Count == 0 ? 0.5 : 10);
+
+    public bool IsOutage(Exception failure) => failure is AggregateException;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        // Prices and capacity are unknown before the first committee, and a process that catches up sees only the past.
+        if (replica.IsBehind || replica.Read(static machine => machine.Epoch.Value == 0))
+            return StepResult.Done;
+
+        List<Exception> failures = [];
+        foreach (IOutlookSource source in sources)
+        {
+            try
+            {
+                _entries[source] = await ReadAsync(source, cancellationToken);
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                // Its last entries stay, and the other sources are still read.
+                failures.Add(failure);
+            }
+        }
+
+        board.Publish(_entries.Values.SelectMany(static entries => entries));
+        history.Save();
+        return failures is [] ? StepResult.Done : throw new AggregateException("Part of the outlook is outdated.", failures);
+    }
+
+    private async Task<OutlookEntry[]> ReadAsync(IOutlookSource source, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource timeout = new(SourceTimeout, clock.Underlying);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        IReadOnlyList<OutlookEntry> entries = await source.ReadOutlookAsync(either.Token);
+        return [.. entries.Select(AddForecast)];
+    }
+
+    private OutlookEntry AddForecast(OutlookEntry entry)
+    {
+        if (entry.Left is not { } left)
+            return entry;
+
+        // Other programs fill a disk in real time, however fast a development clock runs.
+        TimeProvider time = entry.Kind == OutlookKind.Disk ? clock.Underlying : clock;
+        IReadOnlyList<Reading> readings = history.Add($"{entry.Kind}/{entry.Name}", new Reading(time.GetUtcNow(), left));
+        if (Forecast.DailyUse(readings) is not { } perDay)
+            return entry with { LacksHistory = true };
+
+        DateTimeOffset? forecast = Forecast.RunsOut(left, perDay, clock.GetUtcNow());
+        if (forecast is null || entry.RunsOut <= forecast)
+            return entry;
+        return entry with { RunsOut = forecast, State = entry.State + DescribeRate(entry.Kind, perDay) };
+    }
+
+    private static string DescribeRate(OutlookKind kind, double perDay) => kind switch
+    {
+        OutlookKind.Disk or OutlookKind.Capacity => $" Usage grows by {RoundText.Size(perDay)} a day.",
+        OutlookKind.Account => $" It spends {RoundText.Wal(perDay)} a day.",
+        _ => "",
+    };
+}

@@ -1,0 +1,58 @@
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger;
+using Walrus.Ledger.Publishing;
+
+namespace Walrus.Hosting.Outlook;
+
+/// <summary>The sites and kept collections that end next. They belong to users, so they never affect health.</summary>
+internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
+{
+    private const int MaxUpcoming = 5, MaxOffline = 2, ShortIdLength = 10;
+
+    private static readonly OutlookEntry Incomplete =
+        new(OutlookKind.Site, "others", "Other sites and collections", "Not all have been examined since the server started.")
+        {
+            LacksHistory = true,
+            IsForOperator = false,
+        };
+
+    private readonly ExpirySurvey _survey = new(MaxUpcoming);
+
+    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Survey));
+
+    private OutlookEntry[] Survey(LedgerMachine machine)
+    {
+        ExpiryReport report = _survey.Step(machine);
+        IEnumerable<PublishedExpiry> listed = report.Next.Concat(report.Offline.Take(MaxOffline));
+        OutlookEntry[] entries = [.. listed.Select(expiry => Describe(machine, expiry))];
+        return report.IsComplete ? entries : [.. entries, Incomplete];
+    }
+
+    private static OutlookEntry Describe(LedgerMachine machine, PublishedExpiry expiry)
+    {
+        (OutlookKind kind, string id) = expiry.Site is null
+            ? (OutlookKind.Collection, expiry.Collection.ToString())
+            : (OutlookKind.Site, expiry.Object.ToString());
+        string name = expiry.Site?.Name ?? id[..ShortIdLength];
+        string title = $"The {(expiry.Site is null ? "collection" : "site")} \"{name}\"";
+        OutlookEntry expired = new(kind, id, title, "Its files are no longer stored.")
+        {
+            RunsOut = machine.StartOf(machine.Epoch.Value),
+            Remedy = "Its owner can publish it again, or delete the site.",
+            LosesData = true,
+            IsForOperator = false,
+        };
+        if (expiry.End is not { } end)
+            return expired;
+
+        return expired with
+        {
+            State = expiry.IsKept ? $"Its funds last until epoch {end}, at today's price." : "It is not kept, so nothing renews it.",
+            RunsOut = machine.StartOf(end.Value),
+            Consequence = "Its files are deleted when it expires.",
+            Remedy = "Pay to keep it. Its owner or anyone else can.",
+            Command = $"walrus keep {expiry.Collection} --for 1y",
+        };
+    }
+}

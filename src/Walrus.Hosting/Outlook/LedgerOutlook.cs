@@ -1,0 +1,54 @@
+using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger;
+
+namespace Walrus.Hosting.Outlook;
+
+/// <summary>What runs out on the ledger: the capacity for sale, and the gateway's balance.</summary>
+internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity identity) : IOutlookSource
+{
+    private const string AddCapacity = "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`.";
+
+    // Every node would repeat what the gateways report.
+    private bool ServesClients => identity.Roles is not ["node"];
+
+    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Describe));
+
+    private List<OutlookEntry> Describe(LedgerMachine machine)
+    {
+        List<OutlookEntry> entries = [DescribeCapacity(machine)];
+        if (identity.Accounts.TryGetValue("gateway", out Address account))
+            entries.Add(DescribeGateway(machine, account));
+        return entries;
+    }
+
+    private OutlookEntry DescribeCapacity(LedgerMachine machine)
+    {
+        ulong total = machine.TotalCapacity;
+        ulong free = total - Math.Min(total, machine.UsedCapacity);
+        return new(OutlookKind.Capacity, "network", "The network's capacity", $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.")
+        {
+            Left = free,
+            Consequence = "Nothing new can be stored then.",
+            Remedy = AddCapacity,
+            IsForOperator = ServesClients,
+        };
+    }
+
+    private static OutlookEntry DescribeGateway(LedgerMachine machine, Address account)
+    {
+        ulong balance = machine.FindAccount(account)?.Balance ?? 0;
+        bool isEmpty = balance < (UInt128)machine.Prices.Storage + machine.Prices.Write;
+        return new(OutlookKind.Account, "gateway", "The gateway's account", $"{RoundText.Wal(balance)} left.")
+        {
+            Left = balance,
+            RunsOut = isEmpty ? machine.StartOf(machine.Epoch.Value) : null,
+            Consequence = "Without WAL, the gateway refuses uploads.",
+            Remedy = "Send WAL to the account.",
+            Command = $"walrus send-wal --to {account} --amount 1000",
+        };
+    }
+}

@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Grains.Outlook;
+
+namespace Walrus.Server.Tests.Outlook;
+
+public sealed class ForecastTests
+{
+    private static readonly DateTimeOffset Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Steady_use_gives_a_date_after_six_hours()
+    {
+        Assert.Null(DailyUse(hours: 5, static hour => hour));
+        Assert.Equal(24, DailyUse(hours: 6, static hour => hour));
+        Assert.Equal(Start.AddDays(10), Forecast.RunsOut(left: 240, perDay: 24, Start));
+        Assert.Null(Forecast.RunsOut(left: 240, perDay: 0, Start));
+        Assert.Null(Forecast.RunsOut(left: ulong.MaxValue, perDay: 1, Start));
+    }
+
+    [Theory, InlineData(6), InlineData(30), InlineData(500)]
+    public void A_burst_of_two_hours_does_not_count_wherever_it_falls(int hours) =>
+        Assert.All(Enumerable.Range(0, hours), start => Assert.Equal(0, DailyUse(hours, hour => 1000 * Math.Clamp(hour - start, 0, 2))));
+
+    [Theory, InlineData(1), InlineData(7), InlineData(30)]
+    public void Regular_backups_count(int everyDays) =>
+        Assert.InRange(DailyUse(hours: 35 * 24, hour => hour / (24 * everyDays) * 100 * everyDays)!.Value, 85, 101);
+
+    [Fact]
+    public void A_new_load_counts_within_a_day_and_a_refill_does_not_hide_it()
+    {
+        Assert.Equal(24, DailyUse(hours: 816, static hour => Math.Max(0, hour - 800)));
+        Assert.Equal(24, DailyUse(hours: 100, static hour => hour < 90 ? hour : hour - 5000));
+    }
+
+    [Fact]
+    public void The_history_is_bounded_and_survives_a_restart_damage_and_a_clock_that_is_set_back()
+    {
+        using DataFolder data = new();
+        string file = Path.Combine(Directory.CreateDirectory(data.Path).FullName, OutlookHistory.FileName);
+        OutlookHistory history = new(file, NullLogger<OutlookHistory>.Instance);
+        for (int step = 0; step <= 2000; step++)
+            history.Add("a b", new Reading(Start.AddHours(step / 2.0), step));
+        history.Save();
+        File.AppendAllLines(file, ["\0\0", "1 NaN a b", "999999999999999 1 a b"]);
+
+        history = new(file, NullLogger<OutlookHistory>.Instance);
+        IReadOnlyList<Reading> readings = history.Add("a b", new Reading(Start.AddHours(1000), 0));
+        Assert.Equal((35 * 24 + 1, 2000.0), (readings.Count, readings[^1].Left));
+        Assert.Single(history.Add("a b", new Reading(Start, 0)));
+    }
+
+    private static double? DailyUse(int hours, Func<int, double> usedUntil)
+    {
+        Reading[] history = [.. Enumerable.Range(0, hours + 1).Select(hour => new Reading(Start.AddHours(hour), 1e6 - usedUntil(hour)))];
+        return Forecast.DailyUse(history) is { } rate ? Math.Round(rate, 6) : null;
+    }
+}
