@@ -101,7 +101,8 @@ public static class DashboardApp
         // Only a silo can ask other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();
         TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;
-        watch.Names = new AccountNames(process.GetRequiredService<ProcessIdentity>(), survey, time, options.IsDevelopment);
+        watch.Status = survey is null ? null : new StatusFeed(survey, time);
+        watch.Names = new AccountNames(process.GetRequiredService<ProcessIdentity>(), options.IsDevelopment);
         return watch;
     }
 

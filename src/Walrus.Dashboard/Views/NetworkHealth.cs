@@ -37,7 +37,7 @@ public sealed record NetworkHealth(
     Level Level, string Headline, string Sentence, int Shards, int Answering, int ToRead, int ToWrite, int Nodes)
 {
     /// <summary>Whether every blob can be read.</summary>
-    public bool ReadsAreSafe => Answering >= ToRead;
+    public bool ReadsAreSafe => Held >= ToRead;
 
     /// <summary>Whether blobs can be stored.</summary>
     public bool WritesAreSafe => Answering - Impaired >= ToWrite;
@@ -45,7 +45,16 @@ public sealed record NetworkHealth(
     /// <summary>The shards whose nodes answer, but do not vote or take no uploads.</summary>
     internal int Impaired { get; init; }
 
-    /// <summary>Judges the committee by who answers.</summary>
+    /// <summary>The shards whose nodes answer, but lack some of their data.</summary>
+    internal int Incomplete { get; init; }
+
+    /// <summary>Whether the numbers come from the current nodes.</summary>
+    internal bool IsProbed { get; init; }
+
+    /// <summary>The shards that are reachable and hold their data.</summary>
+    internal int Held => Answering - Incomplete;
+
+    /// <summary>Judges the network by what its nodes hold, and by what runs out.</summary>
     public static NetworkHealth Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);
@@ -63,23 +72,39 @@ public sealed record NetworkHealth(
         CommitteeMember[] away = [.. members.Where(member => moment.SignOf(member.Node) is { Answers: false })];
         health = health with
         {
+            IsProbed = true,
             Answering = shards - away.Sum(static member => member.Weight),
+            Incomplete = members.Sum(member => moment.SignOf(member.Node)?.IncompleteShards ?? 0),
             Impaired = Math.Max(CountShards(moment, NodeHandicaps.StopsVotes), CountShards(moment, NodeHandicaps.StopsUploads)),
         };
         string nodes = away.Length == 0
             ? $"All {members.Count} nodes are up."
             : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {DescribeImpaired(moment)}{Describe(health)}";
-        return (health.ReadsAreSafe, health.WritesAreSafe) switch
-        {
-            (true, true) when moment.MissedChallenge is { } missed =>
-                health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" },
-            (true, true) => health with { Level = Level.Good, Headline = "Your data is safe", Sentence = sentence },
-            (true, false) =>
-                health with { Level = Level.Warning, Headline = "Your data is safe, but writes are unavailable", Sentence = sentence },
-            _ => health with { Level = Level.Alarm, Headline = "Data is unavailable until more nodes are up", Sentence = sentence },
-        };
+        string sentence = $"{nodes} {DescribeIncomplete(moment)}{DescribeImpaired(moment)}{Describe(health)}";
+        (Level level, string headline) = Judge(health, moment);
+        if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
+            return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
+        return health with { Level = level, Headline = headline, Sentence = sentence };
     }
+
+    private static (Level Level, string Headline) Judge(NetworkHealth health, NetworkMoment moment)
+    {
+        if (health.Answering < health.ToRead)
+            return (Level.Alarm, "Data is unavailable until more nodes are up");
+        if (!health.ReadsAreSafe)
+            return (Level.Alarm, "Some data may be lost");
+        if (health.Incomplete > 0 && health.Held < health.ToWrite)
+            return (Level.Warning, "Redundancy is low");
+        return OutlookView.Judge(moment, health.WritesAreSafe);
+    }
+
+    private static string DescribeIncomplete(NetworkMoment moment) =>
+        moment.Ledger.Current.Members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch
+        {
+            0 => "",
+            1 => "1 node is missing data. ",
+            int nodes => $"{nodes} nodes are missing data. ",
+        };
 
     private static int CountShards(NetworkMoment moment, Func<string, bool> stops) => moment.Ledger.Current.Members
         .Where(member => moment.SignOf(member.Node)?.Problems.Any(stops) == true).Sum(static member => member.Weight);
@@ -90,6 +115,11 @@ public sealed record NetworkHealth(
         where problems.Length > 0
         select $"{moment.Ledger.NameOf(member.Node)} counts as failed ({string.Join(", ", problems)}). ");
 
-    private static string Describe(NetworkHealth health) =>
-        health.WritesAreSafe ? "Reads and writes work." : health.ReadsAreSafe ? "Only reads work." : "Reads and writes fail.";
+    private static string Describe(NetworkHealth health) => (health.ReadsAreSafe, health.WritesAreSafe) switch
+    {
+        (true, true) => "Reads and writes work.",
+        (true, false) => "Only reads work.",
+        (false, true) => "Reads may fail.",
+        _ => "Reads and writes fail.",
+    };
 }

@@ -95,7 +95,7 @@ public sealed record NodeView
             {
                 null => (Level.Unknown, "checking"),
                 { Answers: false } => (Level.Warning, "down"),
-                { Report.Backlog: > 0 } => (Level.Notice, "repairing"),
+                { Report.Backlog: > 0 } or { IncompleteShards: > 0 } => (Level.Notice, "repairing"),
                 _ => (Level.Good, "up"),
             };
         return new NodeView

@@ -49,6 +49,8 @@ public static class Notices
             yield return Warn($"is down, with {Words.Count(member.Weight, "shard")}.");
         if (sign?.Report is { Backlog: > 0 } report)
             yield return new(Level.Notice, $"{name} is repairing {Words.Count(report.Backlog, "blob")}.", link);
+        else if (sign is { IncompleteShards: > 0 })
+            yield return new(Level.Notice, $"{name} lacks data in {Words.Count(sign.IncompleteShards, "shard")}.", link);
         if (sign?.Scrub is { Damaged: > 0 } scrub)
             yield return Warn($"found {Entries(scrub.Damaged)} and is repairing them. Check its disk.");
         long last = ledger.Status.Epoch.Value - 1L;
@@ -81,6 +83,8 @@ public static class Notices
         LedgerFacts ledger = moment.Ledger;
         if (moment.Trouble is { } trouble)
             yield return new(Level.Alarm, trouble, "epochs");
+        foreach (string threat in OutlookView.ListThreats(moment))
+            yield return Warn($"{threat} See the server log for the cause.", "status");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)

@@ -42,6 +42,12 @@ public sealed record NetworkMoment
     /// <summary>Says which storage challenge was not held; null if the last one was.</summary>
     internal string? MissedChallenge { get; init; }
 
+    /// <summary>What runs out, the most urgent first; null until the cluster has been asked.</summary>
+    internal OutlookBody[]? Outlook { get; init; } = [];
+
+    /// <summary>The problems of the cluster's processes, named as in <c>/health</c>.</summary>
+    internal string[] Problems { get; init; } = [];
+
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Grains.Consensus;
@@ -55,6 +56,8 @@ public sealed partial class NetworkWatch(
     internal HealthBoard? Board { get; set; }
 
     internal AccountNames? Names { get; set; }
+
+    internal StatusFeed? Status { get; set; }
 
     /// <summary>The number of open pages.</summary>
     public int Viewers => _viewers.Count;
@@ -116,6 +119,7 @@ public sealed partial class NetworkWatch(
             _watching = Task.CompletedTask;
             _first = NewSignal();
             (_current, _signs, _asking) = (null, null, null);
+            Status?.Reset();
             Board?.Report(Failing, null);
             return false;
         }
@@ -161,6 +165,8 @@ public sealed partial class NetworkWatch(
         }
 
         await TakeSignsAsync();
+        NetworkStatusBody? status = Status is null ? null : await Status.ReadAsync();
+        ProcessStatusBody[] processes = status?.Processes ?? [];
         return new NetworkMoment
         {
             Now = clock.GetUtcNow(),
@@ -171,7 +177,9 @@ public sealed partial class NetworkWatch(
             Trends = trends?.Points ?? [],
             Recent = trends?.Recent ?? [],
             UserBytes = trends?.UserBytes.Count(replica, maxBlobs: 4 * UserBytes.PageSize),
-            AccountNames = Names is null ? ImmutableDictionary<Address, string>.Empty : await Names.ReadAsync(_ledger.Genesis),
+            AccountNames = Names?.Read(_ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
+            Outlook = Status is null ? [] : status?.Outlook,
+            Problems = [.. from process in processes from problem in process.Problems select problem.Name],
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),

@@ -60,11 +60,11 @@ public sealed class NodeProbe(
     private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken deadline, CancellationToken caller)
     {
         AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None);
-        string[] problems;
+        NodeHealth health;
         long start = clock.Underlying.GetTimestamp();
         try
         {
-            problems = (await clients.For(member).GetHealthAsync(detailed: false, deadline)).Problems;
+            health = await clients.For(member).GetHealthAsync(detailed: false, deadline);
             times = times.With(clock.Underlying.GetElapsedTime(start));
             Outages?.Answered(member.Name);
         }
@@ -76,10 +76,10 @@ public sealed class NodeProbe(
             return new NodeSign(Answers: false);
         }
 
-        if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
-            return known with { Times = times, Problems = problems };
-        NodeSign answering = nodes.Hosts(member.Name) ? await AskForReportAsync(member, deadline) : new NodeSign(Answers: true);
-        return answering with { Times = times, Problems = problems };
+        int incomplete = health.CountIncomplete(member.Weight);
+        if (incomplete > 0 || _last.GetValueOrDefault(member.NodeId) is not { Report.Backlog: 0 } sign)
+            sign = nodes.Hosts(member.Name) ? await AskForReportAsync(member, deadline) : new NodeSign(Answers: true);
+        return sign with { Times = times, Problems = health.Problems, IncompleteShards = incomplete };
     }
 
     private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)

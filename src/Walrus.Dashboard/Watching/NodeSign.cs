@@ -13,4 +13,7 @@ public sealed record NodeSign(bool Answers, NodeReport? Report = null, ScrubStat
 
     /// <summary>What keeps it from voting or from taking uploads, named as in <c>/health</c>.</summary>
     internal string[] Problems { get; init; } = [];
+
+    /// <summary>How many of its shards lack data.</summary>
+    internal int IncompleteShards { get; init; }
 }

@@ -38,7 +38,7 @@ public sealed class PictureTests : BunitContext
         IElement gauge = Render<ShardGauge>(parameters => parameters.Add(static picture => picture.Health, health)).Find("svg");
         Assert.Equal("80%", gauge.QuerySelector(".fill")!.GetAttribute("width"));
         Assert.Equal(["34%", "67%"], gauge.QuerySelectorAll("line").Select(static line => line.GetAttribute("x1")));
-        Assert.StartsWith("80 of 100 shards online.", gauge.GetAttribute("aria-label"), StringComparison.Ordinal);
+        Assert.StartsWith("80 of 100 shards hold their data.", gauge.GetAttribute("aria-label"), StringComparison.Ordinal);
     }
 
     [Fact]

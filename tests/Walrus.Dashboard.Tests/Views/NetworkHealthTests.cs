@@ -40,6 +40,37 @@ public sealed class NetworkHealthTests
         Assert.Equal((Level.Warning, "It is catching up."), (behind.Level, behind.Sentence));
     }
 
+    [Theory]
+    [InlineData(3, "Your data is safe")]
+    [InlineData(4, "Redundancy is low")]
+    [InlineData(7, "Some data may be lost")]
+    public void Only_shards_that_hold_their_data_count(int wiped, string headline)
+    {
+        NetworkMoment moment = Ledger.Take();
+        NodeSign empty = new(Answers: true) { IncompleteShards = 10 };
+        var signs = moment.Nodes!.SetItems(moment.Nodes.Take(wiped).Select(node => KeyValuePair.Create(node.Key, empty)));
+        NetworkHealth health = NetworkHealth.Of(moment with { Nodes = signs });
+        Assert.Equal((100 - 10 * wiped, headline), (health.Held, health.Headline));
+    }
+
+    [Theory]
+    [InlineData("account", "ok", true, "Your data is safe")]
+    [InlineData("account", "warning", true, "Your data is at risk")]
+    [InlineData("account", "warning", false, "Funds are running out")]
+    [InlineData("disk", "critical", false, "Space is running out")]
+    public void The_headline_follows_the_outlook(string kind, string level, bool losesData, string headline)
+    {
+        NetworkMoment moment = Ledger.Take() with { Outlook = [new(kind, "name", "Title", level, "", LosesData: losesData)] };
+        Assert.Equal(headline, NetworkHealth.Of(moment).Headline);
+    }
+
+    [Fact]
+    public void Data_is_not_called_safe_without_an_outlook_or_while_nothing_renews_it()
+    {
+        Assert.Equal(Level.Unknown, NetworkHealth.Of(Ledger.Take() with { Outlook = null }).Level);
+        Assert.Equal("Your data is at risk", NetworkHealth.Of(Ledger.Take() with { Problems = ["s3_off"] }).Headline);
+    }
+
     [Fact]
     public void Nothing_is_claimed_before_the_nodes_were_asked()
     {

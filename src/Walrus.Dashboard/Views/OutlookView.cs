@@ -1,0 +1,68 @@
+using Walrus.Client.Json;
+using Walrus.Dashboard.Watching;
+
+namespace Walrus.Dashboard.Views;
+
+/// <summary>What the outlook means for the overview.</summary>
+internal static class OutlookView
+{
+    private const int MaxOperatorAlerts = 3;
+
+    // The problems of /health with which data cannot be called safe.
+    private static readonly Dictionary<string, string> Threats = new()
+    {
+        ["s3_objects_lost"] = "S3 has lost objects.",
+        ["s3_off"] = "S3 is off, so nothing renews its objects.",
+        ["s3_database_down"] = "S3 cannot read its database, so nothing renews its objects.",
+        ["s3_maintenance_failing"] = "S3's maintenance is failing.",
+        ["renewals_failing"] = "Renewals of kept blobs are failing.",
+        ["keeper_failing"] = "The keeper is failing.",
+        ["outlook_failing"] = "The outlook cannot be updated.",
+    };
+
+    public static Level LevelOf(OutlookBody entry) => entry.Level switch
+    {
+        OutlookBody.Ok => Level.Good,
+        OutlookBody.Notice => Level.Notice,
+        OutlookBody.Warning => Level.Warning,
+        OutlookBody.Critical => Level.Alarm,
+        _ => Level.Unknown,
+    };
+
+    /// <summary>The entries that are shown with their remedy. Users' content gets one place, so it cannot crowd out the rest.</summary>
+    public static OutlookBody[] ListAlerts(NetworkMoment moment)
+    {
+        OutlookBody[] all = moment.Outlook ?? [];
+        IEnumerable<OutlookBody> forOperator = all.Where(static entry => entry.NeedsOperator()).Take(MaxOperatorAlerts);
+        IEnumerable<OutlookBody> forUsers = all.Where(static entry => entry.Level == OutlookBody.Notice).Take(1);
+        return [.. all.Intersect(forOperator.Concat(forUsers))];
+    }
+
+    public static IEnumerable<string> ListThreats(NetworkMoment moment) =>
+        from threat in Threats where moment.Problems.Contains(threat.Key) select threat.Value;
+
+    /// <summary>The headline of a network whose nodes hold their data.</summary>
+    public static (Level Level, string Headline) Judge(NetworkMoment moment, bool canWrite)
+    {
+        if (moment.Outlook is not { } outlook)
+            return (Level.Unknown, "Checking the outlook");
+
+        // The caller judges redundancy from newer probes.
+        OutlookBody[] urgent = [.. outlook.Where(static entry => entry.NeedsOperator() && entry.Kind != OutlookBody.Redundancy)];
+        Level level = urgent.Select(LevelOf).Append(Level.Warning).Max();
+        if (urgent.Any(static entry => entry.LosesData) || ListThreats(moment).Any())
+            return (level, "Your data is at risk");
+
+        // The server cannot know whether the viewer owns the content that expires.
+        OutlookBody? expiring = outlook.FirstOrDefault(static entry => entry.IsContent() && entry.NeedsAction());
+        if (!canWrite)
+            return (level, expiring is null ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
+        if (urgent is [var first, ..])
+            return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
+        if (expiring is null)
+            return (Level.Good, "Your data is safe");
+
+        string subject = expiring.Kind == "endowment" ? "an endowment" : $"a {expiring.Kind}";
+        return (Level.Notice, $"The network is healthy, but {subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");
+    }
+}

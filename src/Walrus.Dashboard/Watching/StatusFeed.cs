@@ -1,0 +1,51 @@
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Ledger.Errors;
+
+namespace Walrus.Dashboard.Watching;
+
+/// <summary>The cluster's status for all viewers. It is refreshed in the background, so a silent process delays no page.</summary>
+internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
+
+    private Task<NetworkStatusBody?>? _running;
+    private NetworkStatusBody? _last;
+    private long? _started;
+
+    /// <summary>The latest status; null if there is none yet.</summary>
+    public async Task<NetworkStatusBody?> ReadAsync()
+    {
+        if (_running is null && (_started is not { } started || time.GetElapsedTime(started) >= Period))
+        {
+            (_running, _started) = (SurveyAsync(), time.GetTimestamp());
+            if (_last is null)
+                await Task.WhenAny(_running, Task.Delay(FirstWait, time));
+        }
+
+        if (_running is { IsCompleted: true } finished)
+        {
+            (_running, _last) = (null, null);
+            _last = await finished;
+        }
+
+        return _last;
+    }
+
+    /// <summary>Makes the next viewer start with a fresh status.</summary>
+    public void Reset() => (_running, _last, _started) = (null, null, null);
+
+    private async Task<NetworkStatusBody?> SurveyAsync()
+    {
+        try
+        {
+            return (await survey.TakeAsync(CancellationToken.None)).WithoutReasons();
+        }
+        catch (LedgerException)
+        {
+            // No node has stake, which the overview reports.
+            return null;
+        }
+    }
+}
