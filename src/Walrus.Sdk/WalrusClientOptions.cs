@@ -30,6 +30,9 @@ public sealed record WalrusClientOptions
     /// <summary>Receives the progress of uploads and reads.</summary>
     public IProgress<TransferProgress>? Progress { get; set; }
 
+    /// <summary>Receives warnings, such as that a move has shortened a site's life. By default they go to standard error.</summary>
+    public Action<string>? OnWarning { get; set; }
+
     /// <summary>Supplies tokens for a gateway that requires them. Each attempt calls it, because a token works only once.</summary>
     public Func<string?>? UploadTokens { get; set; }
 

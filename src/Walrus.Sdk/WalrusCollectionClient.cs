@@ -21,6 +21,10 @@ public sealed class WalrusCollectionClient
 
     internal WalrusCollectionClient(ClientParts parts) => (_parts, _holdings) = (parts, new Holdings(parts));
 
+    internal Lifespans Lifespans => new(_parts);
+
+    internal CollectionInventory Inventory => new(_parts);
+
     /// <summary>Publishes a folder. It leaves out <c>.git</c>, <c>.env</c> and what its <c>.walrusignore</c> names.</summary>
     /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
     /// <exception cref="IOException">A file cannot be read, has changed, holds a key, or is a link out of the folder.</exception>
@@ -97,7 +101,15 @@ public sealed class WalrusCollectionClient
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CollectionStatus> KeepAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken = default)
     {
-        KeepPlan plan = await PlanKeepingAsync(id, duration, cancellationToken).ConfigureAwait(false);
+        Epoch end = await GetEpochAfterAsync(duration, cancellationToken).ConfigureAwait(false);
+        return await KeepUntilAsync(id, end, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Like <see cref="KeepAsync"/>, but until an epoch begins, such as that until which an earlier version is kept.</summary>
+    /// <exception cref="WalrusException">The epoch has begun, the balance is too low, or the network failed.</exception>
+    public async Task<CollectionStatus> KeepUntilAsync(BlobId id, Epoch end, CancellationToken cancellationToken = default)
+    {
+        KeepPlan plan = await PlanKeepingAsync(id, end, cancellationToken).ConfigureAwait(false);
         return await plan.RunAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -111,7 +123,7 @@ public sealed class WalrusCollectionClient
         List<WalrusSite> sites =
             await _parts.Client.Sites.ListAsync(cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
         if (sites.Find(site => site.CollectionId == id) is { } showing)
-            throw Refused($"The site {showing.Name ?? showing.Id.ToString()} shows collection {id}. Move or delete the site first.");
+            throw Refused($"The site {showing.Label} shows collection {id}. Move or delete the site first.");
 
         Manifest manifest = await new ChunkSource(_parts).OpenAsync(id, cancellationToken).ConfigureAwait(false);
         List<WalrusBlob> roots = await ListAsync(cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
@@ -140,16 +152,21 @@ public sealed class WalrusCollectionClient
         ArgumentNullException.ThrowIfNull(files);
         if (_parts.Gateway.Options.Encryption is not null)
             throw new InvalidOperationException("Collections are not encrypted. Publish with a client that has no Encryption.");
-        if (options.KeepFor is not null)
+        if (options is { KeepFor: not null, KeepUntil: not null })
+            throw new ArgumentException("Set only one of KeepFor and KeepUntil.", nameof(options));
+        if (options.KeepFor is not null || options.KeepUntil is not null)
             _ = _parts.Client.Account;
         return Publication.PlanAsync(_parts, files, options, hashing, cancellationToken);
     }
 
-    internal async Task<KeepPlan> PlanKeepingAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken)
+    internal async Task<Epoch> GetEpochAfterAsync(TimeSpan duration, CancellationToken cancellationToken) =>
+        (await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false)).EpochAfter(duration);
+
+    internal async Task<KeepPlan> PlanKeepingAsync(BlobId id, Epoch end, CancellationToken cancellationToken)
     {
         SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
         Prices prices = await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false);
-        return await KeepPlan.CreateAsync(_parts, blobs, prices.EpochAfter(duration), cancellationToken).ConfigureAwait(false);
+        return await KeepPlan.CreateAsync(_parts, blobs, prices.RequireFuture(end), cancellationToken).ConfigureAwait(false);
     }
 
     internal async Task<CollectionStatus> ExtendAsync(BlobId id, Epoch end, CancellationToken cancellationToken)
@@ -208,6 +225,9 @@ public sealed record PublishOptions
 
     /// <summary>Also keeps the collection for so long, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
     public TimeSpan? KeepFor { get; init; }
+
+    /// <summary>Also keeps the collection until this epoch begins. Set either this or <see cref="KeepFor"/>.</summary>
+    public Epoch? KeepUntil { get; init; }
 
     /// <summary>Publishes a folder even if it holds secret keys, which anyone can then read.</summary>
     public bool AllowSecrets { get; init; }

@@ -72,31 +72,53 @@ public sealed class WalrusSiteClient
     }
 
     /// <summary>Moves a site to a collection, for all visitors at once. For a day, open pages still get the files of the old one.</summary>
+    /// <remarks>
+    /// Funds stay with the old collection. If a kept site now ends earlier, the result's <see cref="WalrusSite.Shortened"/> and
+    /// <see cref="WalrusClientOptions.OnWarning"/> say so.
+    /// </remarks>
     /// <exception cref="WalrusException">The collection is not complete, or the site is not the account's.</exception>
     public async Task<WalrusSite> MoveAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken = default)
     {
-        await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
-        return await RepointAsync(site, collection, cancellationToken).ConfigureAwait(false);
+        Lifespan lifespan = await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
+        return await RepointAsync(site, collection, lifespan.End, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Moves a site to a collection that is known to be whole.</summary>
-    internal async Task<WalrusSite> RepointAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken)
+    /// <summary>Moves a site to a collection that is known to be whole, and to last until <paramref name="end"/>.</summary>
+    internal async Task<WalrusSite> RepointAsync(ObjectId site, BlobId collection, Epoch end, CancellationToken cancellationToken)
     {
         WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
         if (current.CollectionId == collection)
             return current;
 
+        SiteShortening? shortened = await FindShorteningAsync(current, end, cancellationToken).ConfigureAwait(false);
         NetworkDetails network = await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
         SitePointer pointer = new(collection, current.CollectionId, network.Time, current.Name);
-        return ToSite(await PointAsync(new TransactionBuilder(), site, pointer, cancellationToken).ConfigureAwait(false), pointer);
+        await PointAsync(new TransactionBuilder(), site, pointer, cancellationToken).ConfigureAwait(false);
+        WalrusSite moved = ToSite(site, pointer) with { Shortened = shortened };
+        if (shortened is not null)
+            Warn(moved, shortened);
+        return moved;
+    }
+
+    /// <summary>Null unless the site is kept beyond <paramref name="end"/>.</summary>
+    internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
+    {
+        Epoch? keptEnd = await new Lifespans(_parts).FindKeptEndAsync(site.CollectionId, cancellationToken).ConfigureAwait(false);
+        if (keptEnd is not { } previous || previous <= end)
+            return null;
+
+        var calendar = EpochCalendar.Of(await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
+        DateTimeOffset previousDate = calendar.StartOf(previous);
+        return new SiteShortening(previous, previousDate, end, calendar.StartOf(end)) { PreviousTimeLeft = previousDate - calendar.Now };
     }
 
     /// <summary>Moves a site back to its previous collection. A second rollback undoes the first.</summary>
     /// <inheritdoc cref="MoveAsync"/>
-    public async Task<WalrusSite> RollBackAsync(ObjectId site, CancellationToken cancellationToken = default) =>
-        (await GetAsync(site, cancellationToken).ConfigureAwait(false)).PreviousCollectionId is { } previous
-            ? await MoveAsync(site, previous, cancellationToken).ConfigureAwait(false)
-            : throw new WalrusException(WalrusError.Refused, $"Site {site} has no previous version.");
+    public async Task<WalrusSite> RollBackAsync(ObjectId site, CancellationToken cancellationToken = default)
+    {
+        WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
+        return await MoveAsync(site, current.RequirePrevious(), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Deletes a site for good, but none of its collections.</summary>
     public async Task DeleteAsync(ObjectId site, CancellationToken cancellationToken = default)
@@ -118,18 +140,19 @@ public sealed class WalrusSiteClient
         return site.Resolve(await Account.SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
     }
 
-    private async Task RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)
+    private void Warn(WalrusSite site, SiteShortening change)
+    {
+        Action<string> warn = _parts.Gateway.Options.OnWarning ?? Console.Error.WriteLine;
+        warn($"Site {site.Label} was kept until {change.PreviousEnd:u}, but now expires on {change.End:u}. To keep this version as long, "
+            + $"call Collections.KeepUntilAsync with collection {site.CollectionId} and epoch {change.PreviousEndEpoch}.");
+    }
+
+    private async Task<Lifespan> RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)
     {
         WalrusCollection open = await _parts.Client.Collections.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
         HoldingsBody holdings = await new Holdings(_parts).GetAsync(open.Blobs, cancellationToken).ConfigureAwait(false);
-        if (holdings.Blobs.Count(static blob => blob.EndEpoch is null) is > 0 and int missing)
-            throw new WalrusException(WalrusError.Refused, $"Collection {collection} has lost {missing} of its blobs. Publish it again.");
+        int missing = holdings.Blobs.Count(static blob => blob.EndEpoch is null);
+        return Lifespan.Of(holdings.Blobs)
+            ?? throw new WalrusException(WalrusError.Refused, $"Collection {collection} has lost {missing} of its blobs. Publish it again.");
     }
 }
-
-/// <summary>A stable name for a collection that changes.</summary>
-/// <param name="Id">Its id, from which its address follows.</param>
-/// <param name="Name">Its owner's name for it, if any.</param>
-/// <param name="CollectionId">What it shows.</param>
-/// <param name="PreviousCollectionId">What it showed before its last move.</param>
-public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, BlobId? PreviousCollectionId);

@@ -21,6 +21,9 @@ internal sealed class FieldReport : IReport
     /// <summary>Adds texts, even if there are none.</summary>
     public FieldReport Add(string name, IReadOnlyList<string> values) => AddValue(name, values);
 
+    /// <summary>Adds a nested object, if there is one. It is for JSON only.</summary>
+    public FieldReport AddObject(string name, FieldReport? value) => AddValue(name, value);
+
     /// <inheritdoc/>
     public void WriteText(TextWriter output)
     {
@@ -74,6 +77,9 @@ internal sealed class FieldReport : IReport
                 foreach (string text in texts)
                     json.WriteStringValue(text);
                 json.WriteEndArray();
+                break;
+            case FieldReport nested:
+                nested.WriteJson(json);
                 break;
             default:
                 json.WriteStringValue((string)value);

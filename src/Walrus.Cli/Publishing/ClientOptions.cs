@@ -4,7 +4,9 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Tokens;
 using Walrus.Cli.Verification;
+using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
@@ -21,7 +23,11 @@ internal enum AccountUse
 }
 
 /// <summary>A client for the length of one command.</summary>
-internal sealed record ClientSession(WalrusClient Walrus, Gateway Gateway, WalrusAccount? Account);
+internal sealed record ClientSession(WalrusClient Walrus, Gateway Gateway, WalrusAccount? Account)
+{
+    public async Task<EpochCalendar> GetCalendarAsync(CancellationToken cancellationToken) =>
+        EpochCalendar.Of(await Gateway.Ledger.GetDetailsAsync(cancellationToken));
+}
 
 /// <summary>The options of the commands that work through a <see cref="WalrusClient"/>.</summary>
 internal sealed class ClientOptions(AccountUse use)
@@ -73,6 +79,8 @@ internal sealed class ClientOptions(AccountUse use)
     {
         ulong readLimit = parsed.Frost(_payUpTo) ?? 0;
         WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = readLimit };
+        // The library's warning names a method as the remedy. ShorteningNotice names a command instead.
+        options.OnWarning = static _ => { };
         if (Stores)
             options.UploadTokens = UploadTokens.Read(parsed, _token, console).Next;
         if (parsed.GetValue(_genesis) is { } file)

@@ -1,11 +1,11 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
@@ -38,19 +38,6 @@ internal static class CollectionCommand
         });
     }
 
-    public static FieldReport AddLifetime(this FieldReport report, CollectionStatus status) => status.Kept is { } kept
-        ? report.Add("kept until", $"{HumanText.Time(kept.Until)}, epoch {kept.EndEpoch}, at today's price")
-            .Add("funds", HumanText.Wal(kept.Funds))
-        : report.Add("stored until", status.MissingBlobs > 0 ? null : $"{HumanText.Time(status.ExpiresOn)}, epoch {status.EndEpoch}");
-
-    public static FieldReport AddLifetimeJson(this FieldReport report, CollectionStatus status) => report
-        .Add("blobs", status.Blobs)
-        .Add("endEpoch", status.EndEpoch.Value)
-        .Add("expiresOn", Iso(status.ExpiresOn))
-        .Add("keptUntilEpoch", status.Kept?.EndEpoch.Value)
-        .Add("keptUntil", status.Kept is { } kept ? Iso(kept.Until) : null)
-        .Add("funds", status.Kept is null ? null : long.CreateSaturating(status.Kept.Funds));
-
     /// <summary>A report of rows: a table, or a JSON array.</summary>
     public static Report Rows<T>(IReadOnlyList<T> rows, string[] header, Func<T, string[]> cells, Func<T, FieldReport> fields) => new(
         output =>
@@ -70,21 +57,27 @@ internal static class CollectionCommand
         json.WriteEndArray();
     }
 
-    private static string Iso(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-
     private static Argument<string> Id() => new Argument<string>("ID") { Description = "The collection's id." }.AcceptBlobId();
 
     private static BlobId IdOf(ParseResult parsed, Argument<string> id) => BlobId.Parse(parsed.GetValue(id)!);
 
     private static Command CreateList(CommandConsole console) => new ClientOptions(AccountUse.Signs).Runs(
-        new Command("list", "Lists the account's collections. Kept ones have no owner, and are not listed."), console,
-        static async (session, _, cancellationToken) => Rows(
-            await session.Walrus.Collections.ListAsync(cancellationToken)
-                .OrderBy(static root => root.EndEpoch).ToListAsync(cancellationToken),
-            ["COLLECTION ID", "STORED UNTIL", "NAME"],
-            static root => [root.BlobId.ToString(), $"{HumanText.Time(root.ExpiresOn!.Value)}, epoch {root.EndEpoch}", root.Name ?? ""],
-            static root => new FieldReport().Add("collectionId", root.BlobId.ToString())
-                .Add("endEpoch", root.EndEpoch.Value).Add("name", root.Name)));
+        new Command("list", "Lists the collections that the account owns or has kept, and when they end."), console,
+        async (session, _, cancellationToken) =>
+        {
+            List<InventoryEntry> entries = await session.Walrus.Collections.Inventory.ListAsync(cancellationToken);
+            EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
+            foreach (InventoryEntry entry in entries)
+                LifetimeFields.NoteIfUnchecked(console, entry.Id, entry.Lifespan);
+            return Rows<InventoryEntry>(
+                [.. entries.OrderBy(static entry => entry.Lifespan?.End)],
+                ["COLLECTION ID", "STORED UNTIL", "NAME"],
+                entry => [entry.Id.ToString(), LifetimeFields.Describe(entry.Lifespan, calendar), entry.Name ?? ""],
+                entry => new FieldReport()
+                    .Add("collectionId", entry.Id.ToString())
+                    .AddLifespanJson(entry.Lifespan, calendar)
+                    .Add("name", entry.Name));
+        });
 
     private static Command CreateStatus(CommandConsole console)
     {

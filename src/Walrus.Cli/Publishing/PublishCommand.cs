@@ -17,8 +17,7 @@ internal sealed class PublishCommand(CommandConsole console)
 {
     private readonly Argument<string> _folder = new Argument<string>("DIR") { Description = "The folder to publish." }.AcceptFile();
     private readonly Lifetime _lifetime = new();
-    private readonly Option<string> _keep =
-        KeepCommand.Duration("--keep", "Also fund the collection, so that every gateway renews it for this long");
+    private readonly KeepOption _keep = new();
     private readonly Option<string> _site = new Option<string>("--site")
     {
         Description = "Show the collection at this site of the account. A new name creates a site.",
@@ -60,10 +59,11 @@ internal sealed class PublishCommand(CommandConsole console)
     {
         Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
         {
-            _folder, _site, _keep, _permanent, _previous, _name, _ignore, _followLinks, _allowSecrets, _state, _dryRun, _yes,
+            _folder, _site, _keep.Option, _permanent, _previous, _name, _ignore, _followLinks, _allowSecrets, _state, _dryRun, _yes,
         };
         _lifetime.AddTo(command);
-        return new ClientOptions(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep] }.Runs(command, console, PublishAsync);
+        ClientOptions client = new(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep.Option] };
+        return client.Runs(command, console, PublishAsync);
     }
 
     private static FieldReport Describe(PublishedCollection published, Uri url, WalrusSite? site) => new FieldReport()
@@ -86,6 +86,8 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("cost", (long)published.Cost)
         .AddLifetimeJson(published.Status);
 
+    private static Epoch EndOf(CollectionStatus status) => new(Math.Max(status.EndEpoch.Value, status.Kept?.EndEpoch.Value ?? 0));
+
     private static string PriceOf(Publication plan)
     {
         string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
@@ -93,10 +95,23 @@ internal sealed class PublishCommand(CommandConsole console)
             + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
     }
 
-    private static Report ReportPlan(Publication plan) => new(
-        output => output.WriteLine(PriceOf(plan)),
-        new FieldReport().Add("files", plan.FileCount).Add("size", plan.Size).Add("uploadedBytes", plan.NewBytes)
-            .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost)).WriteJson);
+    private async Task<IReport> ReportPlanAsync(
+        WalrusClient walrus, Publication plan, WalrusSite? site, CancellationToken cancellationToken)
+    {
+        FieldReport json = new FieldReport()
+            .Add("files", plan.FileCount)
+            .Add("size", plan.Size)
+            .Add("uploadedBytes", plan.NewBytes)
+            .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost));
+        if (site is not null && await walrus.Sites.FindShorteningAsync(site, plan.End, cancellationToken) is { } change)
+        {
+            ShorteningNotice notice = new(site, change);
+            notice.WarnOfPlan(console);
+            json.AddObject("shortened", notice.ToJson());
+        }
+
+        return new Report(output => output.WriteLine(PriceOf(plan)), json.WriteJson);
+    }
 
     private async Task<IReport> PublishAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -112,7 +127,7 @@ internal sealed class PublishCommand(CommandConsole console)
             Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
             Epochs = _lifetime.EpochsFrom(parsed, network),
             Permanent = parsed.Has(_permanent),
-            KeepFor = KeepCommand.DurationOf(parsed, _keep),
+            KeepUntil = await _keep.FindEndAsync(session.Walrus, site, parsed, cancellationToken),
             Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,
             StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
             Progress = uploading,
@@ -123,22 +138,34 @@ internal sealed class PublishCommand(CommandConsole console)
         if (plan.ReuseFailure is { } failure)
             console.Error.WriteLine($"Note: the previous version is not used. {failure.Visible()}");
         if (parsed.Has(_dryRun))
-            return ReportPlan(plan);
+            return await ReportPlanAsync(session.Walrus, plan, site, cancellationToken);
 
         console.Error.WriteLine(PriceOf(plan));
-        if (options.KeepFor is not null)
+        if (options.KeepUntil is not null)
             KeepCommand.RequireConsent(console, parsed.Has(_yes));
         // A site cannot move without WAL, and that should show before the upload.
         if (siteName is not null)
             await session.Walrus.Account.RequireBalanceAsync(1, cancellationToken);
         PublishedCollection published = await plan.RunAsync(cancellationToken);
+        uploading.Finish();
 
         if (site is not null)
-            site = await session.Walrus.Sites.RepointAsync(site.Id, published.Id, cancellationToken);
+            site = await session.Walrus.Sites.RepointAsync(site.Id, published.Id, EndOf(published.Status), cancellationToken);
         else if (siteName is not null)
             site = await session.Walrus.Sites.RegisterAsync(published.Id, siteName, cancellationToken);
+        return await ReportAsync(session, published, site, parsed, cancellationToken);
+    }
+
+    private async Task<IReport> ReportAsync(
+        ClientSession session, PublishedCollection published, WalrusSite? site, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var notice = ShorteningNotice.Of(site);
+        bool mayOffer = ShorteningNotice.MayOffer(console, parsed, _keep, _yes);
+        if (notice is not null && await notice.WarnAsync(console, session.Walrus, mayOffer, cancellationToken) is { } kept)
+            published = published with { Status = kept.Status, Cost = published.Cost + kept.Cost };
+
         Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
-        FieldReport json = ToJson(published, url, site, session.Gateway.Http.BaseAddress!);
+        FieldReport json = ToJson(published, url, site, session.Gateway.Http.BaseAddress!).AddObject("shortened", notice?.ToJson());
         return new Report(Describe(published, url, site).WriteText, json.WriteJson);
     }
 
@@ -176,5 +203,12 @@ internal sealed class TransferLine(CommandConsole console, string label) : IProg
         _line?.Report(value.Bytes);
     }
 
-    public void Dispose() => _line?.Dispose();
+    /// <summary>Ends the line, so that it cannot overwrite what is printed next.</summary>
+    public void Finish()
+    {
+        _line?.Dispose();
+        _line = null;
+    }
+
+    public void Dispose() => Finish();
 }

@@ -3,6 +3,7 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Publishing;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
@@ -15,7 +16,10 @@ internal static class SiteCommand
 
     public static Command Create(CommandConsole console) => new("site", "Lists, moves, rolls back and deletes the account's sites.")
     {
-        CreateList(console), CreateMove(console), CreateRollback(console), CreateDelete(console),
+        CreateList(console),
+        new SiteMoveCommand(console).CreateMove(),
+        new SiteMoveCommand(console).CreateRollback(),
+        CreateDelete(console),
     };
 
     public static bool IsNameOrId(string text) => SitePointer.IsName(text) || (text.Length == IdLength && ObjectId.TryParse(text, out _));
@@ -36,70 +40,25 @@ internal static class SiteCommand
         };
     }
 
+    public static async Task<WalrusSite> GetAsync(WalrusClient walrus, string nameOrId, CancellationToken cancellationToken) =>
+        await FindAsync(walrus, nameOrId, cancellationToken) ?? throw Unknown(walrus, nameOrId);
+
+    public static Argument<string> Site() =>
+        new Argument<string>("SITE") { Description = "The site's name or id." }.Accept(IsNameOrId, NameOrId);
+
     private static CommandFailedException Unknown(WalrusClient walrus, string site) =>
         new($"Account {walrus.Account.Address} has no site '{site}'.", "`walrus site list` shows its sites. Check --wallet.");
 
-    private static Argument<string> Site() =>
-        new Argument<string>("SITE") { Description = "The site's name or id." }.Accept(IsNameOrId, NameOrId);
-
-    private static async Task<ObjectId> GetIdAsync(WalrusClient walrus, string nameOrId, CancellationToken cancellationToken) =>
-        (await FindAsync(walrus, nameOrId, cancellationToken) ?? throw Unknown(walrus, nameOrId)).Id;
-
-    private static FieldReport ToJson(WalrusSite site, Uri url) => new FieldReport()
-        .Add("siteId", site.Id.ToString())
-        .Add("name", site.Name)
-        .Add("url", url.AbsoluteUri)
-        .Add("collectionId", site.CollectionId.ToString())
-        .Add("previousCollectionId", site.PreviousCollectionId?.ToString());
-
-    private static async Task<IReport> ReportAsync(WalrusClient walrus, WalrusSite site, CancellationToken cancellationToken)
-    {
-        Uri url = await walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
-        FieldReport text = new FieldReport().Add("url", url.AbsoluteUri).Add("site id", site.Id.ToString())
-            .Add("collection id", site.CollectionId.ToString()).Add("previous", site.PreviousCollectionId?.ToString());
-        return new Report(text.WriteText, ToJson(site, url).WriteJson);
-    }
-
     private static Command CreateList(CommandConsole console) => new ClientOptions(AccountUse.Signs).Runs(
-        new Command("list", "Lists the account's sites."), console, static async (session, _, cancellationToken) =>
+        new Command("list", "Lists the account's sites, and when they end."), console, async (session, _, cancellationToken) =>
         {
-            List<(WalrusSite Site, Uri Url)> sites = [];
+            EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
             List<WalrusSite> owned = await session.Walrus.Sites.ListAsync(cancellationToken).ToListAsync(cancellationToken);
+            List<SiteRow> rows = [];
             foreach (WalrusSite site in owned.OrderBy(static site => site.Name, StringComparer.Ordinal))
-                sites.Add((site, await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken)));
-            return CollectionCommand.Rows(
-                sites, ["NAME", "URL", "COLLECTION ID", "SITE ID"],
-                static row => [row.Site.Name ?? "", row.Url.AbsoluteUri, row.Site.CollectionId.ToString(), row.Site.Id.ToString()],
-                static row => ToJson(row.Site, row.Url));
+                rows.Add(await SiteRow.ReadAsync(console, session.Walrus, site, calendar, cancellationToken));
+            return CollectionCommand.Rows(rows, SiteRow.Header, static row => row.ToCells(), static row => row.ToJson());
         });
-
-    private static Command CreateMove(CommandConsole console)
-    {
-        Argument<string> site = Site();
-        Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The collection's id." }.AcceptBlobId();
-        Command command = new("move", "Shows a collection at a site. A new name creates a site.") { site, collection };
-        return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
-        {
-            string name = parsed.GetValue(site)!;
-            WalrusSite? found = await FindAsync(session.Walrus, name, cancellationToken);
-            var shown = BlobId.Parse(parsed.GetValue(collection)!);
-            WalrusSite moved = found is null
-                ? await session.Walrus.Sites.CreateAsync(shown, name, cancellationToken)
-                : await session.Walrus.Sites.MoveAsync(found.Id, shown, cancellationToken);
-            return await ReportAsync(session.Walrus, moved, cancellationToken);
-        });
-    }
-
-    private static Command CreateRollback(CommandConsole console)
-    {
-        Argument<string> site = Site();
-        Command command = new("rollback", "Moves a site back to its previous collection.") { site };
-        return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
-        {
-            ObjectId id = await GetIdAsync(session.Walrus, parsed.GetValue(site)!, cancellationToken);
-            return await ReportAsync(session.Walrus, await session.Walrus.Sites.RollBackAsync(id, cancellationToken), cancellationToken);
-        });
-    }
 
     private static Command CreateDelete(CommandConsole console)
     {
@@ -108,7 +67,7 @@ internal static class SiteCommand
         Command command = new("delete", "Deletes a site, but not its collections. Its address never works again.") { site, yes };
         return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
         {
-            ObjectId id = await GetIdAsync(session.Walrus, parsed.GetValue(site)!, cancellationToken);
+            ObjectId id = (await GetAsync(session.Walrus, parsed.GetValue(site)!, cancellationToken)).Id;
             if (!parsed.Has(yes) && !console.Ask($"Delete site {id}? Its address will never work again."))
                 throw new CommandFailedException("Cancelled.", "Nothing was deleted.");
             await session.Walrus.Sites.DeleteAsync(id, cancellationToken);

@@ -23,8 +23,8 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        _reads.Map(routes, "/v1/collections", (http, query) => ListAsync(http, query, static published => published.Collections));
-        _reads.Map(routes, "/v1/sites", (http, query) => ListAsync(http, query, static published => published.Sites));
+        _reads.Map(routes, "/v1/collections", ListCollectionsAsync);
+        _reads.Map(routes, "/v1/sites", ListSitesAsync);
         _reads.Map(routes, "/v1/origins/{id}", (http, _) => FindOriginAsync(http));
         _reads.Map(routes, "/v1/holdings", FindHoldingsAsync);
     }
@@ -45,17 +45,32 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
             : throw RefusalException.Malformed($"query parameter 'blobs' must list 1 to {HoldingsBody.MaxBlobs} blob ids");
     }
 
-    /// <summary>A client deletes what it does not find in a list, so an outdated one is worse than none.</summary>
-    private async Task ListAsync(HttpContext http, QueryReader query, Func<PublishedObjects, ObjectIndex> index)
+    private Task ListCollectionsAsync(HttpContext http, QueryReader query)
     {
         Address? owner = query.Address("owner");
+        if (query.Address("keptBy") is not { } account)
+            return ListAsync(http, query, (published, after) => published.Collections.List(owner, after));
+        return owner is null
+            ? ListAsync(http, query, (published, after) => published.CollectionsKeptBy(account, after))
+            : throw RefusalException.Malformed("use either 'owner' or 'keptBy': a kept collection has no owner");
+    }
+
+    private Task ListSitesAsync(HttpContext http, QueryReader query)
+    {
+        Address? owner = query.Address("owner");
+        return ListAsync(http, query, (published, after) => published.Sites.List(owner, after));
+    }
+
+    /// <summary>A client deletes what it does not find in a list, so an outdated one is worse than none.</summary>
+    private async Task ListAsync(HttpContext http, QueryReader query, Func<PublishedObjects, ObjectId?, IEnumerable<ObjectId>> list)
+    {
         ObjectId? after = query.Text("after") is not { } text ? null
             : ObjectId.TryParse(text, out ObjectId id) ? id : throw RefusalException.Malformed("'after' must be an object id");
         int limit = query.Limit(DefaultLimit);
         await replica.RequireCaughtUpAsync(http.RequestAborted);
         await _reads.TryAnswerAsync(http, machine =>
         {
-            ObjectId[] page = [.. index(machine.Published).List(owner, after).Take(limit + 1)];
+            ObjectId[] page = [.. list(machine.Published, after).Take(limit + 1)];
             IEnumerable<BlobObject> objects = page.Take(limit).Select(machine.FindBlobObject).OfType<BlobObject>();
             return new ObjectPageBody([.. objects.Select(LedgerJson.Of)], page.Length > limit ? page[limit - 1] : null);
         });

@@ -30,7 +30,8 @@ internal static class LedgerCalls
     public static ImmutableArray<Operation> OfCollections { get; } =
     [
         .. Read("/v1/collections", "listCollections", "List the roots of collections",
-            OwnersPage, Found("A page of blob objects.", Content.Json("ObjectPage"))),
+            [.. OwnersPage, Parameter.Query("keptBy", "Instead of owner: only the collections that this account has kept.")],
+            Found("A page of blob objects.", Content.Json("ObjectPage"))),
         .. Read("/v1/sites", "listSites", "List sites", OwnersPage, Found("A page of blob objects.", Content.Json("ObjectPage"))),
         .. Read("/v1/origins/{id}", "getOrigin", "The best address of a collection or site",
             [Parameter.InPath("id", "A collection's or a site's id.", Values.BlobId)], Found("Its URL.", Content.Json("Origin"))),

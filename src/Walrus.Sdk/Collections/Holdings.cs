@@ -58,6 +58,11 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
         return Calendar.Current.Plus(Calendar.EpochsUntil(Calendar.Now + duration, MaxKeptEpochs));
     }
 
+    /// <exception cref="WalrusException">The epoch has begun.</exception>
+    public Epoch RequireFuture(Epoch end) => end > Calendar.Current
+        ? end
+        : throw new WalrusException(WalrusError.Refused, $"Cannot keep it until epoch {end}: the network is in epoch {Calendar.Current}.");
+
     public ulong EncodedSize(long size) => (ulong)Encoding.EncodedLength(Math.Min(size, Encoding.MaxBlobSize));
 
     public ulong OfExtension(long size, uint epochs) => Pricing.Storage(Info.StoragePrice, EncodedSize(size), epochs);

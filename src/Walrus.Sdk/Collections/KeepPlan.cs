@@ -120,14 +120,16 @@ internal sealed class KeepPlan
     /// <summary>A copy only has to outlast the transaction that keeps it, also if its upload takes long.</summary>
     private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
 
-    private static void AddCommands(TransactionBuilder commands, Step step)
+    private void AddCommands(TransactionBuilder commands, Step step)
     {
         ObjectArgument shared = step.Holding!.Kept?.ObjectId ?? default;
         if (step.Owned is { } owned)
         {
             if (step.Epochs > 0)
                 commands.Add(new ExtendBlob(owned, step.Epochs));
-            commands.Add(new SetAttribute(owned, Keeping.Attribute, "1")).Add(new ShareBlob(owned), out shared);
+            // A shared blob has no owner, so the attribute records who kept it.
+            commands.Add(new SetAttribute(owned, Keeping.Attribute, _parts.Client.Account.Address.ToString()));
+            commands.Add(new ShareBlob(owned), out shared);
         }
 
         if (step.Funds > 0)

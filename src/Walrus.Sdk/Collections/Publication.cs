@@ -41,7 +41,7 @@ internal sealed class Publication
         _holdings = new Holdings(parts);
         _state = new PublishState(options.StateFile, epochs);
         _layout = new CollectionLayout(files, prices.Encoding.MaxBlobSize);
-        _keptUntil = options.KeepFor is { } duration ? prices.EpochAfter(duration) : null;
+        _keptUntil = KeptEndOf(options, prices);
         bool isKept = _keptUntil is not null;
         // Without an account, nothing that an interrupted run has stored can be extended. So its end stays the goal.
         Epoch now = prices.Calendar.Current;
@@ -66,7 +66,10 @@ internal sealed class Publication
     /// <summary>Why nothing of the previous version is reused; null if there is none, or it could be read.</summary>
     public string? ReuseFailure { get; private set; }
 
-    public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(_keptUntil ?? _need.End);
+    /// <summary>The planned end of the shortest blob, after the renewals that are funded.</summary>
+    public Epoch End { get; private set; } = new(uint.MaxValue);
+
+    public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(End);
 
     public static async Task<Publication> PlanAsync(
         ClientParts parts, IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing,
@@ -102,6 +105,13 @@ internal sealed class Publication
         return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status);
     }
 
+    private static Epoch? KeptEndOf(PublishOptions options, Prices prices) => options switch
+    {
+        { KeepFor: { } duration } => prices.EpochAfter(duration),
+        { KeepUntil: { } end } => prices.RequireFuture(end),
+        _ => null,
+    };
+
     private static uint EpochsOf(PublishOptions options, Prices prices)
     {
         WalrusClient.Validate(new StoreOptions { Name = options.Name, Epochs = options.Epochs, ExpiresOn = options.ExpiresOn });
@@ -132,8 +142,8 @@ internal sealed class Publication
         HoldingsBody held = await _holdings.GetAsync([id], cancellationToken).ConfigureAwait(false);
         (FileCount, Size, _renewalFee) = (root.FileCount, root.Size, held.RenewalFee);
         foreach (ListedBlob blob in root.Blobs)
-            AddPrice(blob.Size, _usable.GetValueOrDefault(blob.Id));
-        AddPrice(bytes.Length, IsUsableRoot(held.Blobs[0]) ? held.Blobs[0] : null);
+            AddToPlan(blob.Size, _usable.GetValueOrDefault(blob.Id));
+        AddToPlan(bytes.Length, IsUsableRoot(held.Blobs[0]) ? held.Blobs[0] : null);
         return this;
 
         void PlaceForNow(Pack pack) => _layout.Place(pack, FindStored(pack) ?? new BlobId(pack.Digest));
@@ -185,7 +195,7 @@ internal sealed class Publication
     private bool IsUsableRoot(HoldingBody root) =>
         _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
 
-    private void AddPrice(long size, HoldingBody? usable)
+    private void AddToPlan(long size, HoldingBody? usable)
     {
         NewBytes += usable is null ? size : 0;
         StoreCost += usable is null ? _prices.OfStore(size, _epochs) : 0;
@@ -193,6 +203,10 @@ internal sealed class Publication
             ? KeepPlan.Estimate(size, usable, _need.End, until, _prices, _prices.KeepingWith(_renewalFee))
             : _prices.OfExtension(size, usable is null ? 0 : _need.MissingEpochs(usable));
         AccountCost = ulong.CreateSaturating(AccountCost + own);
+
+        Epoch stored = usable is null ? _need.End : Lifespan.EndOf(usable);
+        Epoch wanted = _keptUntil ?? _need.End;
+        End = new Epoch(Math.Min(End.Value, Math.Max(stored.Value, wanted.Value)));
     }
 
     private async Task StoreAllAsync(List<Pack> packs, CancellationToken cancellationToken)

@@ -51,12 +51,16 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports an invalid address for {id}.");
 
     /// <summary>An account's objects of a kind: <c>collections</c> or <c>sites</c>.</summary>
-    public async IAsyncEnumerable<LedgerBlob> ListOwnedAsync(
-        string kind, Address owner, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<LedgerBlob> ListOwnedAsync(string kind, Address owner, CancellationToken cancellationToken) =>
+        ListObjectsAsync($"/v1/{kind}?owner={owner}", cancellationToken);
+
+    /// <summary>Reads every page of a list of blob objects.</summary>
+    public async IAsyncEnumerable<LedgerBlob> ListObjectsAsync(
+        string pathAndQuery, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (string? after = ""; after is not null;)
         {
-            string path = $"/v1/{kind}?owner={owner}&limit=1000{after}";
+            string path = $"{pathAndQuery}&limit=1000{after}";
             ObjectPageBody page = await GetAsync<ObjectPageBody>(path, cancellationToken).ConfigureAwait(false);
             foreach (BlobObjectBody item in page.Objects)
                 yield return item.ToBlob();

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using System.Globalization;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Sdk;
+
+namespace Walrus.Cli.Publishing;
+
+/// <summary>Says that a new version shortens a kept site's life, and offers to keep that version too.</summary>
+internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
+{
+    private string Remedy
+    {
+        get
+        {
+            double days = Math.Clamp(Math.Ceiling(change.PreviousTimeLeft.TotalDays), 1, KeepCommand.Longest.TotalDays);
+            return string.Create(CultureInfo.InvariantCulture, $"walrus keep {site.Label} --for {days}d");
+        }
+    }
+
+    /// <summary>Null unless the move that returned this site has shortened its life.</summary>
+    public static ShorteningNotice? Of(WalrusSite? moved) => moved?.Shortened is { } shortened ? new(moved, shortened) : null;
+
+    /// <summary>Only a person who has not chosen a date is asked. <c>--yes</c> skips the question, and never accepts it.</summary>
+    public static bool MayOffer(CommandConsole console, ParseResult parsed, KeepOption keep, Option<string> yes) =>
+        console.ReadAnswer is not null && parsed.GetValue(keep.Option) is null && !parsed.Has(yes) && !parsed.Has(SharedOptions.Json);
+
+    public FieldReport ToJson() => new FieldReport()
+        .Add("previousEndEpoch", change.PreviousEndEpoch.Value)
+        .Add("previousEnd", LifetimeFields.Iso(change.PreviousEnd))
+        .Add("endEpoch", change.EndEpoch.Value)
+        .Add("end", LifetimeFields.Iso(change.End))
+        .Add("remedy", Remedy);
+
+    public void WarnOfPlan(CommandConsole console) => console.Error.WriteLine(
+        $"Warning: site {site.Label} is kept until {HumanText.Time(change.PreviousEnd)}, "
+        + $"but this version would expire on {HumanText.Time(change.End)}. To keep it as long, use --keep same.");
+
+    /// <summary>Warns after a move. Returns null unless the user then has the new version kept.</summary>
+    public async Task<AcceptedOffer?> WarnAsync(
+        CommandConsole console, WalrusClient walrus, bool mayOffer, CancellationToken cancellationToken)
+    {
+        console.Error.WriteLine(
+            $"Warning: site {site.Label} was kept until {HumanText.Time(change.PreviousEnd)}, "
+            + $"but now expires on {HumanText.Time(change.End)}.");
+        console.Error.WriteLine($"To keep this version as long, run `{Remedy}`. Next time, use --keep same.");
+        try
+        {
+            return mayOffer ? await OfferAsync(console, walrus, cancellationToken) : null;
+        }
+        catch (WalrusException failed) when (NetworkFailure.Explain(failed) is { } cause)
+        {
+            throw new CommandFailedException(
+                $"The site shows the new version, but keeping it failed. {cause.Message}", $"{cause.Next} Then run `{Remedy}`.");
+        }
+    }
+
+    private async Task<AcceptedOffer?> OfferAsync(CommandConsole console, WalrusClient walrus, CancellationToken cancellationToken)
+    {
+        KeepPlan plan = await walrus.Collections.PlanKeepingAsync(site.CollectionId, change.PreviousEndEpoch, cancellationToken);
+        console.Error.WriteLine(KeepCommand.PriceOf(plan));
+        console.Error.WriteLine(KeepCommand.Caution);
+        return console.Ask("Keep this version now?") ? new AcceptedOffer(await plan.RunAsync(cancellationToken), plan.Cost) : null;
+    }
+}
+
+/// <summary>The new version's status once it is kept, and the price in FROST.</summary>
+internal sealed record AcceptedOffer(CollectionStatus Status, ulong Cost);

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Core.Identifiers;
+using Walrus.Sdk;
+
+namespace Walrus.Cli.Publishing;
+
+/// <summary><c>walrus site move</c> and <c>walrus site rollback</c>. An instance creates one of them.</summary>
+internal sealed class SiteMoveCommand(CommandConsole console)
+{
+    private readonly Argument<string> _site = SiteCommand.Site();
+    private readonly KeepOption _keep = new();
+    private readonly Option<string> _yes = SharedOptions.Yes();
+    private readonly ClientOptions _client = new(AccountUse.Signs) { Stores = true };
+
+    public Command CreateMove()
+    {
+        Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The collection's id." }.AcceptBlobId();
+        Command command = new("move", "Shows a collection at a site. A new name creates a site.") { _site, collection, _keep.Option, _yes };
+        return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            WalrusSite? site = await SiteCommand.FindAsync(session.Walrus, parsed.GetValue(_site)!, cancellationToken);
+            return await MoveAsync(session, site, BlobId.Parse(parsed.GetValue(collection)!), parsed, cancellationToken);
+        });
+    }
+
+    public Command CreateRollback()
+    {
+        Command command = new("rollback", "Moves a site back to its previous collection.") { _site, _keep.Option, _yes };
+        return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            WalrusSite site = await SiteCommand.GetAsync(session.Walrus, parsed.GetValue(_site)!, cancellationToken);
+            return await MoveAsync(session, site, site.RequirePrevious(), parsed, cancellationToken);
+        });
+    }
+
+    /// <summary>Keeps the collection first, so that a failure leaves the site as it was.</summary>
+    private async Task<IReport> MoveAsync(
+        ClientSession session, WalrusSite? site, BlobId collection, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        WalrusClient walrus = session.Walrus;
+        if (await _keep.FindEndAsync(walrus, site, parsed, cancellationToken) is { } end)
+            await KeepAsync(walrus, collection, end, parsed.Has(_yes), cancellationToken);
+
+        WalrusSite moved = site is null
+            ? await walrus.Sites.CreateAsync(collection, parsed.GetValue(_site), cancellationToken)
+            : await walrus.Sites.MoveAsync(site.Id, collection, cancellationToken);
+        var notice = ShorteningNotice.Of(moved);
+        if (notice is not null)
+            await notice.WarnAsync(console, walrus, ShorteningNotice.MayOffer(console, parsed, _keep, _yes), cancellationToken);
+
+        EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
+        SiteRow row = await SiteRow.ReadAsync(console, walrus, moved, calendar, cancellationToken);
+        return new Report(row.ToText().WriteText, row.ToJson().AddObject("shortened", notice?.ToJson()).WriteJson);
+    }
+
+    private async Task KeepAsync(WalrusClient walrus, BlobId collection, Epoch end, bool hasConsent, CancellationToken cancellationToken)
+    {
+        // Any blob can be kept, but a site can show only a collection. Check that before funds are locked.
+        await walrus.Collections.OpenAsync(collection, cancellationToken);
+        KeepPlan plan = await walrus.Collections.PlanKeepingAsync(collection, end, cancellationToken);
+        console.Error.WriteLine(KeepCommand.PriceOf(plan));
+        KeepCommand.RequireConsent(console, hasConsent);
+        await plan.RunAsync(cancellationToken);
+    }
+}

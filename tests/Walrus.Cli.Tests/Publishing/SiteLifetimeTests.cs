@@ -1,0 +1,256 @@
+using System.Net;
+using System.Text.Json;
+using Walrus.Cli.Output;
+using Walrus.Cli.Tests.Support;
+using Walrus.Core.Identifiers;
+using Walrus.Testing;
+
+namespace Walrus.Cli.Tests.Publishing;
+
+/// <summary>An epoch lasts an hour, so 30 days are far more than the network sells ahead.</summary>
+public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
+{
+    private const string Offer = "Keep this version now?";
+
+    private readonly TemporaryFolder _folder = new();
+    private LiveNetwork _live = live;
+    private string? _wallet;
+    private int _version;
+
+    private string[] Publish => ["publish", _folder.Of("site"), "--state", _folder.Of("state"), "--epochs", "2"];
+
+    private string[] Update => [.. Publish, "--site", "demo"];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task An_update_that_shortens_a_kept_site_names_both_dates_and_a_remedy_that_works()
+    {
+        JsonElement first = await PublishKeptSiteAsync();
+        Assert.False((await JsonAsync([.. Update, "--dry-run"])).TryGetProperty("shortened", out _));
+        Assert.False((await JsonAsync(Update)).TryGetProperty("shortened", out _));
+
+        Edit();
+        JsonElement planned = await JsonAsync([.. Update, "--dry-run"]);
+        CliRun run = await RunAsync([.. Update, "--json"]);
+        JsonElement second = JsonElement.Parse(run.Out);
+        JsonElement shortened = second.GetProperty("shortened");
+        Assert.Equal(Text(first, "keptUntil"), Text(shortened, "previousEnd"));
+        Assert.Equal(Text(second, "expiresOn"), Text(shortened, "end"));
+        Assert.Equal(Text(planned, "shortened"), Text(second, "shortened"));
+        string[] warning = ["Warning: site demo", Date(first, "keptUntil"), Date(second, "expiresOn"), Text(shortened, "remedy")];
+        Assert.All(warning, words => Assert.Contains(words, run.Error, StringComparison.Ordinal));
+
+        await JsonAsync(Text(shortened, "remedy").Split(' ')[1..]);
+        Assert.InRange(KeptEnd(await GetSiteAsync()) - KeptEnd(first), 0, 24);
+    }
+
+    [Theory]
+    [InlineData(null, null, false)]
+    [InlineData("", null, true)]
+    [InlineData("y", "--yes", false)]
+    [InlineData("y", "--json", false)]
+    public async Task Funds_are_not_locked_unless_the_user_asks(string? answer, string? option, bool isOffered)
+    {
+        await PublishKeptSiteAsync();
+        string balance = Text(await JsonAsync(["balance"]), "balance");
+        Edit();
+        CliRun run = await RunAsync(option is null ? Update : [.. Update, option], answer);
+        Assert.Contains("Warning: site demo", run.Error, StringComparison.Ordinal);
+        Assert.Equal((0, isOffered), (run.ExitCode, run.Error.Contains(Offer, StringComparison.Ordinal)));
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
+        Assert.Equal("stored", Text(await GetSiteAsync(), "state"));
+    }
+
+    [Fact]
+    public async Task Accepting_the_offer_keeps_the_new_version_until_the_old_date()
+    {
+        JsonElement first = await PublishKeptSiteAsync();
+        Edit();
+        CliRun run = await RunAsync(Update, answer: "y");
+        Assert.Contains(Date(first, "keptUntil"), run.Out, StringComparison.Ordinal);
+        JsonElement site = await GetSiteAsync();
+        Assert.Equal((Text(first, "collectionId"), KeptEnd(first)), (Text(site, "previousCollectionId"), KeptEnd(site)));
+    }
+
+    [Fact]
+    public async Task Keep_same_carries_the_date_over_even_after_it_was_forgotten_once()
+    {
+        JsonElement first = await PublishKeptSiteAsync();
+        Edit();
+        JsonElement second = await JsonAsync([.. Update, "--keep", "same"]);
+        Assert.Equal((KeptEnd(first), false), (KeptEnd(second), second.TryGetProperty("shortened", out _)));
+
+        Edit();
+        await JsonAsync(Update);
+        Assert.Equal(KeptEnd(first), KeptEnd(await JsonAsync([.. Update, "--keep", "same"])));
+
+        Edit();
+        JsonElement shorter = await JsonAsync([.. Update, "--keep", "10d"]);
+        Assert.Equal(Text(shorter, "keptUntil"), Text(shorter.GetProperty("shortened"), "end"));
+    }
+
+    [Fact]
+    public async Task A_rollback_warns_too_and_takes_keep_same()
+    {
+        Edit();
+        await JsonAsync(Update);
+        JsonElement kept = await PublishKeptSiteAsync();
+        string[] rollback = ["site", "rollback", "demo"];
+        Assert.Equal(Text(kept, "keptUntil"), Text((await JsonAsync(rollback)).GetProperty("shortened"), "previousEnd"));
+        (await RunAsync(rollback)).AssertDone();
+
+        (await RunAsync([.. rollback, "--keep", "same"], answer: "n")).AssertFails(1, "Cancelled");
+        JsonElement back = await JsonAsync([.. rollback, "--keep", "same"]);
+        Assert.Equal((Text(kept, "collectionId"), KeptEnd(kept)), (Text(back, "previousCollectionId"), KeptEnd(back)));
+    }
+
+    [Fact]
+    public async Task A_request_that_cannot_be_met_spends_nothing()
+    {
+        Edit();
+        (await RunAsync([.. Update, "--keep", "same"])).AssertFails(1, "needs an existing site", "--keep 5y");
+        string id = Text(await JsonAsync(Update), "collectionId");
+        string pack = (await JsonAsync(["collection", "blobs", id]))[0].GetString()!;
+        string balance = Text(await JsonAsync(["balance"]), "balance");
+
+        (await RunAsync([.. Update, "--keep", "same"])).AssertFails(1, "neither site demo nor its previous version is kept");
+        (await RunAsync([.. Update, "--keep", "equal"])).AssertFails(2, "or 'same'");
+        (await RunAsync(["keep", "other", "--for", "1y"])).AssertFails(1, "has no site 'other'");
+        (await RunAsync(["site", "move", "demo", pack, "--keep", "1y"])).AssertFails(1, "is not a collection");
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
+    }
+
+    [Fact]
+    public async Task Lists_show_what_is_kept_with_its_real_date_after_the_first_copy_has_expired()
+    {
+        await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
+        _live = own;
+        Edit();
+        JsonElement keptLater = await JsonAsync(["keep", Text(await JsonAsync(Publish), "collectionId"), "--for", "20d"]);
+        Edit();
+        JsonElement keptAtOnce = await JsonAsync([.. Publish, "--keep", "30d"]);
+        Edit();
+        await JsonAsync(Update);
+        string[] list = ["collection", "list"];
+        Assert.Equal(["stored", "kept", "kept"], (await JsonAsync(list)).EnumerateArray().Select(static row => Text(row, "state")));
+
+        await (await own.GetAsync()).Clock.AdvanceEpochsAsync(3);
+        Assert.Equal([KeptEnd(keptLater), KeptEnd(keptAtOnce)], (await JsonAsync(list)).EnumerateArray().Select(KeptEnd));
+        Assert.Contains($"epoch {KeptEnd(keptLater)} (kept)", (await RunAsync(list)).Out, StringComparison.Ordinal);
+        Assert.Equal("gone", Text(await GetSiteAsync(), "state"));
+    }
+
+    [Fact]
+    public async Task Anyone_keeps_a_site_by_its_id_and_lists_only_that_even_at_an_old_gateway()
+    {
+        await PublishKeptSiteAsync();
+        Edit();
+        JsonElement site = await JsonAsync(Update);
+        _wallet = await _live.CreateWalletAsync();
+        await JsonAsync(["keep", Text(site, "siteId"), "--for", "30d"]);
+
+        CliRun run = await RunRewrittenAsync("keptBy=", "unknown=", ["collection", "list", "--json"]);
+        Assert.Equal(Text(site, "collectionId"), Text(Assert.Single(run.Json().EnumerateArray()), "collectionId"));
+    }
+
+    [Fact]
+    public async Task The_gateway_pages_through_what_an_account_has_kept()
+    {
+        string[] kept = [Text(await PublishKeptSiteAsync(), "collectionId"), Text(await PublishKeptSiteAsync(), "collectionId")];
+        using WalrusAccount account = WalrusAccount.FromFile(_wallet!);
+        HttpClient gateway = (await _live.GetAsync()).Gateway;
+
+        JsonElement first = JsonElement.Parse(await gateway.GetStringAsync(Page("")));
+        JsonElement last = JsonElement.Parse(await gateway.GetStringAsync(Page($"&after={Text(first, "after")}")));
+        string[] listed = [Text(first.GetProperty("objects")[0], "blobId"), Text(last.GetProperty("objects")[0], "blobId")];
+        Assert.Equal(kept.Order(), listed.Order());
+        Assert.Equal(JsonValueKind.Null, last.GetProperty("after").ValueKind);
+        using HttpResponseMessage both = await gateway.GetAsync(Page($"&owner={account.Address}"));
+        Assert.Equal(HttpStatusCode.BadRequest, both.StatusCode);
+
+        Uri Page(string query) => new($"/v1/collections?keptBy={account.Address}&limit=1{query}", UriKind.Relative);
+    }
+
+    [Fact]
+    public async Task A_version_that_cannot_be_read_is_still_listed_and_replaced_with_a_warning()
+    {
+        string root = $"/v1/blobs/{Text(await PublishKeptSiteAsync(), "collectionId")}";
+        string missing = $"/v1/blobs/{default(BlobId)}";
+        CliRun list = await RunRewrittenAsync(root, missing, ["site", "list"]);
+        Assert.Contains("covers only its root", list.Error, StringComparison.Ordinal);
+        Assert.Contains("(kept)", list.Out, StringComparison.Ordinal);
+
+        Edit();
+        Assert.Contains("Warning: site demo", (await RunRewrittenAsync(root, missing, Update)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_library_reports_the_end_of_the_shortest_blob_and_can_restore_the_date()
+    {
+        JsonElement first = await PublishKeptSiteAsync();
+        List<string> warnings = [];
+        using WalrusAccount account = WalrusAccount.FromFile(_wallet!);
+        using WalrusClient walrus = (await _live.GetAsync()).CreateClient(new() { Account = account, OnWarning = warnings.Add });
+        Edit();
+        PublishedCollection next = await walrus.Collections.PublishAsync(_folder.Of("site"), new() { Epochs = 2 });
+        await walrus.StoreAsync(await walrus.ReadAllBytesAsync(next.Id), new() { Epochs = 40, Permanent = true });
+
+        WalrusSite moved = await walrus.Sites.MoveAsync(ObjectId.Parse(Text(first, "siteId")), next.Id);
+        SiteShortening change = moved.Shortened!;
+        Assert.Equal((KeptEnd(first), next.Status.EndEpoch), ((long)change.PreviousEndEpoch.Value, change.EndEpoch));
+        Assert.Matches($"{change.PreviousEnd:u}.*{change.End:u}.*KeepUntilAsync", Assert.Single(warnings));
+        Assert.Equal(await walrus.Sites.GetAsync(moved.Id), moved);
+
+        await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.KeepUntilAsync(next.Id, new Epoch(1)));
+        await walrus.Collections.KeepUntilAsync(next.Id, change.PreviousEndEpoch);
+        Assert.Null((await walrus.Sites.RollBackAsync(moved.Id)).Shortened);
+        Assert.Null((await walrus.Sites.RollBackAsync(moved.Id)).Shortened);
+    }
+
+    private static string Text(JsonElement json, string name) => json.GetProperty(name).ToString();
+
+    private static string Date(JsonElement json, string name) => HumanText.Time(json.GetProperty(name).GetDateTimeOffset());
+
+    private static long KeptEnd(JsonElement json) => json.GetProperty("keptUntilEpoch").GetInt64();
+
+    /// <summary>Writes a version that no other test publishes.</summary>
+    private void Edit()
+    {
+        string site = Directory.CreateDirectory(_folder.Of("site")).FullName;
+        File.WriteAllText(Path.Join(site, "index.html"), $"{TestContext.Current.Test!.TestDisplayName} {++_version}");
+    }
+
+    private Task<JsonElement> PublishKeptSiteAsync()
+    {
+        Edit();
+        return JsonAsync([.. Update, "--keep", "30d"]);
+    }
+
+    private async Task<JsonElement> GetSiteAsync() => Assert.Single((await JsonAsync(["site", "list"])).EnumerateArray());
+
+    private async Task<CliRun> RunAsync(string[] arguments, string? answer = null) =>
+        await _live.RunAsync(answer, [.. arguments, "--wallet", _wallet ??= await _live.CreateWalletAsync()]);
+
+    private async Task<JsonElement> JsonAsync(string[] arguments)
+    {
+        CliRun run = await RunAsync([.. arguments, "--json"]);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return JsonElement.Parse(run.Out);
+    }
+
+    private async Task<CliRun> RunRewrittenAsync(string text, string replacement, string[] arguments)
+    {
+        using UrlRewriter gateway = new(await _live.CreateHandlerAsync(), text, replacement);
+        return await Task.Run(() => CliRun.Of(gateway, [.. arguments, "--wallet", _wallet!]));
+    }
+
+    private sealed class UrlRewriter(HttpMessageHandler gateway, string text, string replacement) : DelegatingHandler(gateway)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            request.RequestUri = new Uri(request.RequestUri!.AbsoluteUri.Replace(text, replacement, StringComparison.Ordinal));
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}
