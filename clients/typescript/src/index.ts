@@ -13,5 +13,6 @@ export type { PublishedCollection, PublishOptions, PublishProgress } from './col
 export { WalrusError, type WalrusErrorCode } from './errors.js';
 export type { Lifetime } from './lifetime.js';
 export type * from './options.js';
+export type { MovedSite, SiteShortening } from './sites/shortening.js';
 export type { WalrusSite } from './sites/site.js';
 export type { CreateSiteOptions, WalrusSiteClient } from './sites/site-client.js';

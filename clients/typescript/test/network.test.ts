@@ -3,7 +3,7 @@ import { blobTests } from './network/blobs.js';
 import { collectionTests } from './network/collections.js';
 import { genesisTests } from './network/genesis.js';
 import { keepingTests } from './network/keeping.js';
-import { siteTests } from './network/sites.js';
+import { siteLifetimeTests, siteTests } from './network/sites.js';
 import { TestServer } from './support/server.js';
 
 // A server takes seconds to start, so these tests share one. They run in turn, because some move its clock.
@@ -17,4 +17,5 @@ describe('a real network', () => {
   describe('sites', () => siteTests(server));
   describe('a trusted genesis', () => genesisTests(server));
   describe('keeping', () => keepingTests(server));
+  describe("a site's lifetime", () => siteLifetimeTests(server));
 });

@@ -84,7 +84,7 @@ export async function keep(network: Network, blobs: readonly BlobRef[], options:
     const message = `Keeping costs ${keeping.cost} FROST, but account ${sender.address} has ${balance}.`;
     throw new WalrusError('Refused', message, { reason: 'EInsufficientBalance' });
   }
-  await sender.submitEach(steps, COMMANDS_PER_BLOB, addCommands, signal);
+  await sender.submitEach(steps, COMMANDS_PER_BLOB, (transaction, step) => addCommands(transaction, step, sender.address), signal);
   for (const { blobId, endEpoch } of steps) {
     await afterPayment(() => network.confirm(blobId, 'kept', signal, (proven) => (proven.permanentEndEpoch ?? 0) >= endEpoch));
   }
@@ -115,9 +115,10 @@ async function planStep(
   return { blobId, objectId, isShared: kept !== undefined, addedEpochs, endEpoch, funds, cost: funds + BigInt(addedEpochs) * epochPrice };
 }
 
-function addCommands(transaction: Transaction, { objectId, isShared, addedEpochs, funds }: Step): void {
+/** A shared blob has no owner, so the attribute records who kept it. */
+function addCommands(transaction: Transaction, { objectId, isShared, addedEpochs, funds }: Step, account: string): void {
   if (addedEpochs > 0) transaction.extendBlob(objectId, addedEpochs);
-  if (!isShared) transaction.setAttribute(objectId, KEEP_ATTRIBUTE, '1');
+  if (!isShared) transaction.setAttribute(objectId, KEEP_ATTRIBUTE, account);
   const shared = isShared ? objectId : transaction.shareBlob(objectId);
   if (funds > 0n) transaction.fundSharedBlob(shared, funds);
 }

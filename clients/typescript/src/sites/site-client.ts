@@ -8,6 +8,7 @@ import { getBlobObject, getUrl, listOwned } from '../ledger/queries.js';
 import { Transaction } from '../ledger/transaction.js';
 import type { Network } from '../network.js';
 import type { CallOptions } from '../options.js';
+import { describeShortening, findShortening, type MovedSite } from './shortening.js';
 import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.js';
 
 export interface CreateSiteOptions extends CallOptions {
@@ -56,13 +57,16 @@ export class WalrusSiteClient {
     }
   }
 
-  /** Points a site at another collection, in one transaction. A move to its own collection changes nothing. */
-  async move(siteId: string, collectionId: string, options: CallOptions = {}): Promise<WalrusSite> {
+  /**
+   * Points a site at another collection, in one transaction. A move to its own collection changes nothing.
+   * Funds stay with the old collection: if a kept site now ends earlier, the result's `shortened` and `onWarning` say so.
+   */
+  async move(siteId: string, collectionId: string, options: CallOptions = {}): Promise<MovedSite> {
     return this.#move(await this.get(siteId, options), collectionId, options.signal);
   }
 
   /** Moves a site to its previous collection. A second rollback undoes the first. */
-  async rollBack(siteId: string, options: CallOptions = {}): Promise<WalrusSite> {
+  async rollBack(siteId: string, options: CallOptions = {}): Promise<MovedSite> {
     const site = await this.get(siteId, options);
     if (site.previousCollectionId === undefined) throw new WalrusError('Refused', `Site ${site.siteId} has never moved.`);
     return this.#move(site, site.previousCollectionId, options.signal);
@@ -75,20 +79,25 @@ export class WalrusSiteClient {
     await this.#network.requireSender().submit(transaction, options.signal);
   }
 
-  async #move(site: WalrusSite, collectionId: string, signal: AbortSignal | undefined): Promise<WalrusSite> {
+  async #move(site: WalrusSite, collectionId: string, signal: AbortSignal | undefined): Promise<MovedSite> {
     const sender = this.#network.requireSender();
-    await this.#requireCollection(collectionId, signal);
+    const blobIds = await this.#requireCollection(collectionId, signal);
     if (collectionId === site.collectionId) return site;
+    const shortened = await findShortening(this.#network, site, blobIds, signal);
     const moved = { ...site, collectionId, previousCollectionId: site.collectionId };
     const transaction = new Transaction();
     writePointer(transaction, site.siteId, { ...moved, name: undefined }, (await this.#network.getState(signal)).calendar.now);
     await sender.submit(transaction, signal);
-    return moved;
+    if (!shortened) return moved;
+    // biome-ignore lint/suspicious/noConsole: a program that ignores the result must still learn that its site will expire.
+    const warn = this.#network.options.onWarning ?? console.warn;
+    warn(describeShortening(moved, shortened));
+    return { ...moved, shortened };
   }
 
-  /** A site that points at a mistyped or expired id would show nothing. */
-  async #requireCollection(collectionId: string, signal: AbortSignal | undefined): Promise<void> {
-    await getBlobsOf(this.#network, collectionId, signal);
+  /** Returns its blobs. A site that points at a mistyped or expired id would show nothing. */
+  #requireCollection(collectionId: string, signal: AbortSignal | undefined): Promise<string[]> {
+    return getBlobsOf(this.#network, collectionId, signal);
   }
 
   async #describe(siteId: string, pointer: SitePointer, signal: AbortSignal | undefined): Promise<WalrusSite> {

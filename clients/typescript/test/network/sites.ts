@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WalrusClient } from '../../src/index.js';
 import { failure, toArray } from '../support/checks.js';
 import type { TestServer } from '../support/server.js';
+
+const YEAR = 365 * 86_400_000;
+
+async function createKeptSite(walrus: WalrusClient, page: string) {
+  const { collectionId, expiresOn } = await walrus.collections.publish({ 'index.html': page }, { permanent: true });
+  const keeping = await walrus.collections.keep(collectionId, { until: new Date(expiresOn.getTime() + YEAR) });
+  return { ...keeping, ...(await walrus.sites.create(collectionId, { name: 'demo' })) };
+}
 
 export function siteTests(server: TestServer): void {
   test('a site is created, moved, rolled back and deleted', async () => {
@@ -36,5 +45,44 @@ export function siteTests(server: TestServer): void {
     await failure(owner.sites.move(site.siteId, blob.blobId), 'InvalidCollection');
     await failure(owner.sites.move(site.siteId, 'A'.repeat(43)), 'NotFound');
     await failure(owner.sites.get(blob.objectId ?? ''), 'NotFound', /is not a site/);
+  });
+}
+
+export function siteLifetimeTests(server: TestServer): void {
+  test('a move or rollback that shortens a kept site says so, locks no funds, and has a remedy', async () => {
+    const warnings: string[] = [];
+    const walrus = await server.owner({ onWarning: (message) => warnings.push(message) });
+    const { siteId, keptUntil, fundedUntilEpoch } = await createKeptSite(walrus, 'a tpyo');
+    const next = await walrus.collections.publish({ 'index.html': 'a typo' }, { permanent: true });
+    const balance = await walrus.account.getBalance();
+
+    const expected = { previousEndEpoch: fundedUntilEpoch, previousEnd: keptUntil, endEpoch: next.endEpoch, end: next.expiresOn };
+    assert.deepEqual((await walrus.sites.move(siteId, next.collectionId)).shortened, expected);
+    assert.match(warnings.join(), new RegExp(`demo .* ${keptUntil.toISOString()}.* ${next.expiresOn.toISOString()}.* collections.keep`));
+    assert.equal((await walrus.sites.rollBack(siteId)).shortened, undefined);
+    assert.deepEqual((await walrus.sites.rollBack(siteId)).shortened, expected);
+    assert.equal(await walrus.account.getBalance(), balance);
+
+    await walrus.collections.keep(next.collectionId, { until: expected.previousEnd });
+    await walrus.sites.rollBack(siteId);
+    await walrus.sites.rollBack(siteId);
+    assert.equal(warnings.length, 2);
+    const kept = await server.getJson<{ objects: unknown[] }>(`v1/collections?keptBy=${walrus.account.address}`);
+    assert.equal(kept.objects.length, 2);
+  });
+
+  test('a site moves away from a kept version that cannot be read, and warns on the console', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => undefined);
+    const blocked = new Set<string>();
+    const walrus = await server.owner({
+      fetch: async (url, request) => (blocked.has(url.pathname) ? new Response(null, { status: 451 }) : fetch(url, request)),
+    });
+    const site = await createKeptSite(walrus, 'blocked');
+    blocked.add(`/v1/blobs/${site.collectionId}`);
+    await assert.rejects(walrus.collections.open(site.collectionId));
+
+    const { collectionId } = await walrus.collections.publish({ 'index.html': 'allowed' });
+    assert.equal((await walrus.sites.move(site.siteId, collectionId)).shortened?.previousEndEpoch, site.fundedUntilEpoch);
+    assert.equal(warn.mock.callCount(), 1);
   });
 }
