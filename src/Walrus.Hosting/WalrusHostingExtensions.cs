@@ -12,6 +12,7 @@ using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
@@ -57,8 +58,9 @@ public static class WalrusHostingExtensions
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
-            builder.Services.AddHostedService(
-                services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying));
+            builder.Services
+                .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying))
+                .AddJob<LedgerScrub>();
 
         BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());
         if (parts.Gateway is { } gateway)

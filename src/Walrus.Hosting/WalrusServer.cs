@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Platforms;
+using Walrus.Grains.Jobs;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
@@ -176,7 +177,8 @@ public static class WalrusServer
             return null;
         ListenerTls tls = new(files, TimeProvider.System);
         services.AddSingleton(tls);
-        services.AddHostedService(process => ActivatorUtilities.CreateInstance<CertificateWatch>(process, TimeProvider.System));
+        services.AddSingleton(process => ActivatorUtilities.CreateInstance<CertificateWatch>(process, TimeProvider.System));
+        services.AddJob<CertificateWatch>();
         return tls;
     }
 

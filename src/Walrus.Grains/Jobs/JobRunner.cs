@@ -60,7 +60,7 @@ internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard he
     private TimeSpan FindPause(TimeSpan elapsed)
     {
         TimeSpan period = job.Period;
-        if (_status.FailuresInARow is > 0 and var failures)
+        if (_status.FailuresInARow is > 0 and var failures && job.Options.MaxBackoffPeriods > 1)
             return period * Math.Min(Math.Pow(2, failures - 1), job.Options.MaxBackoffPeriods);
         return elapsed < period ? period - elapsed : TimeSpan.Zero;
     }

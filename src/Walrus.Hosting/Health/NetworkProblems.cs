@@ -4,6 +4,7 @@ using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -16,11 +17,9 @@ namespace Walrus.Hosting.Health;
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
     HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
-    ClusterNodes cluster, DevelopmentMode development) : BackgroundService
+    ClusterNodes cluster, DevelopmentMode development) : IJob, IHostedService
 {
     private const int NamedNodes = 4;
-
-    private static readonly TimeSpan ProbePeriod = TimeSpan.FromSeconds(10);
 
     // Two probes in a row must fail, so that a restart or a busy moment does not count.
     private static readonly TimeSpan TwoProbes = TimeSpan.FromSeconds(16);
@@ -36,6 +35,10 @@ internal sealed class NetworkProblems(
 
     // A node of this cluster that is starting answers a moment before the cluster knows it.
     private static readonly Problem RulesOutdated = new("rules_outdated") { Grace = TwoProbes };
+
+    public JobOptions Options { get; } = new("node_probes");
+
+    public TimeSpan Period => TimeSpan.FromSeconds(10);
 
     /// <summary>Asks the nodes of other processes once. Those of this process report their own problems.</summary>
     internal async Task ProbeAsync(CancellationToken cancellationToken)
@@ -66,22 +69,28 @@ internal sealed class NetworkProblems(
         board.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task StartAsync(CancellationToken cancellationToken)
     {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        board.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => replica.Read(FindOldBlock));
+        board.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => Read(FindOldBlock));
         MissedChallenges challenges = new(clock);
-        board.Watch(new Problem("challenge_missed"), () => replica.IsBehind ? null : replica.Read(challenges.Explain));
-        board.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => replica.Read(FindLateEpoch));
-        board.Watch(new Problem("shards_overdue") { Grace = Minute }, () => replica.Read(FindLateShards));
+        board.Watch(new Problem("challenge_missed"), () => replica.Position == 0 || replica.IsBehind ? null : Read(challenges.Explain));
+        board.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => Read(FindLateEpoch));
+        board.Watch(new Problem("shards_overdue") { Grace = Minute }, () => Read(FindLateShards));
         board.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
             ? $"The ledger's events or snapshots cannot be written: {failure} Check the disk of the data folder, and restart."
             : null);
+        return Task.CompletedTask;
 
-        using PeriodicTimer tick = new(ProbePeriod, clock.Underlying);
-        while (await tick.WaitForNextTickAsync(stoppingToken))
-            await ProbeAsync(stoppingToken);
+        string? Read(Func<LedgerMachine, string?> find) => replica.Position == 0 ? null : replica.Read(find);
     }
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        await ProbeAsync(cancellationToken);
+        return StepResult.Done;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static string Describe(ProbeResult[] down)
     {

@@ -8,6 +8,7 @@ using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Process;
@@ -31,7 +32,7 @@ internal sealed class ProcessProblems(
     {
         services.AddSingleton(provider => Identify(parts, provider));
         services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
-        services.AddHostedService<NetworkProblems>();
+        services.AddJob<NetworkProblems>();
         services.AddHostedService<NodeProblems>();
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Walrus.Core.Platforms;
 using Walrus.Grains.Blobs;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
@@ -52,8 +53,8 @@ internal static class ClusterSilo
         if (options.ClusterSecret is { } secret)
             new SiloTls(secret).AddTo(silo);
         silo.Services.AddSingleton<IFatalErrorHandler, GivenUpProcess>();
-        silo.Services.AddHostedService<DeadSilos>();
-        silo.Services.AddHostedService<MembersWatch>();
+        silo.Services.AddJob<DeadSilos>();
+        silo.Services.AddJob<MembersWatch>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
         silo.Services.AddSingleton(CreateJournalProbe);
         BlobGrains.ShareDirectoryCache(silo.Services);

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 
 namespace Walrus.Hosting;
 
@@ -13,13 +13,11 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed partial class DeadSilos(
     IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time,
-    ILogger<DeadSilos> logger) : BackgroundService
+    ILogger<DeadSilos> logger) : IJob
 {
     /// <summary>Each process watches this many successors in the ring of addresses, so this many may die at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
-    private const string Members = "the cluster's members";
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(400);
     private static readonly Problem PeerUnreachable = new("peer_unreachable") { Grace = TimeSpan.FromSeconds(5) };
 
     /// <summary>How long a suspicion counts, as long as one of Orleans' own.</summary>
@@ -27,25 +25,19 @@ internal sealed partial class DeadSilos(
 
     private readonly Dictionary<SiloAddress, int> _refusals = [];
     private readonly HashSet<SiloAddress> _fallen = [];
-    private readonly OutageLog _outages = new(logger);
     private SiloAddress[] _silent = [];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("peer_probes") { NeedsLedger = false, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromMilliseconds(400);
+
+    /// <summary>Each provider of the membership table has its own exceptions, and <see cref="MembersWatch"/> reports them.</summary>
+    public bool IsOutage(Exception failure) => true;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer tick = new(Period, time);
-        while (await tick.WaitForNextTickAsync(stoppingToken))
-        {
-            try
-            {
-                await ProbeAsync(stoppingToken);
-                _outages.Answered(Members);
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                // Usually the membership table is unreachable, which MembersWatch reports. The next tick tries again.
-                _outages.Failed(Members, failure);
-            }
-        }
+        await ProbeAsync(cancellationToken);
+        return StepResult.Done;
     }
 
     private async Task ProbeAsync(CancellationToken stop)

@@ -1,6 +1,6 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 
 namespace Walrus.Hosting;
@@ -11,42 +11,43 @@ namespace Walrus.Hosting;
 /// table, as from a Redis that was restarted without its data, ends: those that start now would never find it.
 /// </summary>
 internal sealed partial class MembersWatch(
-    IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, HealthBoard health, TimeProvider time,
-    ILogger<MembersWatch> logger) : BackgroundService
+    IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time,
+    ILogger<MembersWatch> logger) : IJob
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // One failure may be a connection that the server has closed.
-    private static readonly Problem Unreadable = new("membership_unreadable") { Grace = 1.5 * Period, IsLogged = false };
+    private static readonly Problem Unreadable = new("membership_unreadable") { Grace = 1.5 * Interval, IsLogged = false };
 
     // Within half a minute the ledger writes a block, and says so itself when its database is the one that is away.
     private const int FailuresToSay = 7;
 
-    private bool _isMember;
+    private bool _isMember, _isLogged;
+    private int _failures;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } =
+        new("membership") { Problem = Unreadable, NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => Interval;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer tick = new(Period, time);
-        bool isSaid = false;
-        // The table may be lost before the first tick.
-        await FindTroubleAsync(stoppingToken);
-        for (int failures = 0; await tick.WaitForNextTickAsync(stoppingToken);)
+        if (await FindTroubleAsync(cancellationToken) is not { } trouble)
         {
-            string? trouble = await FindTroubleAsync(stoppingToken);
-            failures = trouble is null ? 0 : failures + 1;
-            health.Report(Unreadable, trouble is null ? null : $"The cluster's membership table cannot be read: {trouble}");
-            // A database that holds the ledger as well has been spoken of.
-            if (failures >= FailuresToSay && !isSaid && replica.Trouble is null)
-            {
-                Log.Away(logger, trouble!.TrimEnd('.'));
-                isSaid = true;
-            }
-            else if (failures == 0 && isSaid)
-            {
+            if (_isLogged)
                 Log.Back(logger);
-                isSaid = false;
-            }
+            (_failures, _isLogged) = (0, false);
+            return StepResult.Done;
         }
+
+        // If the same database holds the ledger, its outage is in the log already.
+        if (++_failures >= FailuresToSay && !_isLogged && replica.Trouble is null)
+        {
+            Log.Away(logger, trouble.TrimEnd('.'));
+            _isLogged = true;
+        }
+
+        return StepResult.FailedIf($"The cluster's membership table cannot be read: {trouble}");
     }
 
     private async Task<string?> FindTroubleAsync(CancellationToken stop)

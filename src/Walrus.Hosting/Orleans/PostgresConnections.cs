@@ -1,9 +1,9 @@
 using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Npgsql;
 using Orleans.Configuration;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
 
@@ -23,7 +23,7 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
             (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
         services.AddOptions<AdoNetGrainStorageOptions>("Default").PostConfigure<PostgresConnections>(static (table, pools) =>
             (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
-        services.AddHostedService<ConnectionBudget>();
+        services.AddJob<ConnectionBudget>();
     }
 
     /// <summary>The pools of the journal and of Orleans.</summary>
@@ -61,29 +61,27 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 }
 
 /// <summary>Checks at the start, and then twice a minute, that all processes fit into PostgreSQL's connections.</summary>
-internal sealed class ConnectionBudget(PostgresConnections connections, HealthBoard health, TimeProvider time) : BackgroundService
+internal sealed class ConnectionBudget(PostgresConnections connections, HealthBoard health) : IJob
 {
     private static readonly Problem Shortage = new("database_connections");
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("database_connections") { NeedsLedger = false, StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(30);
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         PostgresPool[] pools = connections.List();
-        if (pools.Length == 0)
-            return;
-        using PeriodicTimer tick = new(Period, time);
-        do
+        try
         {
-            try
-            {
-                string?[] shortages = await Task.WhenAll(pools.Select(static pool => pool.FindShortageAsync())).WaitAsync(stoppingToken);
-                health.Report(Shortage, shortages.FirstOrDefault(static shortage => shortage is not null));
-            }
-            catch (NpgsqlException)
-            {
-                // The ledger and the membership report an outage. The last result stands until it ends.
-            }
+            string?[] shortages = await Task.WhenAll(pools.Select(static pool => pool.FindShortageAsync())).WaitAsync(cancellationToken);
+            health.Report(Shortage, shortages.FirstOrDefault(static shortage => shortage is not null));
         }
-        while (await tick.WaitForNextTickAsync(stoppingToken));
+        catch (NpgsqlException)
+        {
+            // The ledger and the membership report an outage. The last result stands until it ends.
+        }
+
+        return pools is [] ? StepResult.Finished : StepResult.Done;
     }
 }

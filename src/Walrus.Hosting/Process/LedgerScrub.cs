@@ -1,6 +1,6 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Storage;
@@ -15,7 +15,7 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger)
-    : BackgroundService
+    : IJob
 {
     private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
@@ -23,15 +23,18 @@ internal sealed partial class LedgerScrub(
 
     private readonly JournalScrub _scrub = new(journal, new ScrubOptions { BytesPerSecond = plan.BytesPerSecond, Time = time });
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("journal_scrub") { NeedsLedger = false, StartsAtOnce = true };
+
+    public TimeSpan Period { get; private set; } = PauseWhereNothingIsOrdered;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            bool isOrdering = replica.IsLed || replica.Copier is not null;
-            if (isOrdering)
-                await ScrubAsync(stoppingToken);
-            await Task.Delay(isOrdering ? Pause : PauseWhereNothingIsOrdered, time, stoppingToken);
-        }
+        long started = time.GetTimestamp();
+        bool isOrdering = replica.IsLed || replica.Copier is not null;
+        if (isOrdering)
+            await ScrubAsync(cancellationToken);
+        Period = isOrdering ? time.GetElapsedTime(started) + Pause : PauseWhereNothingIsOrdered;
+        return StepResult.Done;
     }
 
     private async Task ScrubAsync(CancellationToken stopping)

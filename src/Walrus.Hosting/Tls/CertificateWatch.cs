@@ -1,21 +1,24 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.Extensions.Hosting;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tls;
 
 /// <summary>Reloads the listeners' certificate when its files change, and reports a renewal that has failed or is overdue.</summary>
-internal sealed class CertificateWatch(ListenerTls tls, HealthBoard health, TimeProvider time) : BackgroundService
+internal sealed class CertificateWatch(ListenerTls tls, HealthBoard health, TimeProvider time) : IJob
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(14);
 
     // The two files are not replaced at the same instant.
     private static readonly Problem ReloadFailed = new("certificate_reload_failed") { Grace = TimeSpan.FromSeconds(3) };
     private static readonly Problem Expiring = new("certificate_expiring");
     private static readonly Problem Expired = new("certificate_expired");
+
+    public JobOptions Options { get; } = new("tls_certificate") { NeedsLedger = false, StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     public void Check()
     {
@@ -31,12 +34,10 @@ internal sealed class CertificateWatch(ListenerTls tls, HealthBoard health, Time
         health.Report(Expired, isExpired ? $"The TLS certificate expired {when}" : null);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer tick = new(Period, time);
-        do
-            Check();
-        while (await tick.WaitForNextTickAsync(stoppingToken));
+        Check();
+        return Task.FromResult(StepResult.Done);
     }
 
     private string? Reload()

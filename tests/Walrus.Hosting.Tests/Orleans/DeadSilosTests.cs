@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 
 namespace Walrus.Hosting.Tests;
 
@@ -23,7 +24,7 @@ public sealed class DeadSilosTests
         (SiloAddress slowSilo, SiloAddress deadSilo) = (Silo(Port(slow)), Silo(Port(fallen)));
         fallen.Stop();
         Membership membership = new(slowSilo, deadSilo);
-        using DeadSilos watch = Watch(membership, new MembersInMemory(Silo(1), slowSilo, deadSilo));
+        using JobRunner watch = Watch(membership, new MembersInMemory(Silo(1), slowSilo, deadSilo));
         await watch.StartAsync(Test);
         Assert.Equal(deadSilo, await membership.Killed.WaitAsync(TimeSpan.FromSeconds(30), Test));
         await watch.StopAsync(Test);
@@ -37,7 +38,7 @@ public sealed class DeadSilosTests
         SiloAddress refused = Silo(FreePorts.Take()), other = SiloAddress.New(IPAddress.Parse("127.0.0.2"), 1, 1), neighbour = Silo(2);
         MembersInMemory table = new(Silo(1), refused, other, neighbour);
         Membership membership = new(refused);
-        using DeadSilos watch = Watch(membership, table);
+        using JobRunner watch = Watch(membership, table);
         await watch.StartAsync(Test);
         await table.Suspected.WaitAsync(TimeSpan.FromSeconds(30), Test);
         // A process of the same machine is behind the same firewall.
@@ -60,11 +61,12 @@ public sealed class DeadSilosTests
         Assert.Empty(DeadSilos.Successors(silos[0], silos[..1], 3));
     }
 
-    private static DeadSilos Watch(Membership membership, MembersInMemory table)
+    private static JobRunner Watch(Membership membership, MembersInMemory table)
     {
         IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
         HealthBoard health = new(TimeProvider.System, meters, NullLogger<HealthBoard>.Instance);
-        return new DeadSilos(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
+        DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
+        return new JobRunner(job, new JobBoard(health), health, TimeProvider.System, NullLogger.Instance);
     }
 
     private static int Port(TcpListener listener) => ((IPEndPoint)listener.LocalEndpoint).Port;

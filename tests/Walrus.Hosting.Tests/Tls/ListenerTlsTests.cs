@@ -57,7 +57,7 @@ public sealed class ListenerTlsTests : IDisposable
         IssuedCertificate first = _authority.Issue(), second = _authority.Issue(isRsa: true, daysLeft: 90);
         ListenerTls tls = Open(first);
         using HealthBoard board = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
-        using CertificateWatch watch = new(tls, board, _time);
+        CertificateWatch watch = new(tls, board, _time);
 
         (second with { Key = first.Key }).Install(_folder.Path);
         Assert.Equal((first.Thumbprint, ""), CheckAfter(TimeSpan.Zero));

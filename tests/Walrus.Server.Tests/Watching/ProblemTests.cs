@@ -136,10 +136,10 @@ public sealed class ProblemTests : IAsyncLifetime
             RandomAccess.Write(file, [1], fileOffset: 2500);
 
         HealthBoard board = CreateBoard();
-        using LedgerScrub scrub = new(
+        LedgerScrub scrub = new(
             journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, board, NullLogger<LedgerScrub>.Instance);
-        await scrub.StartAsync(Cancel);
-        await Until("the journal is reported as damaged", () => NamesOn(board) == "journal_damaged", () => NamesOn(board));
+        await scrub.StepAsync(Cancel);
+        Assert.Equal("journal_damaged", NamesOn(board));
         Assert.Contains(segment, Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
     }
 
@@ -150,7 +150,7 @@ public sealed class ProblemTests : IAsyncLifetime
         LedgerFounding founding = new(_network.Genesis, new BlsAggregateVerifier());
         using LedgerReplica replica = new(_network.Journal, founding, clock, events: DispatchProxy.Create<ILedgerEventLog, FullDisk>());
         HealthBoard board = CreateBoard();
-        using NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, board, replica);
+        NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, board, replica);
         await Task.WhenAll(replica.StartAsync(Cancel), problems.StartAsync(Cancel));
         await Until("the history is reported as failing", () => NamesOn(board) == "ledger_history", () => NamesOn(board));
         Assert.Contains(board.Check(), static active => active.Reason.Contains("written: No space left.", StringComparison.Ordinal));

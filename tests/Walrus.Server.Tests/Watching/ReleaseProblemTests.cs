@@ -140,7 +140,7 @@ public sealed class ReleaseProblemTests
     {
         IServiceProvider services = network.Services(0);
         using HealthBoard board = CreateBoard(services);
-        using NetworkProblems problems =
+        NetworkProblems problems =
             ActivatorUtilities.CreateInstance<NetworkProblems>(services, board, new LocalNodes([]), new DevelopmentMode(isDevelopment));
         await problems.ProbeAsync(Cancel);
         return board.Check().FirstOrDefault(static active => active.Problem.Name == "rules_outdated")?.Reason;
