@@ -60,6 +60,9 @@ public sealed record ActorParts
     /// <summary>The surroundings for ordering by the committee.</summary>
     internal ConsensusParts Consensus { get; init; } = new();
 
+    /// <summary>The limits on fees and refills.</summary>
+    internal SpendingParts Spending { get; init; } = new();
+
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
 
@@ -146,7 +149,7 @@ public static class ActorExtensions
     private static void AddOrderer(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(new LedgerSequencerOptions());
-        services.AddSingleton<AccountSubmitters>();
+        parts.Spending.AddTo(services);
         if (parts.Following is { } following)
             services.AddFollowing(following);
         else if (parts.RemoteLedger is { } remote)

@@ -57,6 +57,9 @@ public sealed class AccountSubmitter
     /// <summary>The account's grain; null outside a cluster.</summary>
     internal IAccountGrain? Grain { get; init; }
 
+    /// <summary>The limit on this process's fees; null to offer the network's default.</summary>
+    internal FeeLimit? Fees { get; init; }
+
     private ulong LedgerNonce => _replica.Read(machine => machine.FindAccount(Address)?.Nonce ?? 0);
 
     private string Orderer => _ledger.Host is { } host ? $"its orderer, last seen on {host}," : "its orderer";
@@ -93,6 +96,32 @@ public sealed class AccountSubmitter
             _replica.Contact?.Halt is { } cause ? throw new LedgerHaltedException(cause) : by(submission);
     }
 
+    /// <summary>Submits commands that apply only if the account has sent nothing else since the caller read this nonce.</summary>
+    internal async Task<TransactionEffects> SubmitWithNonceAsync(
+        TransactionBuilder commands, ulong nonce, CancellationToken cancellationToken)
+    {
+        FeeOffer? offer = await OfferAsync(commands, cancellationToken);
+        SignedTransaction? signed = null;
+        SubmissionReply? reply = null;
+        try
+        {
+            signed = Sign(commands, nonce, offer);
+            reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), _ledger.SubmitAsync, cancellationToken);
+            await WaitForReplicaAsync(reply.Head, cancellationToken);
+            return reply.Refusal is { } refusal ? throw new LedgerRefusedException(refusal) : RequireSuccess(reply);
+        }
+        finally
+        {
+            Settle(offer, signed, reply);
+        }
+    }
+
+    private static TransactionEffects RequireSuccess(SubmissionReply included)
+    {
+        TransactionEffects effects = BcsFormat.FromBytes<TransactionEffects>(included.Effects);
+        return effects.Status.AbortReason is { } abort ? throw new LedgerRefusedException(abort) : effects;
+    }
+
     private async Task<TransactionEffects> SubmitAsync(
         TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
     {
@@ -102,10 +131,7 @@ public sealed class AccountSubmitter
         {
             SubmissionReply reply = await SignAndSendAsync(commands, by, mayGuess, cancellationToken);
             if (reply.Refusal is not { } refusal)
-            {
-                TransactionEffects effects = BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
-                return effects.Status.AbortReason is { } abort ? throw new LedgerRefusedException(abort) : effects;
-            }
+                return RequireSuccess(reply);
 
             // Refused means in no block, now or later: signing again cannot apply it twice.
             bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted or Reason.EFeeTooLow or Reason.EBlockFull;
@@ -118,12 +144,15 @@ public sealed class AccountSubmitter
     private async Task<SubmissionReply> SignAndSendAsync(
         TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
     {
+        // The wait for a lower fee comes before the nonce, so that it holds up no other transaction of the account.
+        FeeOffer? offer = await OfferAsync(commands, cancellationToken);
         bool isAlone = Interlocked.Increment(ref _submitting) == 1;
         SignedTransaction? signed = null;
+        SubmissionReply? reply = null;
         try
         {
-            signed = await SignAsync(commands, mayGuess && isAlone);
-            SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
+            signed = await SignAsync(commands, offer, mayGuess && isAlone);
+            reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             // A nonce is free again when the replica knows whether it was used.
             await WaitForReplicaAsync(reply.Head, cancellationToken);
             return reply;
@@ -131,9 +160,25 @@ public sealed class AccountSubmitter
         finally
         {
             Interlocked.Decrement(ref _submitting);
+            Settle(offer, signed, reply);
             if (signed is not null)
                 await ReleaseAsync(signed);
         }
+    }
+
+    private ValueTask<FeeOffer?> OfferAsync(TransactionBuilder commands, CancellationToken cancellationToken) =>
+        Fees is null ? default : Fees.OfferAsync(Address, commands, cancellationToken);
+
+    private void Settle(FeeOffer? offer, SignedTransaction? signed, SubmissionReply? reply)
+    {
+        if (offer is null || Fees is null)
+            return;
+        if (signed is null || reply is { Refusal: not null })
+            Fees.Budget.Settle(offer, fee: 0);
+        else if (reply is null)
+            Fees.SettleLater(offer, signed.Transaction);
+        else
+            Fees.Budget.Settle(offer, FeeQuotes.PaidBy(signed.Transaction, BcsFormat.FromBytes<TransactionEffects>(reply.Effects)));
     }
 
     /// <summary>A replica that is catching up is waited for. One that is cut off from the journal is not.</summary>
@@ -151,13 +196,19 @@ public sealed class AccountSubmitter
         await applied;
     }
 
-    private async Task<SignedTransaction> SignAsync(TransactionBuilder commands, bool mayGuess)
+    private SignedTransaction Sign(TransactionBuilder commands, ulong nonce, FeeOffer? offer)
+    {
+        (NetworkId network, Epoch epoch) = _replica.Read(static machine => (machine.Network, machine.Epoch));
+        Transaction draft = commands.Build(network, Address, nonce, epoch.Plus(1));
+        return _account.Sign(offer is null ? draft : draft.WithMaxFee(offer.MaxFee));
+    }
+
+    private async Task<SignedTransaction> SignAsync(TransactionBuilder commands, FeeOffer? offer, bool mayGuess)
     {
         while (true)
         {
             ulong nonce = await LeaseNonceAsync(mayGuess && !HasGuessedWrong());
-            (NetworkId network, Epoch epoch) = _replica.Read(static machine => (machine.Network, machine.Epoch));
-            SignedTransaction signed = commands.Sign(network, _account, nonce, epoch.Plus(1));
+            SignedTransaction signed = Sign(commands, nonce, offer);
             lock (_lock)
             {
                 // An expired lease is handed out again, and the ledger would take equal commands with one nonce for one transaction.
@@ -281,13 +332,19 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     /// </summary>
     internal AccountSubmitter Steps => replica.Read(static machine => machine.Fees.IsCharged) ? For(StepAccount) : Operator;
 
+    /// <inheritdoc cref="AccountSubmitter.Fees"/>
+    internal FeeLimit? Fees { get; init; }
+
     private Ed25519Account StepAccount =>
         field ??= Ed25519Account.FromSeed(SHA256.HashData(operatorAccount.Account.SignBytes("walrus-cloud/step-account/1"u8)));
 
     /// <summary>The submitter of an account.</summary>
     public AccountSubmitter For(Ed25519Account account) =>
-        _submitters.GetOrAdd(account.Address, address =>
-            new AccountSubmitter(account, ledger, replica, clock) { Grain = _grains?.GetGrain<IAccountGrain>(address.ToString()) });
+        _submitters.GetOrAdd(account.Address, address => new AccountSubmitter(account, ledger, replica, clock)
+        {
+            Grain = _grains?.GetGrain<IAccountGrain>(address.ToString()),
+            Fees = Fees,
+        });
 }
 
 /// <summary>The account in whose name this process takes permissionless steps.</summary>

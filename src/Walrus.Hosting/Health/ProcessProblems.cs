@@ -41,6 +41,7 @@ internal sealed class ProcessProblems(
         ClockWatch clock = services.GetRequiredService<ClockWatch>();
         board.Report(new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
         board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
+        board.Report(new Problem("s3_refill_off"), parts.Actors.Spending.TreasuryFault);
         CatchUpProblems.Watch(board, replica);
         board.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
         board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);

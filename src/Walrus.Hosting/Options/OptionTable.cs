@@ -10,6 +10,7 @@ using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
+using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Keeper;
 using Walrus.Node;
@@ -159,6 +160,9 @@ internal static class OptionTable
     public static readonly TypedOption<TimeSpan> RetryAfter = Add(
         "retry-after", Duration(TimeSpan.FromSeconds(1)), GatewayDefaults.Limits.RetryAfter,
         "the Retry-After header of 429 and 503 responses");
+    public static readonly TypedOption<int> FeeBudget = Add(
+        "fee-budget", Number(0, 1_000_000), SpendingParts.DefaultFeeWalPerDay,
+        "WAL a day that this process may spend on ledger fees above 100 times the floor");
     public static readonly TypedOption<long> ReadBatch = Add(
         "read-batch", Size(), (long)new SettlementOptions().BatchBytes,
         "bytes that readers may owe this gateway before it settles: the most that it can lose");
@@ -238,6 +242,10 @@ internal static class OptionTable
         "buckets that are created at the start if they are missing, each with optional settings");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
+    public static readonly TypedOption<int?> S3Refill = Optional(
+        "s3-refill", MultipleOf(AccountRefill.InstallmentWal, max: 100_000_000),
+        $"{SpendingParts.DefaultRefillWalPerYear}; 0 where the committee orders",
+        "WAL a year that may go from the treasury to the account of S3; 0: none");
     public static readonly TypedOption<string?> S3AccessKey = Optional(
         "s3-access-key", HeaderWord, "derived from buckets.key", "access key id of S3's root key");
     public static readonly TypedOption<string?> S3SecretKey = Optional(
@@ -285,6 +293,9 @@ internal static class OptionTable
         Declared.Add(new ServerOption(name, shownDefault, help) { Values = format.Expected });
         return Declared[^1];
     }
+
+    private static ValueFormat<int?> MultipleOf(int step, int max) => new(
+        $"a multiple of {step} from 0 to {max}", text => Number(0, max).TryParse(text) is { } number && number % step == 0 ? number : null);
 
     private static ServerRoles? ParseRoles(string text)
     {

@@ -4,6 +4,7 @@ using Walrus.Client.Founding;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
+using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Tls;
 using Walrus.Keeper;
@@ -240,6 +241,12 @@ public sealed record ServerOptions
 
     /// <summary>Settings of the keeper; null if there is none.</summary>
     internal KeeperSettings? Keeper { get; init; }
+
+    /// <summary>The WAL that this process may spend on high fees in a day.</summary>
+    internal int FeeBudget { get; init; } = SpendingParts.DefaultFeeWalPerDay;
+
+    /// <summary>The WAL that may go from the treasury to S3's account in a year; null for the default.</summary>
+    internal int? S3Refill { get; init; }
 
     // Existing programs use the shorthands below. A new setting needs none.
 

@@ -50,6 +50,9 @@ internal sealed class StorageFactory(ServerOptions options)
     /// <summary>The time of this process's last confirmation in each epoch.</summary>
     public ILedgerBookmark CreateConfirmedNote() => CreateNote("confirmed");
 
+    /// <summary>How much of this process's fee budget is spent.</summary>
+    public ILedgerBookmark CreateFeeNote() => CreateNote("fees");
+
     private ILedgerBookmark CreateNote(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
         ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
         : new MemoryLedgerBookmark();

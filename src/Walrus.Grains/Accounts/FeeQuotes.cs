@@ -1,0 +1,55 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Fees;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>Reads from the ledger what a transaction will pay, and what it has paid.</summary>
+internal static class FeeQuotes
+{
+    // Pacing starts early enough that a lone bulk upload needs no budget.
+    private const ulong PacedFloors = FeeBudget.ExemptFloors / 2;
+
+    /// <summary>Null if the transaction needs no limit: it is free, or its sender has too little to overpay.</summary>
+    public static FeeQuote? Of(LedgerMachine machine, Address sender, TransactionBuilder commands)
+    {
+        if (machine.Fees is not { IsCharged: true } fees)
+            return null;
+        Transaction draft = commands.Build(machine.Network, sender, nonce: 0, machine.Epoch).WithMaxFee(ulong.MaxValue);
+        Bid bid = machine.BidOf(draft);
+        FeeQuote quote = Of(fees, bid) with { CompletesStore = draft.Commands is [CertifyBlob, ..] };
+        ulong balance = machine.FindAccount(sender)?.Balance ?? 0;
+        return bid.Fee == 0 || balance / FeeBudget.ExemptFloors < quote.FloorFee ? null : quote;
+    }
+
+    public static FeeQuote Of(FeeStatus fees, Bid bid)
+    {
+        if (bid.Lane == Lane.Renewal)
+            return new FeeQuote(bid.Fee, FloorFee: bid.Fee, Math.Max(bid.Fee, fees.DefaultMaxFee));
+
+        ulong floorFee = Tariff.Frost((UInt128)(bid.Units + bid.StateBytes) * fees.FloorPrice);
+        double unitDays = DaysOf(bid.Units + BlockBudget.OverheadBytes, fees.UnitPrice, fees.Units);
+        double stateDays = DaysOf(bid.StateBytes, fees.StatePrice, fees.State);
+        return new FeeQuote(bid.Fee, floorFee, fees.DefaultMaxFee) { TargetTime = TimeSpan.FromDays(Math.Max(unitDays, stateDays)) };
+
+        double DaysOf(ulong used, ulong price, Load load) => price / PacedFloors < fees.FloorPrice ? 0 : (double)used / load.TargetPerDay;
+    }
+
+    /// <summary>Effects lump the fee together with WAL that was given away. A server gives WAL away only by these two commands.</summary>
+    public static ulong PaidBy(Transaction transaction, TransactionEffects effects)
+    {
+        if (!effects.Status.IsOk)
+            return effects.Cost.Other;
+        return transaction.Commands.Aggregate(effects.Cost.Other, static (fee, command) => command switch
+        {
+            TransferWal transfer => fee - transfer.Amount,
+            FundSharedBlob funding => fee - funding.Amount,
+            _ => fee,
+        });
+    }
+
+    public static Transaction WithMaxFee(this Transaction draft, ulong maxFee) =>
+        new(draft.Network, draft.Sender, draft.Nonce, draft.Expiry, draft.Commands, maxFee);
+}

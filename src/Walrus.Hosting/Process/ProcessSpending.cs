@@ -1,0 +1,38 @@
+using Walrus.Client.Founding;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>Opens what a server needs to limit its fees and to refill S3's account.</summary>
+internal static class ProcessSpending
+{
+    /// <exception cref="OptionException">Refills were asked for, but the treasury's key is missing or unusable.</exception>
+    public static SpendingParts Open(ServerOptions options, KeyRing keys, Genesis genesis)
+    {
+        SpendingParts parts = new()
+        {
+            FeeWalPerDay = (ulong)options.FeeBudget,
+            FeeNote = new StorageFactory(options).CreateFeeNote(),
+            RefillWalPerYear = options.S3Refill,
+        };
+        if (!options.Roles.HasFlag(ServerRoles.S3) || options.S3Refill == 0)
+            return parts;
+
+        try
+        {
+            Ed25519Account treasury = keys.ExistingAccount(NetworkFounder.TreasuryAccount, address => address == genesis.Foundation);
+            return parts with { Treasury = treasury };
+        }
+        catch (Exception cause) when (cause is KeyMissingException or InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            if (options.S3Refill is not null)
+                throw new OptionException($"--s3-refill needs the treasury's key: {cause.Message}");
+            // Only the founder has this key, and may well keep it offline.
+            bool hasFile = File.Exists(keys.AccountFile(NetworkFounder.TreasuryAccount));
+            return parts with { TreasuryFault = hasFile ? $"The S3 account cannot be refilled: {cause.Message}" : null };
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Fees;
+
+namespace Walrus.Grains.Tests.Accounts;
+
+public sealed class FeeBudgetTests
+{
+    private const ulong Wal = SpendingParts.Wal, Ceiling = 10 * Wal, FloorFee = 80;
+
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(10);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly FeeBudget _budget;
+
+    public FeeBudgetTests() => _budget = new FeeBudget(SpendingParts.DefaultFeeWalPerDay * Wal, _time);
+
+    [Fact]
+    public void A_day_of_high_fees_stays_within_the_budget_and_every_hour_gets_a_share()
+    {
+        int[] paid = new int[24];
+        for (int second = 0; second < 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
+            paid[second / 3600] += TryPay(Wal / 10) ? 1 : 0;
+        Assert.InRange(paid.Sum(), 950, 1000);
+        Assert.InRange(paid.Min(), 30, 32);
+    }
+
+    [Fact]
+    public void The_default_outbids_a_flood_at_a_tenth_of_a_WAL_for_ten_minutes()
+    {
+        Assert.InRange(_budget.TryOffer(Quote(FloorFee), MaxDelay)!.MaxFee, Wal / 2, Wal);
+        for (int store = 0; store < 150; store++, _time.Advance(TimeSpan.FromSeconds(4)))
+            Assert.True(TryPay(Wal / 10));
+    }
+
+    [Fact]
+    public void Open_offers_never_exceed_the_bucket_and_leave_room_for_stores_that_have_begun()
+    {
+        FeeOffer[] open = [.. Enumerable.Range(0, 100).Select(_ => _budget.TryOffer(Quote(Wal), MaxDelay)).OfType<FeeOffer>()];
+        Assert.Equal(11, open.Length);
+        Assert.NotNull(_budget.TryOffer(Quote(Wal) with { CompletesStore = true }, MaxDelay));
+        Assert.Null(_budget.TryOffer(Quote(Wal) with { CompletesStore = true }, MaxDelay));
+
+        Array.ForEach(open, offer => _budget.Settle(offer, fee: 0));
+        Assert.Equal(23ul, _budget.Available / Wal);
+    }
+
+    [Fact]
+    public void Without_a_budget_it_offers_a_hundred_times_the_floor_and_never_more_than_the_ceiling()
+    {
+        FeeBudget none = new(frostPerDay: 0, _time);
+        Assert.Equal(100 * FloorFee, none.TryOffer(Quote(100 * FloorFee), MaxDelay)!.MaxFee);
+        Assert.Null(none.TryOffer(Quote(100 * FloorFee + 1), MaxDelay));
+        Assert.Equal(Ceiling, _budget.TryOffer(Quote(Ceiling), MaxDelay)!.MaxFee);
+        Assert.Null(_budget.TryOffer(Quote(Ceiling + 1), MaxDelay));
+        Assert.Null(_budget.TryOffer(Quote(ulong.MaxValue), MaxDelay));
+    }
+
+    /// <summary>The ledger's price rule with its default target, and a client that would send 16 stores a second.</summary>
+    [Fact]
+    public void A_bulk_upload_slows_to_the_ledgers_target_and_stays_cheap()
+    {
+        const ulong Target = 256_000_000, Floor = 40_000, Units = 500, Bytes = 1400;
+        Load state = new(Target, Allowance: Target / 64, Excess: 0);
+        ulong total = 0;
+        for (int store = 0; store < 8448; store++)
+        {
+            ulong price = state.Price(Floor, Target / 1024), before = NowMs();
+            FeeStatus fees = new(IsCharged: true, Floor, price, Floor, Ceiling, Units: default, state, Budget: 0, RecentUnits: 0);
+            Bid bid = new(Lane.Paid, Units, Ceiling, Tariff.Frost(Units * Floor + (UInt128)Bytes * price)) { StateBytes = Bytes };
+            FeeOffer? offer = _budget.TryOffer(FeeQuotes.Of(fees, bid), MaxDelay);
+            Assert.NotNull(offer);
+            _time.Advance(offer.Delay + TimeSpan.FromSeconds(1.0 / 16));
+            _budget.Settle(offer, bid.Fee);
+            total += bid.Fee;
+            state = state with { Excess = state.ExcessAfter(before, NowMs(), Bytes) };
+        }
+
+        Assert.InRange(total, Wal / 100, Wal / 50);
+        Assert.InRange((_time.GetUtcNow() - _time.Start).TotalMinutes, 34, 38);
+
+        ulong NowMs() => (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds();
+    }
+
+    private static FeeQuote Quote(ulong fee) => new(fee, FloorFee, Ceiling);
+
+    private bool TryPay(ulong fee)
+    {
+        if (_budget.TryOffer(Quote(fee), MaxDelay) is not { } offer)
+            return false;
+        _budget.Settle(offer, fee);
+        return true;
+    }
+}
