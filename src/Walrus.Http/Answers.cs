@@ -46,8 +46,9 @@ internal static class Answers
     public static Task SuccessAsync(this HttpContext http, int code, string data) =>
         http.SuccessAsync(code, json => json.WriteStringValue(data));
 
-    public static Task ErrorAsync(this HttpContext http, ErrorEnvelope envelope) =>
-        http.SendAsync(envelope.HttpCode, WalrusJson.MediaType, envelope.ToJsonUtf8());
+    public static Task ErrorAsync(this HttpContext http, ErrorEnvelope envelope) => http.Request.IsNavigation()
+        ? http.ErrorPageAsync(envelope.HttpCode, envelope.Message, envelope.Reason)
+        : http.SendAsync(envelope.HttpCode, WalrusJson.MediaType, envelope.ToJsonUtf8());
 
     public static Task ErrorAsync(
         this HttpContext http, ErrorStatus status, string reason, string message, string domain = ErrorDomains.Daemon) =>

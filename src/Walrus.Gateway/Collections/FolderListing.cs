@@ -31,7 +31,7 @@ internal sealed class FolderListing(ReadPayments payments)
         await using IAsyncEnumerator<FolderEntry> entries = collection.ListAsync(folder, http.RequestAborted).GetAsyncEnumerator();
         bool hasEntry = await entries.MoveNextAsync();
 
-        http.Response.ContentType = isJson ? WalrusJson.MediaType : "text/html; charset=utf-8";
+        http.Response.ContentType = isJson ? WalrusJson.MediaType : BrowserPages.MediaType;
         http.Response.Headers.CacheControl = caching;
         http.Response.Headers.XContentTypeOptions = "nosniff";
         if (!isWanted)
@@ -41,7 +41,7 @@ internal sealed class FolderListing(ReadPayments payments)
         pass.Dispose();
         await http.Response.StartAsync(http.RequestAborted);
         PipeWriter body = http.Response.BodyWriter;
-        Write(body, isJson ? $$"""{"path":"{{JsonEncodedText.Encode(folder)}}","entries":[""" : HtmlHead(folder));
+        Write(body, isJson ? $$"""{"path":"{{JsonEncodedText.Encode(folder)}}","entries":[""" : HtmlHead(http.Request, folder));
         for (long count = 0; hasEntry; hasEntry = await entries.MoveNextAsync())
         {
             if (isJson)
@@ -52,7 +52,7 @@ internal sealed class FolderListing(ReadPayments payments)
                 return;
         }
 
-        Write(body, isJson ? "]}" : "</table>\n");
+        Write(body, isJson ? "]}" : $"</table>\n{BrowserPages.End}");
         await body.FlushAsync(http.RequestAborted);
     }
 
@@ -73,15 +73,20 @@ internal sealed class FolderListing(ReadPayments payments)
         ApiJson.Write(json, new ListingEntryBody(entry.Name, entry.File?.Size, entry.File?.ContentType, entry.File?.Hash.ToString()));
     }
 
-    private static string HtmlHead(string folder) => $"""
-        <!doctype html>
-        <meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
-        <title>Index of /{WebUtility.HtmlEncode(folder)}</title>
-        <h1>Index of /{WebUtility.HtmlEncode(folder)}</h1>
-        <table>
-        <tr><th align="left">Name<th align="right">Bytes
+    /// <summary>Tools such as fsspec take each link for an entry, so only a browser gets one to the parent.</summary>
+    private static string HtmlHead(HttpRequest request, string folder)
+    {
+        bool linksParent = folder.Length > 0 && request.IsNavigation();
+        return $"""
+            {BrowserPages.Begin($"Index of /{folder}")}
+            <p class="label">Folder</p>
+            <h1>/{WebUtility.HtmlEncode(folder)}</h1>
+            {(linksParent ? "<p><a href=\"../\">← Parent folder</a></p>" : "")}
+            <table>
+            <tr><th align="left">Name<th align="right">Bytes
 
-        """;
+            """;
+    }
 
     private static string HtmlRow(FolderEntry entry) => string.Create(
         CultureInfo.InvariantCulture,

@@ -45,10 +45,15 @@ internal static class Refusals
     public static Task RefuseAsync(this HttpContext http, RefusalException refusal) =>
         refusal.Envelope is { } envelope ? http.ErrorAsync(envelope) : http.RefuseAsync(refusal.StatusCode, refusal.Message);
 
-    /// <summary>Sends one line of plain text. Programs that ask for JSON get the envelope, if it has a class for the code.</summary>
-    public static Task RefuseAsync(this HttpContext http, int code, string message) => ClassOf(code) is { } known && WantsJson(http.Request)
-        ? http.ErrorAsync(known.Status, known.Reason, message.TrimEnd())
-        : http.TextAsync(code, message);
+    /// <summary>Sends one line of plain text. Browsers get a page. Programs that ask for JSON get the envelope, if one fits.</summary>
+    public static Task RefuseAsync(this HttpContext http, int code, string message)
+    {
+        if (http.Request.IsNavigation())
+            return http.ErrorPageAsync(code, message);
+        return ClassOf(code) is { } known && WantsJson(http.Request)
+            ? http.ErrorAsync(known.Status, known.Reason, message.TrimEnd())
+            : http.TextAsync(code, message);
+    }
 
     private static bool WantsJson(HttpRequest request) =>
         request.GetTypedHeaders().Accept.Any(static type =>

@@ -164,7 +164,9 @@ internal sealed partial class S3Api(
             http.Response.Headers.RetryAfter = $"{(long)setup.Gateway.Limits.RetryAfter.TotalSeconds}";
 
         CloseIfExpecting(http);
-        if (!HttpMethods.IsHead(http.Request.Method))
+        if (HttpMethods.IsGet(http.Request.Method) && http.Request.IsNavigation())
+            await http.ErrorPageAsync(error.Status, error.Message, error.Code);
+        else if (!HttpMethods.IsHead(http.Request.Method))
             await S3Xml.WriteErrorAsync(http, error);
         return error.Status;
     }

@@ -81,6 +81,26 @@ public sealed class CollectionRouteTests(GatewayFixture fixture)
         Assert.Equal($"./{id}/", (await GetAsync($"/v1/collections/{id}"))["Location"]);
     }
 
+    [Theory]
+    [InlineData("Sec-Fetch-Mode: navigate")]
+    [InlineData("Upgrade-Insecure-Requests: 1")]
+    public async Task Only_a_browser_gets_error_pages_and_a_link_to_the_parent_folder(string browser)
+    {
+        string folder = $"/v1/collections/{await PublishAsync([("d/a", "a")])}/d/";
+
+        Answer page = await GetAsync($"{folder}%3Cb%3E", Html, browser);
+        Assert.Equal((404, "text/html; charset=utf-8"), (page.Status, page["Content-Type"]));
+        Assert.Contains("d/&lt;b&gt;", page.Text, StringComparison.Ordinal);
+        Assert.Contains("<h1>Bad Request</h1>", (await GetAsync("/v1/blobs/x", Html, browser)).Text, StringComparison.Ordinal);
+        Assert.Equal(["../", "a"], LinksOf(await GetAsync(folder, Html, browser)));
+
+        Assert.Equal("application/json", (await GetAsync($"{folder}b", Html))["Content-Type"]);
+        Assert.Equal(["a"], LinksOf(await GetAsync(folder, Html)));
+
+        static IEnumerable<string> LinksOf(Answer listing) =>
+            listing.Text.Split("href=\"").Skip(1).Select(static rest => rest.Split('"')[0]);
+    }
+
     [Fact]
     public async Task An_origin_follows_its_rules_in_order()
     {

@@ -63,6 +63,17 @@ public sealed class WebsiteTests(Networks networks)
         (await bucket.SendAsync("PUT ?website", document)).Is(outcome);
     }
 
+    [Fact]
+    public async Task A_browser_gets_an_error_as_a_page()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        Reply page = await bucket.SendAsync(new HttpRequestMessage(HttpMethod.Get, $"http://{bucket.Name}.s3-website.localhost/")
+        {
+            Headers = { { "Accept", "text/html" }, { "Sec-Fetch-Mode", "navigate" } },
+        });
+        Assert.Contains("Error 404 &#183; NoSuchWebsiteConfiguration", page.Text, StringComparison.Ordinal);
+    }
+
     private static Task<Reply> VisitAsync(TestBucket bucket, string path, HttpMethod? method = null) =>
         bucket.SendAsync(new HttpRequestMessage(method ?? HttpMethod.Get, $"http://{bucket.Name}.s3-website.localhost{path}"));
 }
