@@ -20,7 +20,7 @@ env:
 
 jobs:
   sdk:
-    name: Quick tests and the tool (${{ matrix.os }})
+    name: dotnet test and the tool (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
@@ -35,7 +35,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
-      - run: dotnet test --solution tests/Quick.slnf -c Release --filter-not-trait Category=Campaign Needs=Unix
+      - run: dotnet test
       - run: ./pack
       - run: dotnet tool install Walrus.Tool --prerelease --tool-path artifacts/tool --source "$PWD/artifacts/packages"
       - name: Store and read

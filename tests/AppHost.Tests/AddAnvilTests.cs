@@ -49,6 +49,7 @@ public sealed class AddAnvilTests : IDisposable
 
     [Fact]
     [Suite(Suite.Contracts)]
+    [Needs(Tool.Anvil)]
     public async Task A_data_folder_keeps_the_chain_and_its_time()
     {
         (long before, string block) = (0, "");
@@ -68,6 +69,7 @@ public sealed class AddAnvilTests : IDisposable
 
     [Fact]
     [Suite(Suite.Contracts)]
+    [Needs(Tool.Anvil)]
     public Task A_network_that_starts_anew_gets_a_new_light_client() => RunAsync(static _ => { }, async (app, chain) =>
     {
         string first = await NetworkOfClientAsync(chain);

@@ -7,6 +7,7 @@ using YamlDotNet.Serialization;
 namespace Walrus.AppHost.Tests;
 
 /// <summary>The published Compose deployment, without a container engine.</summary>
+[Needs(Tool.Compose)]
 public sealed class ComposeTests : IAsyncDisposable
 {
     private readonly DataFolder _folder = new();
@@ -70,6 +71,7 @@ public sealed class ComposeTests : IAsyncDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
+    [Needs(Tool.Postgres, Tool.Shell)]
     public async Task The_commands_and_health_checks_run_as_processes_from_empty_volumes()
     {
         int port = FreePorts.Take(5);

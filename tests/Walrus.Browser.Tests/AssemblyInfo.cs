@@ -4,3 +4,4 @@ using Walrus.Browser.Tests;
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 [assembly: AssemblyFixture(typeof(Browser))]
 [assembly: AssemblyFixture(typeof(Network))]
+[assembly: Needs(Tool.Chromium)]

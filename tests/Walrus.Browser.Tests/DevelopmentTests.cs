@@ -41,6 +41,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
 
     /// <summary>The buttons work over a connection of their own, which the proxy passes on as well.</summary>
     [Fact]
+    [Needs(Tool.Nginx)]
     public async Task A_browser_behind_a_proxy_follows_the_network_and_has_no_buttons()
     {
         await using NginxServer nginx = await NginxServer.StartAsync(

@@ -59,6 +59,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
 
     [Fact]
     [Suite(Suite.Dashboard)]
+    [Needs(Tool.OpenIdProvider)]
     public async Task An_OpenID_provider_signs_in_those_with_the_claim()
     {
         Uri dashboard = new($"http://127.0.0.1:{_port}/walrus/");

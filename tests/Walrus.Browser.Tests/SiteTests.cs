@@ -57,7 +57,23 @@ public sealed class SiteTests(Browser browser, Network network)
         Assert.Equal(421, (await window.Page.GotoAsync($"http://{intruder.Host}:{network.Dashboard.Port}/walrus/"))!.Status);
     }
 
+    [Fact]
+    public async Task The_sample_site_shows_its_network_and_leads_to_a_listing()
+    {
+        using WalrusClient walrus = new(network.Gateway);
+        var published = await walrus.Collections.PublishAsync(Path.Combine(Repository.Root, "samples", "Welcome"));
+        await using Window window = await browser.OpenAsync(published.Url, forgivesNetwork: true);
+        await window.Page.GotoAsync("/");
+        await Assertions.Expect(window.Page.Locator("#summary")).ToContainTextAsync("nodes are up");
+
+        await window.Page.ClickAsync("#files");
+        await Assertions.Expect(window.Page.Locator("td a")).ToHaveTextAsync(["icon.svg", "welcome.css", "welcome.js"]);
+        await window.Page.GotoAsync($"{window.Page.Url}missing");
+        await Assertions.Expect(window.Page.Locator("h1")).ToHaveTextAsync("Not Found");
+    }
+
     [Fact, Suite(Suite.Publishing)]
+    [Needs(Tool.Vite)]
     public async Task A_default_Vite_build_and_one_with_routes_and_threads_run_unchanged()
     {
         using DataFolder folder = new();

@@ -8,6 +8,7 @@ namespace Walrus.Cluster.Tests;
 
 /// <summary>A start and a look at an old block cost the end of the journal, or the one block: not the whole.</summary>
 [Suite(Suite.Scale)]
+[Needs(Tool.Postgres, Tool.Azurite, Tool.Redis)]
 public sealed class LongHistoryTests(PostgresServer postgres)
 {
     private const long Blocks = 200_000;

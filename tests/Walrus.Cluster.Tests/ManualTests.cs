@@ -6,7 +6,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>The commands of a page work as they stand there, pasted into one shell from the first to the last.</summary>
-[Trait("Category", "Cluster")]
+[Needs(Tool.Postgres, Tool.Shell)]
 public sealed class ManualTests(PostgresServer postgres) : IDisposable
 {
     private const string Healthy = "curl -fsS --retry 90 --retry-delay 1 --retry-connrefused http://127.0.0.1:31415/health\n";
@@ -14,19 +14,21 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     private readonly DataFolder _folder = new();
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public async Task Readme_and_S3()
     {
         Dictionary<string, string> places = new()
         {
-            ["dotnet run -c Release --project src/Walrus.Server"] = "serve",
-            ["dotnet run -c Release --project src/Walrus.Cli --"] = $"dotnet {BesideTests("walrus.dll")}",
+            ["dotnet run --project src/Walrus.Server"] = "serve",
+            ["dotnet run --project src/Walrus.Cli --"] = $"dotnet {BesideTests("walrus.dll")}",
             // These have tests of their own.
             ["dotnet run --project AppHost"] = "true",
-            ["./test"] = "true",
+            ["dotnet test"] = "true",
         };
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
         // The folder is a clone as far as the page looks at it. Its first command has a terminal of its own.
         shell.Paste($"cd {_folder.Path}\ncp -r {Repository.Root}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
+        shell.Paste($"mkdir samples\ncp -r {Repository.Root}/samples/Welcome samples\n");
         shell.Paste($"serve() {{ dotnet {BesideTests("Walrus.Server.dll")} & {Healthy}}}\n");
         shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
         string[] pages = ["../README.md", "start/tour.md", "use/s3.md"];
@@ -39,6 +41,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Suite(Suite.Publishing)]
+    [Needs(Tool.Datasets)]
     public async Task Publishing()
     {
         PageShell shell = await OpenAsync(ServerPorts.Find(), []);
@@ -54,6 +57,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Suite(Suite.Backups)]
+    [Needs(Tool.Azurite)]
     public async Task One_server_and_its_backup()
     {
         await using AzuriteServer azurite = new();

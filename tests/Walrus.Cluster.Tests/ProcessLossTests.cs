@@ -4,6 +4,7 @@ namespace Walrus.Cluster.Tests;
 
 /// <summary>What was acknowledged is read back, whatever processes are killed meanwhile.</summary>
 [Suite(Suite.Crashes)]
+[Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
 public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     [Theory]

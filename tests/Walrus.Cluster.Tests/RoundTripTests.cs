@@ -12,6 +12,7 @@ namespace Walrus.Cluster.Tests;
 /// between them leaves out the time that is spent computing.
 /// </summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.SlowLinks, Tool.Postgres)]
 public sealed class RoundTripTests(ITestOutputHelper output)
 {
     private const int Samples = 9;

@@ -4,6 +4,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Evm.Tests;
 
 [Suite(Suite.Contracts)]
+[Needs(Tool.Anvil)]
 public sealed class ChainFaultTests
 {
     [Fact]

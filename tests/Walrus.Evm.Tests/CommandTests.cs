@@ -6,6 +6,7 @@ namespace Walrus.Evm.Tests;
 public sealed class CommandTests
 {
     [Fact]
+    [Needs(Tool.Anvil)]
     public async Task A_user_without_WAL_orders_endows_and_gets_a_refund()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--dashboard-port", $"{DashboardPort}"]);
@@ -36,6 +37,7 @@ public sealed class CommandTests
     }
 
     [Fact, Suite(Suite.Contracts)]
+    [Needs(Tool.Anvil)]
     public async Task A_published_collection_and_a_blob_are_ordered_by_their_ids()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
@@ -52,6 +54,7 @@ public sealed class CommandTests
     }
 
     [Fact, Suite(Suite.Contracts)]
+    [Needs(Tool.Anvil)]
     public async Task Other_code_another_network_and_an_old_chain_are_refused()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();

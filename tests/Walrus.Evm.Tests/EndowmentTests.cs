@@ -10,6 +10,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Evm.Tests;
 
 [Suite(Suite.Contracts)]
+[Needs(Tool.Anvil)]
 public sealed class EndowmentTests
 {
     [Fact]

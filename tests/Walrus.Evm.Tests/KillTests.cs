@@ -6,6 +6,7 @@ namespace Walrus.Evm.Tests;
 
 /// <summary>One order and its endowment go through a process that is killed at each step in turn.</summary>
 [Suite(Suite.Contracts)]
+[Needs(Tool.Anvil)]
 public sealed class KillTests
 {
     private const string Send = "eth_sendRawTransaction";

@@ -2,6 +2,7 @@ using System.Net;
 
 namespace Walrus.Evm.Tests;
 
+[Needs(Tool.Anvil)]
 public sealed class StrangerTests
 {
     [Fact]

@@ -18,7 +18,11 @@ public sealed class Networks : IAsyncDisposable
         _shared = Enum.GetValues<Database>().ToDictionary(
             static database => database, database => new Lazy<Task<WalrusNetwork>>(() => StartAsync(database)));
 
-    public static TheoryData<Database> Both => [Database.Sqlite, Database.Postgres];
+    public static TheoryData<Database> Both =>
+    [
+        new TheoryDataRow<Database>(Database.Sqlite),
+        new TheoryDataRow<Database>(Database.Postgres).WithTrait(Needs.Trait, nameof(Tool.Postgres)),
+    ];
 
     public PostgresServer Postgres { get; } = new();
 

@@ -15,6 +15,7 @@ public sealed class AdminTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
+    [LinuxOnly]
     public async Task A_token_opens_it_and_is_never_logged()
     {
         string file = Path.Combine(_data.Path, "token");

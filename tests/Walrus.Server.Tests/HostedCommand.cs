@@ -10,6 +10,14 @@ internal static class HostedCommand
     public static Task<CommandRun> RunAsync(params string[] arguments) =>
         Task.Factory.StartNew(() => Run(arguments), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
+    /// <summary>Runs a command that must succeed, and returns its output.</summary>
+    public static async Task<string> OutputAsync(params string[] arguments)
+    {
+        CommandRun run = await RunAsync(arguments);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run.Out;
+    }
+
     private static CommandRun Run(string[] arguments)
     {
         using StringWriter output = new(), error = new();

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 namespace Walrus.Server.Tests;
 
 /// <summary>Every example of the page for application developers, pasted into one terminal as a reader does.</summary>
+[Needs(Tool.Shell, Tool.Node, Tool.Python)]
 public sealed partial class HttpPageTests
 {
     private const int PhotoBytes = 70_000;

@@ -7,6 +7,7 @@ namespace Walrus.Server.Tests;
 /// <summary>
 /// Where the tables of Orleans are in a PostgreSQL database, whose schema <c>public</c> is the owner's alone since version 15.
 /// </summary>
+[Needs(Tool.Postgres)]
 public sealed class OrleansTablesTests(PostgresServer postgres)
 {
     [Fact]

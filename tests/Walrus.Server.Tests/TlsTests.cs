@@ -9,6 +9,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>The server with a certificate of a private authority, for a name and not for its address.</summary>
+[LinuxOnly]
 public sealed class TlsTests : IDisposable
 {
     private readonly TestAuthority _authority = new();

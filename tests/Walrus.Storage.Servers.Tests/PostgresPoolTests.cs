@@ -6,6 +6,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Servers.Tests;
 
 /// <summary>These tests count and exhaust connections, so they have a server of their own.</summary>
+[Needs(Tool.Postgres)]
 public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : IClassFixture<PostgresPoolTests.OwnServer>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

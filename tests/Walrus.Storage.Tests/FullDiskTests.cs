@@ -15,7 +15,7 @@ public sealed class FullDiskTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [Needs(Tool.Shell)]
     public async Task A_full_disk_refuses_writes_serves_reads_and_takes_writes_again_once_there_is_room()
     {
         (int slivers, int records) = await FillAsync();

@@ -122,11 +122,10 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     }
 
     /// <summary>SIGTERM: drains and stops. Returns the exit code.</summary>
-    public async Task<int> TerminateAsync()
+    public Task<int> TerminateAsync()
     {
-        using Process kill = Process.Start("kill", ["-TERM", $"{_process.Id}"]);
-        await kill.WaitForExitAsync();
-        return await WaitForExitAsync();
+        Posix.Terminate(_process.Id);
+        return WaitForExitAsync();
     }
 
     public async ValueTask DisposeAsync()

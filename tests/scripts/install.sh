@@ -1,28 +1,143 @@
 # shellcheck shell=bash
-# Installs the servers and tools that tests use: Debian's into the system, the others into artifacts/.
+# Installs the tools that tests declare with [Needs]: Debian's packages into the system, and the others into artifacts/.
 
-as_root() {
-  if [ "$(id -u)" = 0 ]; then "$@"; else sudo -E env "PATH=$PATH" "$@"; fi
+# The gate installs these while the build runs.
+gate_tools=(Anvil Azurite Chromium Compose Helm Hosts Nginx PgBouncer Postgres Promtool Python S3Clients Shellcheck Systemd TypeScript)
+# While this program refuses, installing a package starts no service.
+policy=/usr/sbin/policy-rc.d
+
+# packages_of TOOL: its Debian packages, each as FILE=PACKAGE. A package is needed if its file is missing.
+packages_of() {
+  case $1 in
+    Shell) echo /bin/kill=procps /usr/bin/curl=curl /usr/bin/openssl=openssl /usr/bin/git=git ;;
+    Hosts) echo /usr/sbin/ip=iproute2 /usr/sbin/nft=nftables "$(packages_of Shell)" ;;
+    SlowLinks) echo /usr/bin/vde_switch=vde-switch /usr/bin/wirefilter=vde-wirefilter ;;
+    S3Clients)
+      echo /usr/bin/aws=awscli /usr/lib/python3/dist-packages/boto3=python3-boto3
+      echo /usr/bin/rclone=rclone /usr/bin/restic=restic "$(packages_of Shell)"
+      ;;
+    LatestS3Clients) echo /usr/bin/node=nodejs /usr/bin/npm=npm "$(packages_of S3Clients)" ;;
+    Node | Anvil | Azurite | OpenIdProvider | TypeScript | Vite) command -v npm >/dev/null || echo /usr/bin/npm=npm ;;
+    Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell "$(packages_of Node)" ;;
+    Compose) echo /usr/bin/docker-compose=docker-compose ;;
+    Emulators) echo /usr/lib/wine/wine64=wine64 /usr/bin/wine=wine /usr/bin/qemu-aarch64=qemu-user ;;
+    Faketime) echo "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1=libfaketime" ;;
+    Nginx) echo /usr/sbin/nginx=nginx-light ;;
+    PgBouncer) echo /usr/sbin/pgbouncer=pgbouncer ;;
+    Postgres) echo '/usr/lib/postgresql/*/bin/initdb=postgresql' ;;
+    Promtool) echo /usr/bin/promtool=prometheus ;;
+    Python) echo /usr/bin/python3=python3 ;;
+    Redis) echo /usr/bin/redis-server=redis-server ;;
+    Shellcheck) echo /usr/bin/shellcheck=shellcheck ;;
+    Systemd) echo /usr/bin/systemd-analyze=systemd ;;
+    Tcpdump) echo /usr/bin/tcpdump=tcpdump ;;
+    Datasets | Helm | Kubernetes | Root) ;;
+    *) fail "tests/scripts/install.sh does not know the tool $1." ;;
+  esac
 }
 
-# from_debian FILE PACKAGE...: installs the packages whose files are missing.
+# fetch TOOL: its parts that do not come from Debian.
+fetch() {
+  case $1 in
+    Anvil) from_lock_file contracts ;;
+    Azurite) from_npm azurite azurite@3.37.0 ;;
+    Chromium) from_npm axe axe-core@4.14.1 ;;
+    Datasets) from_conda_forge datasets python python-duckdb fsspec aiohttp requests ;;
+    Emulators) [ -d artifacts/arm64 ] || fetch_arm64_libraries ;;
+    Helm) command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm ;;
+    Kubernetes) from_conda_forge kubernetes kube-apiserver kubernetes-server kubernetes-client etcd ;;
+    LatestS3Clients)
+      from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7
+      from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
+      # s3fs pins its own boto3.
+      from_conda_forge s3-python python minio 's3fs>=2025' boto3
+      ;;
+    Node) use_recent_node ;;
+    OpenIdProvider) from_npm oidc oidc-provider@8.8.1 ;;
+    TypeScript) from_lock_file clients/typescript ;;
+    Vite) from_npm vite vite@6.4.1 create-vite@6.5.0 ;;
+  esac
+}
+
+# install_tools TOOL...
+install_tools() {
+  local tool listed='' packages
+  for tool; do listed+=" $(packages_of "$tool")"; done
+  read -ra packages <<<"${listed//$'\n'/ }"
+  [ ${#packages[@]} = 0 ] || from_debian "${packages[@]}"
+  for tool; do fetch "$tool"; done
+}
+
+# The restore needs them.
+install_certificates() {
+  from_debian /etc/ssl/certs/ca-certificates.crt=ca-certificates
+}
+
+as_root() {
+  if [ "$(id -u)" = 0 ]; then "$@"; else sudo -E env "PATH=$PATH:/usr/sbin:/sbin" "$@"; fi
+}
+
+# from_debian FILE=PACKAGE...: installs the packages whose files are missing. At a terminal, it asks first.
 from_debian() {
-  local missing=()
-  while [ $# -gt 0 ]; do
-    [ -e "$1" ] || missing+=("$2")
-    shift 2
+  local entry reply missing=()
+  for entry; do
+    compgen -G "${entry%=*}" >/dev/null || [[ " ${missing[*]} " == *" ${entry#*=} "* ]] || missing+=("${entry#*=}")
   done
-  [ ${#missing[@]} = 0 ] && return
-  command -v apt-get >/dev/null || fail "These are missing (as Debian names them): ${missing[*]}"
+  [ ${#missing[@]} != 0 ] || return 0
+  echo "The tests need these Debian packages: ${missing[*]}" >&2
+  command -v apt-get >/dev/null || fail "Use the dev container, or run 'dotnet test', which needs only the SDK."
+  [ "$(id -u)" = 0 ] || command -v sudo >/dev/null || fail "Installing them needs root. 'dotnet test' needs only the SDK."
+  if [ -t 0 ]; then
+    read -rp 'Install them? No service will be started or enabled. [y/N] ' reply || reply=
+    [[ $reply == [Yy]* ]] || fail "They were not installed. 'dotnet test' needs only the SDK."
+  fi
+  install_without_services "${missing[@]}"
+}
+
+# Debian starts a server when it is installed, and at every boot. The tests start their own.
+install_without_services() (
+  new=()
+  for service in nginx pgbouncer postgresql prometheus redis-server; do
+    [ -e "/etc/init.d/$service" ] || new+=("$service")
+  done
+  trap 'end_installation "${new[@]}"' EXIT
+  [ ! -e $policy ] || as_root mv --no-clobber $policy $policy.saved
+  printf '#!/bin/sh\nexit 101\n' | as_root tee $policy >/dev/null
+  as_root chmod 755 $policy
   as_root apt-get update -qq
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+)
+
+# end_installation SERVICE...: restores the policy, and disables these services. It runs after a failure too.
+end_installation() {
+  as_root rm -f "$policy"
+  [ ! -e "$policy.saved" ] || as_root mv "$policy.saved" "$policy"
+  for service; do
+    [ ! -e "/etc/init.d/$service" ] || as_root /usr/sbin/update-rc.d "$service" disable
+  done
+}
+
+# The npm packages need Node 20.19, and Debian 12 has 18.
+use_recent_node() {
+  if ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
+    from_conda_forge node node 'nodejs>=22'
+    PATH=$PWD/artifacts/node/bin:$PATH
+  fi
 }
 
 # from_npm FOLDER PACKAGE@VERSION...
 from_npm() {
   local last=${!#}
+  use_recent_node
   [ -e "artifacts/$1/node_modules/${last%@*}/package.json" ] ||
     npm install --prefix "artifacts/$1" --no-save --no-package-lock --no-audit --no-fund --silent "${@:2}"
+}
+
+# from_lock_file FOLDER: what its package-lock.json lists.
+from_lock_file() {
+  use_recent_node
+  [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
+    npm ci --prefix "$1" --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null
 }
 
 # from_conda_forge FOLDER PROGRAM PACKAGE...: unless the program is there.
@@ -30,92 +145,6 @@ from_conda_forge() {
   [ -x "artifacts/$1/bin/$2" ] && return
   command -v micromamba >/dev/null || fail "The tests need $2, which comes from conda-forge. Install micromamba: https://mamba.readthedocs.io"
   micromamba create -q -y -p "$PWD/artifacts/$1" --override-channels -c conda-forge "${@:3}"
-}
-
-install_certificates() {
-  from_debian /etc/ssl/certs/ca-certificates.crt ca-certificates
-}
-
-install_for_gate() {
-  from_debian /usr/lib/postgresql postgresql \
-    /usr/sbin/pgbouncer pgbouncer \
-    /usr/bin/node nodejs \
-    /usr/bin/npm npm \
-    /usr/bin/redis-server redis-server \
-    /usr/bin/chromium-headless-shell chromium-headless-shell \
-    /usr/sbin/nginx nginx-light \
-    /usr/bin/systemd-analyze systemd \
-    /usr/bin/docker-compose docker-compose \
-    /usr/bin/promtool prometheus \
-    /bin/kill procps \
-    /usr/bin/curl curl \
-    /usr/bin/openssl openssl \
-    /usr/bin/aws awscli \
-    /usr/lib/python3/dist-packages/boto3 python3-boto3 \
-    /usr/bin/rclone rclone \
-    /usr/bin/restic restic \
-    /usr/sbin/ip iproute2 \
-    /usr/sbin/nft nftables \
-    /usr/bin/shellcheck shellcheck \
-    "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1" libfaketime
-  from_npm azurite azurite@3.37.0
-  from_npm axe axe-core@4.14.1
-  from_npm oidc oidc-provider@8.8.1
-  command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm
-  install_for_contracts
-}
-
-# from_lock_file FOLDER: what its package-lock.json lists. These packages need Node 20.19, and Debian 12 has 18.
-from_lock_file() {
-  if ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
-    from_conda_forge node node 'nodejs>=22'
-    PATH=$PWD/artifacts/node/bin:$PATH
-  fi
-  [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
-    npm ci --prefix "$1" --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null
-}
-
-install_for_typescript() {
-  from_lock_file clients/typescript
-}
-
-# .NET tests start anvil from here too.
-install_for_contracts() {
-  from_lock_file contracts
-}
-
-# The quick projects need only the SDK.
-install_for_project() {
-  grep -qF "/$1.csproj" tests/Quick.slnf || install_for_gate
-}
-
-install_for_suite() {
-  install_certificates
-  install_for_gate
-  from_debian /usr/bin/vde_switch vde-switch /usr/bin/wirefilter vde-wirefilter /usr/bin/tcpdump tcpdump
-  case $1 in
-    deployments)
-      from_conda_forge kubernetes kube-apiserver kubernetes-server kubernetes-client etcd
-      ;;
-    s3* | backups)
-      from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7
-      from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
-      # s3fs pins its own boto3.
-      from_conda_forge s3-python python minio 's3fs>=2025' boto3
-      ;;
-    packages)
-      install_for_typescript
-      ;;
-    publishing)
-      from_npm vite vite@6.4.1 create-vite@6.5.0
-      from_conda_forge datasets python python-duckdb fsspec aiohttp requests
-      ;;
-    release)
-      install_for_typescript
-      from_debian /usr/lib/wine/wine64 wine64 /usr/bin/wine wine /usr/bin/qemu-aarch64 qemu-user
-      [ -d artifacts/arm64 ] || fetch_arm64_libraries
-      ;;
-  esac
 }
 
 # Debian's ARM64 libraries for qemu. apt works with lists of its own, so that the system stays as it is.

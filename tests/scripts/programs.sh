@@ -3,6 +3,8 @@
 
 processors=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 hang_timeout=5m
+# The projects whose selected tests need root.
+privileged=
 # Hundreds of short-lived programs share few processors. Remapping compiled code and spinning for work are a tenth of their time.
 export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 export AWS_EC2_METADATA_DISABLED=true
@@ -27,8 +29,8 @@ projects_with() {
 
 # compile TARGET OPTION...
 compile() {
-  # The compiler does not run long enough to gain from profiling itself. Links save 3 GB of copies.
-  DOTNET_TieredPGO=0 dotnet build "$@" --configuration Release --no-restore --verbosity quiet -p:CreateHardLinksForCopyLocalIfPossible=true
+  # The compiler does not run long enough to gain from profiling itself.
+  DOTNET_TieredPGO=0 dotnet build "$@" --no-restore --verbosity quiet
 }
 
 # build TARGET OPTION...
@@ -59,23 +61,43 @@ rebuild() {
   fi
 }
 
+program_of() {
+  echo "tests/$1/bin/Release/net10.0/$1"
+}
+
+# install_for PROJECT... -- FILTER...: asks the built programs what these tests need, and installs it.
+install_for() {
+  local project needs tools all='' projects=()
+  while [ "$1" != -- ]; do
+    projects+=("$1")
+    shift
+  done
+  for project in "${projects[@]}"; do
+    # The line reads: "Needs": ["Postgres", "Shell"]
+    needs=$(TESTINGPLATFORM_EXITCODE_IGNORE=8 "$(program_of "$project")" --xunit-list traits "${@:2}" | sed -n 's/^"Needs"://p')
+    [[ ! $needs =~ Root|Hosts ]] || privileged+=" $project "
+    all+=${needs//[^A-Za-z0-9]/ }
+  done
+  read -ra tools <<<"$all"
+  [ ${#tools[@]} = 0 ] || install_tools "${tools[@]}"
+}
+
 # run REPORT PROJECT OPTION...: one test program. Its log is printed if it fails.
 run() {
-  local report=$1 project=$2 program=("tests/$2/bin/Release/net10.0/$2")
+  local report=$1 project=$2 program=("$(program_of "$2")")
   shift 2
-  # Its hosts are network namespaces.
-  [ "$project" != Walrus.Cluster.Tests ] || program=(as_root "${program[@]}")
+  [[ $privileged != *" $project "* ]] || program=(as_root "${program[@]}")
   run_reporting "$report" 2 "${program[@]}" --results-directory "$results" --report-trx --report-trx-filename "$report.trx" \
     --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini "$@"
 }
 
-# run_reporting REPORT CODE COMMAND...: a command that writes REPORT.trx, and exits with CODE if a test fails.
+# run_reporting REPORT CODE COMMAND...: a command that writes REPORT.trx or REPORT/*.trx, and exits with CODE if a test fails.
 run_reporting() {
   local report=$1 failed=$2 status=0
   # This stays, and counts as a failure, unless the program ends with a report that explains its exit code.
   echo "FAILED $report did not end" >"$results/$report.failure"
   timed "$report" "${@:3}" >"$results/$report.log" 2>&1 || status=$?
-  if [ $status = 0 ] || { [ $status = "$failed" ] && grep -q '<Counters .* failed="[1-9]' "$results/$report.trx"; }; then
+  if [ $status = 0 ] || { [ $status = "$failed" ] && grep -qrs '<Counters .* failed="[1-9]' "$results/$report"{.trx,}; }; then
     rm "$results/$report.failure"
   elif [ $status = 8 ]; then
     echo "FAILED $report selected no test" >"$results/$report.failure"

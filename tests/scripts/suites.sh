@@ -72,7 +72,8 @@ add_result() {
 
 run_suite() {
   local suite=$1 commit=$2 started projects result=passed hang_timeout=30m
-  install_for_suite "$suite"
+  install_certificates
+  install_tools "${gate_tools[@]}"
   open_results "artifacts/suites/$suite"
   if [ "$suite" = seeds ]; then
     read -ra projects <<<"$(projects_with '\.ForAll' | xargs)"
@@ -80,6 +81,7 @@ run_suite() {
     read -ra projects <<<"$(projects_with "Suite\.$suite\b" | xargs)"
   fi
   build_projects "${projects[@]}"
+  install_for "${projects[@]}" -- --filter-trait "Suite=$suite"
   [ "$suite" != packages ] || build_for_typescript
   started=$SECONDS
   if [ "$suite" = seeds ]; then

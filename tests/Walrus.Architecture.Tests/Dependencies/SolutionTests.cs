@@ -21,6 +21,14 @@ public sealed partial class SolutionTests
             where !Solution.Contains($"{line.Groups["id"].Value}.Release|Any CPU.Build.0", StringComparison.Ordinal)
             select line.Groups["name"].Value);
 
+    /// <summary>The SDK prefers a configuration named Debug, which <c>dotnet sln add</c> brings back.</summary>
+    [Fact]
+    public void The_default_configuration_is_Release()
+    {
+        Assert.Matches(@"\(SolutionConfigurationPlatforms\) = preSolution\s+Release\|", Solution);
+        Assert.DoesNotContain("\tDebug|", Solution, StringComparison.Ordinal);
+    }
+
     [GeneratedRegex("""^Project\("[^"]+"\) = "(?<name>[^"]+)", "(?<path>[^"]+\.csproj)", "(?<id>\{[^"]+\})""", RegexOptions.Multiline)]
     private static partial Regex ProjectLines();
 }

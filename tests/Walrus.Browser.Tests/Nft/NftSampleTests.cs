@@ -6,6 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Walrus.Browser.Tests;
 
 [Suite(Suite.Contracts)]
+[Needs(Tool.Anvil, Tool.TypeScript)]
 public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFixture<NftSample>
 {
     private const string Uploads = "**/v1/evm/orders/*/blobs", NotCovered = "0xd85c1cd7";

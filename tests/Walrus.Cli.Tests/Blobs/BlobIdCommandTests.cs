@@ -72,7 +72,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public void A_pipe_is_read_to_its_end()
     {
         BlobCase blob = SmallVectors.Full.First(blob => blob.Size > 1000);

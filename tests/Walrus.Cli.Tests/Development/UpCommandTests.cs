@@ -17,7 +17,7 @@ public sealed class UpCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public async Task A_network_starts_stores_and_ends_with_the_command()
     {
         int port = FreePorts.Take(), s3 = FreePorts.Take();
@@ -40,7 +40,7 @@ public sealed class UpCommandTests : IDisposable
             ("PUT", "200"),
             (upload.GetProperty("http.request.method").GetString(), upload.GetProperty("http.response.status_code").GetString()));
 
-        using Process kill = Process.Start("kill", Text(up.Id));
+        Posix.Terminate(up.Id);
         await up.WaitForExitAsync(limit.Token);
         Assert.Equal(0, up.ExitCode);
         using TcpClient gone = new();

@@ -47,7 +47,7 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public void A_name_of_an_open_file_is_not_replaced()
     {
         using TemporaryFolder folder = new();
@@ -58,7 +58,7 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     [UnsupportedOSPlatform("windows")]
     public void A_file_that_is_replaced_keeps_its_mode_and_its_link()
     {
@@ -81,7 +81,7 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public void A_link_in_the_current_folder_leads_to_a_file_in_it()
     {
         string link = Path.GetRandomFileName(), target = Path.GetRandomFileName();

@@ -158,7 +158,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         await Assert.ThrowsAsync<ArgumentException>(() => walrus.Collections.PublishAsync([restless, below]));
     }
 
-    [Fact, Trait("Needs", "Unix")]
+    [Fact, LinuxOnly]
     public async Task Links_are_followed_inside_the_folder_and_refused_outside_it()
     {
         Write("real/a", [1]);
@@ -282,7 +282,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal(large, File.ReadAllBytes(Path.Join(Copy, "large.bin")));
     }
 
-    [Fact, Trait("Needs", "Unix")]
+    [Fact, LinuxOnly]
     public async Task A_hostile_manifest_writes_nothing_outside_the_folder_and_cannot_fill_the_disk()
     {
         WalrusNetwork network = await live.GetAsync();

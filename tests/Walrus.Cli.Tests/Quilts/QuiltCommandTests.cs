@@ -40,7 +40,7 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public async Task A_link_to_a_folder_is_left_out_with_a_warning()
     {
         string folder = _folder.Of("linked"), link = Path.Combine(folder, "back");

@@ -29,6 +29,7 @@ public sealed class S3CommandTests : IDisposable
     }
 
     [Fact]
+    [Needs(Tool.Shell)]
     public async Task A_shell_gets_the_values_literally_and_nothing_else()
     {
         CliRun run = await S3Run.InShellAsync(
@@ -47,6 +48,7 @@ public sealed class S3CommandTests : IDisposable
     }
 
     [Fact]
+    [Needs(Tool.Shell)]
     public async Task No_variable_chooses_the_server() =>
         (await S3Run.InShellAsync(
             _data.Path, $"export AWS_ENDPOINT_URL={Url} WALRUS_URL={Url} AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; walrus s3 status"))

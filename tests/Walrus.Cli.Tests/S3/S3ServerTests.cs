@@ -8,6 +8,7 @@ using Walrus.Client.S3;
 namespace Walrus.Cli.Tests.S3;
 
 /// <summary>The commands against a server process. One test, because each start takes seconds.</summary>
+[Needs(Tool.Shell)]
 public sealed class S3ServerTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

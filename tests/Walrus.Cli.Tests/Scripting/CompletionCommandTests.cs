@@ -19,7 +19,7 @@ public sealed class CompletionCommandTests
     [InlineData("sto", "store,store-quilt")]
     [InlineData("--he", "--help")]
     [InlineData("hel", "")]
-    [Trait("Needs", "Unix")]
+    [Needs(Tool.Shell)]
     public async Task Bash_offers_what_begins_like_the_word(string word, string offered)
     {
         string script = $$"""

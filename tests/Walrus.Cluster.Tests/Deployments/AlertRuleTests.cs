@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The rules of <c>deploy/alerts.yml</c>, evaluated by Prometheus itself.</summary>
+[Needs(Tool.Promtool)]
 public sealed partial class AlertRuleTests
 {
     private static readonly string Tests =

@@ -10,6 +10,7 @@ using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The chart in <c>deploy/helm</c>, with real Helm and Kubernetes programs but without containers.</summary>
+[Needs(Tool.Helm, Tool.Hosts)]
 public sealed partial class HelmTests
 {
     private const string Chart = "deploy/helm/walrus";
@@ -23,6 +24,7 @@ public sealed partial class HelmTests
 
     [Fact]
     [Suite(Suite.Deployments)]
+    [Needs(Tool.Kubernetes)]
     public async Task A_real_API_server_accepts_the_commands_of_the_manual_and_an_upgrade_with_every_value()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
@@ -55,7 +57,7 @@ public sealed partial class HelmTests
     }
 
     [Fact]
-    [Trait("Category", "Cluster")]
+    [Needs(Tool.Postgres, Tool.S3Clients)]
     public async Task Its_pods_found_a_cluster_from_empty_volumes_and_serve_its_bucket_over_TLS()
     {
         await using DeploymentHosts hosts = await CreateAsync("walrus-postgres");

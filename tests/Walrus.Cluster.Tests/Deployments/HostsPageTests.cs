@@ -6,7 +6,7 @@ using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>Runs <c>docs/run/cluster.md</c>, each block on the hosts that the page names.</summary>
-[Trait("Category", "Cluster")]
+[Needs(Tool.Hosts, Tool.Postgres, Tool.S3Clients)]
 public sealed partial class HostsPageTests : IAsyncLifetime
 {
     private const string Gateway1 = "gateway-1.example.com", Gateway2 = "gateway-2.example.com";

@@ -31,6 +31,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
+    [Needs(Tool.Postgres, Tool.Shell)]
     public async Task Its_processes_store_and_read_a_blob_and_stop_in_time()
     {
         V1StatefulSet nodes = Find("node"), gateways = Find("gateway");

@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The other ways to a cluster with a secret: Aspire's manifest, and a cluster that has key files.</summary>
 [Suite(Suite.Deployments)]
+[Needs(Tool.Hosts, Tool.Postgres, Tool.S3Clients)]
 public sealed partial class SecretClusterTests
 {
     private const string Put = "head -c 300000 /dev/urandom > $key; s3 mb s3://photos; s3 cp $key s3://photos/";

@@ -15,6 +15,7 @@ public sealed class ServiceUnitTests : IDisposable
     [InlineData("walrus.service", "walrus.service")]
     [InlineData("walrus-node@.service", "walrus-node@0.service")]
     [InlineData("walrus-gateway.service", "walrus-gateway.service")]
+    [Needs(Tool.Systemd)]
     public async Task Systemd_and_the_server_know_everything_in_a_unit(string file, string instance)
     {
         string unit = await File.ReadAllTextAsync(Path.Combine(Folder, file));

@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Hosts;
 
 /// <summary>The README's server becomes a cluster by the commands of <c>docs/run/cluster.md</c>.</summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Nodes = 10, NodeHosts = 4;

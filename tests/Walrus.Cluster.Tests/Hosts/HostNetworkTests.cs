@@ -6,6 +6,7 @@ namespace Walrus.Cluster.Tests.Hosts;
 
 /// <summary>The campaigns on hosts prove nothing unless their faults are real.</summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class HostNetworkTests
 {
     [Fact]

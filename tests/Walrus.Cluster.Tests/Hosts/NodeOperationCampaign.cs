@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Hosts;
 
 /// <summary>An operator's everyday work on a cluster of several hosts, with the commands of the manual.</summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);

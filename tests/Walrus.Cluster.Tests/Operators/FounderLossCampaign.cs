@@ -14,6 +14,7 @@ namespace Walrus.Cluster.Tests.Operators;
 /// <remarks>It runs alone, because a challenge has only 1.5 s to open in its short epochs.</remarks>
 [Suite(Suite.Operators)]
 [CollectionDefinition(nameof(FounderLossCampaign), DisableParallelization = true), Collection(nameof(FounderLossCampaign))]
+[Needs(Tool.Hosts)]
 public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private OperatorNetwork _network = null!;

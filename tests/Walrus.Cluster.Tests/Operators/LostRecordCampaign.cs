@@ -4,6 +4,7 @@ namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>An operator loses its data folder, and with it the record of what its node has signed.</summary>
 [Suite(Suite.Operators)]
+[Needs(Tool.Hosts)]
 public sealed class LostRecordCampaign(ITestOutputHelper output)
 {
     [Fact]

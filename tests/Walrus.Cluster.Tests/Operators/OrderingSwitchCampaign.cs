@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>A network from before ordering by the committee is upgraded, and switches by a vote.</summary>
 [Suite(Suite.Operators)]
+[Needs(Tool.Hosts)]
 public sealed class OrderingSwitchCampaign(ITestOutputHelper output)
 {
     private const string OldRelease = "3e60afb";

@@ -5,6 +5,7 @@ namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link.</summary>
 [Suite(Suite.Operators)]
+[Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class StoreLatencyCampaign(ITestOutputHelper output)
 {
     private const int Samples = 41;

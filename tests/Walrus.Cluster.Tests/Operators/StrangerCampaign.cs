@@ -12,6 +12,7 @@ namespace Walrus.Cluster.Tests.Operators;
 /// <summary>Four operators as real processes, while a <see cref="Stranger"/> does everything at once.</summary>
 [Suite(Suite.Strangers)]
 [CollectionDefinition(nameof(StrangerCampaign), DisableParallelization = true), Collection(nameof(StrangerCampaign))]
+[Needs(Tool.Hosts)]
 public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private const ulong Quarter = Genesis.Supply / 4;

@@ -11,6 +11,7 @@ namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>Four operators of this release and four of 1.0.0 get the same load in turns, so that other work meets them alike.</summary>
 [Suite(Suite.Strangers)]
+[Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
     // Both releases get faster for three or four rounds, while their code is compiled. Six leave a margin.

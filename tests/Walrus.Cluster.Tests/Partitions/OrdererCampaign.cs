@@ -5,6 +5,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>However the orderer is cut off, another process takes over, and no process restarts more than once.</summary>
 [Suite(Suite.Partitions)]
+[Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class OrdererCampaign
 {
     // Long enough for a process in a crash loop to exit twice.

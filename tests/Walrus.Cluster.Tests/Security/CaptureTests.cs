@@ -9,6 +9,7 @@ namespace Walrus.Cluster.Tests.Security;
 
 /// <summary>Records every packet of a cluster under load, from before its start, and searches them for what clients stored.</summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.Postgres, Tool.Tcpdump)]
 public sealed class CaptureTests(ITestOutputHelper output)
 {
     private const int Rounds = 6;

@@ -6,6 +6,7 @@ namespace Walrus.Cluster.Tests.Security;
 
 /// <summary>Processes that do not belong to a cluster with a secret, although they are on its network.</summary>
 [Suite(Suite.Hosts)]
+[Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class StrangerTests(ITestOutputHelper output)
 {
     private const int LooksAtStranger = 30;

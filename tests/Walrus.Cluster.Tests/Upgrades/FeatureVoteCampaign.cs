@@ -5,6 +5,7 @@ namespace Walrus.Cluster.Tests.Upgrades;
 
 /// <summary>Four operators of release 1.0.0 upgrade one at a time under load, and vote for the rules of an open network.</summary>
 [Suite(Suite.Upgrades)]
+[Needs(Tool.Hosts)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";

@@ -9,19 +9,17 @@ namespace Walrus.Cluster.Tests.Upgrades;
 /// <remarks>These run one at a time: two clusters under load overload two processors, and gateways then refuse requests.</remarks>
 [Suite(Suite.Upgrades)]
 [CollectionDefinition(nameof(RollingUpgradeTests), DisableParallelization = true), Collection(nameof(RollingUpgradeTests))]
+[Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
-    /// <summary>The first three commits are builds of 0.1.0, and the last is release 1.0.0.</summary>
+    /// <summary>The commits are releases 1.0.0 and 1.1.0.</summary>
     [Theory]
-    [InlineData("bfb3fe5", Membership.Postgres, false)]
-    [InlineData("bfb3fe5", Membership.Redis, false)]
-    [InlineData("ced25bd", Membership.Postgres, false)]
-    [InlineData("ced25bd", Membership.Redis, true)]
-    [InlineData("3e60afb", Membership.Redis, true)]
     [InlineData("cdbf60f0", Membership.Postgres, false)]
     [InlineData("cdbf60f0", Membership.Redis, true)]
+    [InlineData("1116cca4", Membership.Postgres, false)]
+    [InlineData("1116cca4", Membership.Redis, true)]
     public async Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst)
     {
         // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
@@ -33,10 +31,9 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
         await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
     }
 
-    /// <summary>The earlier of these releases had no TLS.</summary>
     [Theory]
-    [InlineData("3e60afb")]
     [InlineData("cdbf60f0")]
+    [InlineData("1116cca4")]
     public async Task And_then_to_TLS(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);

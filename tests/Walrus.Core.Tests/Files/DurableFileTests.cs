@@ -30,7 +30,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [LinuxOnly]
     public void A_folder_that_is_not_there_cannot_be_synced()
     {
         Assert.Contains(

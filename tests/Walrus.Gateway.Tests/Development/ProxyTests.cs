@@ -5,6 +5,7 @@ namespace Walrus.Gateway.Tests.Development;
 
 /// <summary>The development controls behind nginx, which asks for what strangers want as if it were somebody on this machine.</summary>
 [Collection(GatewayCollection.Name)]
+[Needs(Tool.Nginx)]
 public sealed class ProxyTests(GatewayFixture fixture)
 {
     [Theory]

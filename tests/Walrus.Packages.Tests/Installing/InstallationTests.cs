@@ -6,6 +6,7 @@ namespace Walrus.Packages.Tests;
 
 /// <summary>The four kinds of users, each with the folder feed and the examples of their page, and the gallery sample.</summary>
 [Collection("One at a time")]
+[Needs(Tool.Shell, Tool.TypeScript)]
 public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 {
     // Replaces the last line of the AppHost's example: does what a person would do with the running application.

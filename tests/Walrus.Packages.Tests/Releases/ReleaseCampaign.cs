@@ -6,6 +6,7 @@ namespace Walrus.Packages.Tests;
 /// <summary>The files of a release, used as they would be after a download. Wine and qemu stand in for Windows and ARM64.</summary>
 [Suite(Suite.Release)]
 [Collection("One at a time")]
+[Needs(Tool.Emulators, Tool.Helm, Tool.Shell, Tool.TypeScript)]
 public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper output) : IClassFixture<ReleaseFolder>, IDisposable
 {
     private const string Wine = "/usr/lib/wine/wine64", WineServer = "/usr/lib/wine/wineserver64";

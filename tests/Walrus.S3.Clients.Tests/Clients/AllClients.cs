@@ -1,9 +1,11 @@
 namespace Walrus.S3.Clients.Tests;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients)]
 public sealed class OneServerClientTests(OneServer place) : AllClients(place), IClassFixture<OneServer>;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysClientTests(TwoGateways place) : AllClients(place), IClassFixture<TwoGateways>;
 
 /// <summary>The campaign: the common clients at full size, and the others.</summary>

@@ -1,9 +1,11 @@
 namespace Walrus.S3.Clients.Tests;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients)]
 public sealed class OneServerApplicationTests(OneServer place) : Applications(place), IClassFixture<OneServer>;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysApplicationTests(TwoGateways place) : Applications(place), IClassFixture<TwoGateways>;
 
 /// <summary>Web applications and administration tools, with their default settings.</summary>

@@ -17,6 +17,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     protected int BigBytes => isCampaign ? 12_000_000 + 29_000 * Files : 9_000_000;
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public async Task Aws_cli_syncs_a_tree_there_and_back_and_sends_nothing_twice()
     {
         Shell.WriteTree(Files);
@@ -39,18 +40,23 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     }
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task Boto3_handles_keys_that_no_file_can_have() => Shell.RunAsync("boto unusual_keys");
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task Boto3_stores_right_after_an_empty_file_and_after_a_refusal() => Shell.RunAsync("boto after_early_answers");
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task One_of_fifty_conditional_stores_wins() => Shell.RunAsync("boto race");
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task Each_checksum_is_kept_when_right_and_refused_when_wrong() => Shell.RunAsync("boto checksums");
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task Curl_uses_presigned_links_until_they_end()
     {
         Shell.WriteFile("file", BigBytes / 2);
@@ -68,6 +74,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     }
 
     [Fact]
+    [Needs(Tool.S3Clients)]
     public Task Rclone_copies_checks_moves_and_purges()
     {
         Shell.WriteTree(Files);
@@ -100,7 +107,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
         await transfer.UploadAsync(Shell.PathOf("big"), Shell.Bucket, "a//b c+d%é");
         await transfer.DownloadAsync(Shell.PathOf("back"), Shell.Bucket, "a//b c+d%é").WaitAsync(TimeSpan.FromMinutes(2));
 
-        await Shell.RunAsync("cmp big back");
+        Assert.Equal(await File.ReadAllBytesAsync(Shell.PathOf("big")), await File.ReadAllBytesAsync(Shell.PathOf("back")));
         Assert.Equal(
             inParts, Assert.Single((await sdk.ListObjectsAsync(Shell.Bucket)).S3Objects).ETag.Contains('-', StringComparison.Ordinal));
     }

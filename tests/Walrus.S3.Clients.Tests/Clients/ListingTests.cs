@@ -6,9 +6,11 @@ using Walrus.Support.Listing;
 namespace Walrus.S3.Clients.Tests;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients)]
 public sealed class OneServerListingTests(OneServer place) : ListingTests(place), IClassFixture<OneServer>;
 
 [Suite(Suite.S3Clients)]
+[Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysListingTests(TwoGateways place) : ListingTests(place), IClassFixture<TwoGateways>;
 
 /// <summary>Every key arrives by a request of its own, and no request is repeated.</summary>

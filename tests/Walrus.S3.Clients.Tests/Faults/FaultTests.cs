@@ -4,6 +4,7 @@ namespace Walrus.S3.Clients.Tests;
 
 /// <summary>Gateway, database and nodes are one process here, and die together.</summary>
 [Suite(Suite.S3Faults)]
+[Needs(Tool.LatestS3Clients)]
 public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4, Day = "4s" })
 {
     protected override string[][] Victims => [[OneServer.Name]];
@@ -12,6 +13,7 @@ public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4
 }
 
 [Suite(Suite.S3Faults)]
+[Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true, Day = "4s" })
 {
     // Without two of four nodes there is no quorum.

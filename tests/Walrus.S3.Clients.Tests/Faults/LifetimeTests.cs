@@ -5,9 +5,11 @@ using Walrus.Core.Parameters;
 namespace Walrus.S3.Clients.Tests;
 
 [Suite(Suite.S3Faults)]
+[Needs(Tool.LatestS3Clients)]
 public sealed class OneServerLifetimeTests() : LifetimeTests(new OneServer { Nodes = 4 });
 
 [Suite(Suite.S3Faults)]
+[Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysLifetimeTests() : LifetimeTests(new TwoGateways { Nodes = 4 });
 
 /// <summary>Objects outlive the longest lifetime that the ledger sells.</summary>

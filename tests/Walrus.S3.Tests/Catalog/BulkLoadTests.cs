@@ -14,6 +14,7 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Scale)]
+    [Needs(Tool.Postgres)]
     public async Task A_million_names_load() =>
         Timing.Report("loading a million names", (await LoadAsync(names: 1_000_000)).Max(), TimeSpan.FromMinutes(2));
 

@@ -9,6 +9,7 @@ namespace Walrus.S3.Tests.Catalog;
 public sealed class OutageTests(Networks networks)
 {
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_silent_resetting_or_refusing_database_gives_SlowDown_until_it_is_back()
     {
         NpgsqlConnectionStringBuilder connection = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
@@ -41,6 +42,7 @@ public sealed class OutageTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_write_is_not_acknowledged_while_the_synchronous_standby_is_away()
     {
         await using PostgresServer postgres = new();
@@ -62,6 +64,7 @@ public sealed class OutageTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_frozen_gateway_loses_the_write_lock_and_its_transaction()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Postgres);

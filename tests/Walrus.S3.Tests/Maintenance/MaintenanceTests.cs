@@ -132,6 +132,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_copy_outlives_its_first_bucket_and_the_longest_lifetime()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Postgres, epoch: TimeSpan.FromMinutes(1));

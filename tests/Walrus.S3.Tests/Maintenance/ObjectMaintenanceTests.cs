@@ -88,7 +88,8 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     }
 
     [Theory]
-    [InlineData(Database.Sqlite, false, ""), InlineData(Database.Postgres, true, "")]
+    [InlineData(Database.Sqlite, false, "")]
+    [InlineData(Database.Postgres, true, "", Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData(Database.Sqlite, true, "x-amz-acl: public-read")]
     public async Task A_deleted_public_file_leaves_the_network_whatever_shares_its_quilt(Database database, bool hasVersions, string acl)
     {

@@ -55,6 +55,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_snapshot_of_SQLite_loads_into_PostgreSQL_and_a_wrong_key_or_version_is_refused()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
@@ -116,6 +117,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_second_new_database_is_refused_from_the_first_store_on()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
@@ -133,6 +135,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_copy_of_the_database_is_refused_after_the_next_snapshot_even_if_it_has_counted_further()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);

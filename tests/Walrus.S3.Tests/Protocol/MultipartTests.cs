@@ -11,7 +11,7 @@ public sealed class MultipartTests(Networks networks)
 
     [Theory]
     [InlineData(Database.Sqlite, "")]
-    [InlineData(Database.Postgres, "x-amz-checksum-algorithm: SHA256")]
+    [InlineData(Database.Postgres, "x-amz-checksum-algorithm: SHA256", Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task Parts_arrive_in_any_order_and_become_one_object(Database database, string headers)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);

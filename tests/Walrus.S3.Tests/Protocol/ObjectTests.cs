@@ -12,7 +12,7 @@ public sealed class ObjectTests(Networks networks)
     [Theory]
     [InlineData(Database.Sqlite, false)]
     [InlineData(Database.Sqlite, true)]
-    [InlineData(Database.Postgres, false)]
+    [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task Every_size_and_range_reads_back(Database database, bool isPublic)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database, isPublic);
@@ -86,7 +86,7 @@ public sealed class ObjectTests(Networks networks)
 
     [Theory]
     [InlineData(Database.Sqlite, true)]
-    [InlineData(Database.Postgres, false)]
+    [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_AWS_SDK_stores_copies_lists_and_deletes_odd_keys(Database database, bool pathStyle)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);

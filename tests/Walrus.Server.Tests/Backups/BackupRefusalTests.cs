@@ -66,7 +66,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [Needs(Tool.Root, Tool.Shell)]
     public async Task Root_restores_for_the_owner_of_the_folder()
     {
         string kept = Path.Combine(_network.Data, "of root");
@@ -80,7 +80,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
+    [Needs(Tool.Root, Tool.Shell)]
     [SupportedOSPlatform("linux")]
     public async Task A_link_that_appears_during_a_restore_gives_nothing_away()
     {

@@ -19,6 +19,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     }
 
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task No_blob_is_lost_by_a_wrong_database()
     {
         using DataFolder data = new();
@@ -28,6 +29,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
 
     [Fact]
     [Suite(Suite.Backups)]
+    [Needs(Tool.Azurite)]
     public async Task No_blob_is_lost_by_a_wrong_storage_account()
     {
         using DataFolder data = new();

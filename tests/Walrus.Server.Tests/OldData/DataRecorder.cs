@@ -30,6 +30,8 @@ internal sealed class DataRecorder(string server, string output)
     public async Task<int> RunAsync()
     {
         Directory.CreateDirectory(output);
+        await OldSiteTests.RecordAsync(_release, output);
+        await OldKeeperTests.RecordAsync(_release, output);
         await RecordStoppedAsync();
         await RecordKilledAsync();
         await RecordPostgresAsync();

@@ -12,10 +12,13 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData(OldObjects.FirstVersion, OldNetwork.Buckets, true)]
     [InlineData("v3", OldNetwork.Buckets, false)]
     [InlineData("v3", OldNetwork.Buckets, true)]
-    [InlineData("v3", OldNetwork.BucketsInPostgres, false)]
+    [InlineData("v3", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v4", OldNetwork.Buckets, false)]
     [InlineData("v4", OldNetwork.Buckets, true)]
-    [InlineData("v4", OldNetwork.BucketsInPostgres, false)]
+    [InlineData("v4", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v5", OldNetwork.Buckets, false)]
+    [InlineData("v5", OldNetwork.Buckets, true)]
+    [InlineData("v5", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_buckets_of_an_earlier_version_are_as_it_left_them(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -30,6 +33,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
 
     [Theory]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_backup_of_an_earlier_version_brings_back_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
@@ -46,6 +50,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
 
     [Theory]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task Locked_versions_come_back_from_their_records_alone_and_a_kept_receipt_is_good(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);

@@ -10,6 +10,7 @@ public sealed class OldCommitteeTests
     /// <summary>These servers are not in development, so a node that could not read its signing record would not vote.</summary>
     [Theory]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_decides_a_new_store(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Committee);
@@ -19,6 +20,8 @@ public sealed class OldCommitteeTests
         {
             HostedServer[] servers = await Task.WhenAll(starts);
             await OldBlobs.AssertReadsAsync(network, servers[0].Gateway);
+            LedgerInfo info = await new LedgerClient(servers[0].Gateway).GetInfoAsync();
+            Assert.Equal(version != "v4", info.Fees is not null);
             await AssertDecidesAsync(network, servers[1], servers[2]);
             await Task.WhenAll(servers.Select(static server => server.StopAsync()));
         }

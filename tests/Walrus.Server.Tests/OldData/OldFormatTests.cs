@@ -29,6 +29,8 @@ public sealed class OldFormatTests
     [InlineData("v3", OldNetwork.Killed)]
     [InlineData("v4", OldNetwork.Stopped)]
     [InlineData("v4", OldNetwork.Killed)]
+    [InlineData("v5", OldNetwork.Stopped)]
+    [InlineData("v5", OldNetwork.Killed)]
     public async Task Slivers_are_found_by_the_old_index_and_fit_their_blobs(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -52,6 +54,7 @@ public sealed class OldFormatTests
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task Keys_are_those_of_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -69,6 +72,7 @@ public sealed class OldFormatTests
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_voucher_that_was_not_settled_is_read(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -91,6 +95,8 @@ public sealed class OldFormatTests
     [InlineData("v3", OldNetwork.Killed)]
     [InlineData("v4", OldNetwork.Stopped)]
     [InlineData("v4", OldNetwork.Killed)]
+    [InlineData("v5", OldNetwork.Stopped)]
+    [InlineData("v5", OldNetwork.Killed)]
     public async Task Grain_state_is_of_types_that_are_still_there(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -118,6 +124,7 @@ public sealed class OldFormatTests
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_proof_and_a_folder_of_slivers_that_people_kept_are_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -136,6 +143,7 @@ public sealed class OldFormatTests
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

@@ -26,6 +26,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_journal_of_several_segments_is_read_as_the_one_it_was_copied_from(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files),
@@ -42,6 +43,8 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
+    [Needs(Tool.Postgres)]
     public async Task A_dump_of_a_journal_is_read_and_appended_to(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -61,6 +64,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task A_snapshot_and_a_log_of_events_are_what_executing_the_journal_gives(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
@@ -91,6 +95,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v2")]
     [InlineData("v3")]
     [InlineData("v4")]
+    [InlineData("v5")]
     public async Task Signed_hand_overs_and_the_newest_checkpoint_hold_from_the_genesis_on(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);

@@ -1,4 +1,7 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using Walrus.Client.Founding;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -32,6 +35,12 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Independent operators, each with a folder of its own, whose committee orders the ledger.</summary>
     public const string Committee = "committee";
 
+    /// <summary>A collection, and a site with two versions whose newest is kept.</summary>
+    public const string Sites = "sites";
+
+    /// <summary>A keeper's folder, and the state of the chain that has its contracts.</summary>
+    public const string Keeper = "keeper";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -45,6 +54,9 @@ internal sealed class OldNetwork : IDisposable
     // out.
     private const int FirstPort = 31_900;
     private const int NodesAtMost = 10;
+
+    private static readonly string[] ByPort =
+        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper];
 
     private readonly DataFolder _folder = new();
 
@@ -79,8 +91,7 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>
     /// Where the first storage node listened, the others behind it. Only operators that must find each other need these ports again.
     /// </summary>
-    public int NodePort =>
-        FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee], Name);
+    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf(ByPort, Name);
 
     public KeyRing OpenKeys() => new(Keys, seed: null);
 
@@ -97,14 +108,14 @@ internal sealed class OldNetwork : IDisposable
     public static async Task<OldNetwork> UnpackAsync(string version, string name)
     {
         OldNetwork network = new(name);
-        // The program keeps modes and holes, which the classes of .NET do not.
         string archive = Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz");
-        await Tool.RunAsync("tar", "-xzpf", archive, "-C", network.Root, "--no-same-owner");
+        await using GZipStream tar = new(File.OpenRead(archive), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(tar, network.Root, overwriteFiles: true);
         return network;
     }
 
-    public Task PackAsync(string folder) => Tool.RunAsync(
-        "tar", "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0",
+    public Task PackAsync(string folder) => ServerProcess.RunAsync(
+        "tar", "-czf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0",
         "--numeric-owner", ".");
 
     public void Dispose() => _folder.Dispose();

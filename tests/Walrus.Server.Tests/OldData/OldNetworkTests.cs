@@ -15,17 +15,21 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [Theory]
     [InlineData("v1", OldNetwork.Stopped)]
     [InlineData("v1", OldNetwork.Killed)]
-    [InlineData("v1", OldNetwork.Postgres)]
+    [InlineData("v1", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v2", OldNetwork.Stopped)]
     [InlineData("v2", OldNetwork.Killed)]
-    [InlineData("v2", OldNetwork.Postgres)]
+    [InlineData("v2", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v3", OldNetwork.Stopped)]
     [InlineData("v3", OldNetwork.Killed)]
-    [InlineData("v3", OldNetwork.Postgres)]
+    [InlineData("v3", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v4", OldNetwork.Stopped)]
     [InlineData("v4", OldNetwork.Killed)]
-    [InlineData("v4", OldNetwork.Postgres)]
-    [InlineData("v4", OldNetwork.Azure)]
+    [InlineData("v4", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v4", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
+    [InlineData("v5", OldNetwork.Stopped)]
+    [InlineData("v5", OldNetwork.Killed)]
+    [InlineData("v5", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v5", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
     public async Task Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -61,6 +65,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v1")]
     [InlineData("v2")]
     [InlineData("v3")]
+    [Needs(Tool.Azurite)]
     public Task So_do_the_older_ones_in_Azure(string version) =>
         Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(version, OldNetwork.Azure);
 

@@ -1,3 +1,5 @@
+using Walrus.Support.Servers;
+
 namespace Walrus.Server.Tests;
 
 /// <summary>The server and the command of the release whose data is recorded.</summary>
@@ -24,8 +26,9 @@ internal sealed class ReleasedPrograms(string server)
         IEnumerable<string> arguments, int gatewayPort, Dictionary<string, string>? environment = null) =>
         ServerProcessHandle.StartAsync(arguments, environment, gatewayPort, server);
 
-    /// <summary>Runs <c>walrus</c>, which must succeed.</summary>
-    public Task RunAsync(params string[] arguments) => Tool.RunAsync("dotnet", [Command, .. arguments]);
+    /// <summary>Runs <c>walrus</c>, which must succeed, and returns its output.</summary>
+    public Task<string> RunAsync(params string[] arguments) => ServerProcess.RunAsync("dotnet", [Command, .. arguments]);
 
-    public Task BackUpAsync(OldNetwork network) => Tool.RunAsync("dotnet", server, "backup", network.Backup, "--data", network.Data);
+    public Task BackUpAsync(OldNetwork network) =>
+        ServerProcess.RunAsync("dotnet", server, "backup", network.Backup, "--data", network.Data);
 }

@@ -13,6 +13,7 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests.Sdk;
 
 /// <summary>The official packages <c>@mysten/walrus</c> and <c>@mysten/walrus-wasm</c> store on these nodes and read from them.</summary>
+[Needs(Tool.Node)]
 public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassFixture<OfficialSdkTests.Gateway>
 {
     [Theory]

@@ -4,6 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
+[Needs(Tool.Shell)]
 public sealed class FileLimitTests
 {
     private const int MaxFiles = 1024;

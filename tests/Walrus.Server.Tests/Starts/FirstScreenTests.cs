@@ -9,6 +9,7 @@ public sealed class FirstScreenTests
     private static readonly string[] Noise = ["warn:", "fail:", "crit:", "Orleans", "Microsoft"];
 
     [Fact]
+    [LinuxOnly]
     public async Task A_server_prints_only_its_own_words_watches_no_folder_and_keeps_its_blobs()
     {
         using DataFolder data = new();

@@ -8,6 +8,7 @@ namespace Walrus.Server.Tests;
 public sealed class GiveUpTests(PostgresServer postgres)
 {
     [Fact]
+    [Needs(Tool.Postgres)]
     public async Task A_damaged_ledger_ends_it_with_code_1()
     {
         using DataFolder data = new();
@@ -28,6 +29,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
 
     [Fact]
     [Suite(Suite.Crashes)]
+    [Needs(Tool.Redis)]
     public async Task A_lost_table_of_members_ends_it_with_code_1()
     {
         const string Table = "walrus/members/walrus";

@@ -1,6 +1,7 @@
 namespace Walrus.Server.Tests;
 
 /// <summary>A server that is asked to stop ends with code 0 and prints nothing.</summary>
+[LinuxOnly]
 public sealed class StopTests
 {
     [Theory]

@@ -71,6 +71,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     }
 
     [Fact]
+    [Needs(Tool.Promtool)]
     public async Task A_node_that_stops_raises_its_alerts_and_no_others()
     {
         await network.StoreAndReadAsync(seed: 3);
@@ -84,6 +85,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     }
 
     [Fact]
+    [Needs(Tool.Promtool)]
     public async Task A_network_that_cannot_store_raises_the_alert_of_stores_too()
     {
         int[] away = [0, 1, 2, 4];

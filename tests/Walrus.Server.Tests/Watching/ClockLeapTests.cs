@@ -6,6 +6,7 @@ namespace Walrus.Server.Tests.Watching;
 /// <summary>
 /// The whole server on a machine whose wall clock leaps: Orleans reads that clock in places where no other can be given to it.
 /// </summary>
+[Needs(Tool.Faketime)]
 public sealed class ClockLeapTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

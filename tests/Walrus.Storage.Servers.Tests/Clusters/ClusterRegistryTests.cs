@@ -14,6 +14,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Storage.Servers.Tests.Clusters;
 
+[Needs(Tool.Postgres)]
 public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
 {
     private static readonly ClusterPlan Four = new(Nodes: 4, Shards: 1000, TimeSpan.FromHours(1));

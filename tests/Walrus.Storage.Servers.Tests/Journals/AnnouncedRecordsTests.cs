@@ -4,6 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
+[Needs(Tool.Postgres)]
 public sealed class AnnouncedRecordsTests(PostgresServer server)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -12,6 +12,7 @@ namespace Walrus.Storage.Servers.Tests.Journals;
 /// Whatever way the real client has of saying that the service is away, the journal calls it an <see cref="IOException"/> and goes on
 /// later.
 /// </summary>
+[Needs(Tool.Azurite)]
 public sealed class AzureFailureTests(AzuriteServer server)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

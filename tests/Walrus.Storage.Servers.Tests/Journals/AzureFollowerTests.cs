@@ -9,6 +9,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Servers.Tests.Journals;
 
 /// <summary>Who follows a journal in Azure pays for each request.</summary>
+[Needs(Tool.Azurite)]
 public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
 {
     private readonly RequestCounter _requests = new();

@@ -7,9 +7,11 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
+[Needs(Tool.Azurite)]
 public sealed class AzureLedgerJournalTests(AzuriteServer server) : AzureLedgerJournalConformance(server, new AzureJournalOptions());
 
 /// <summary>Segments so small that nearly every append begins a new one, and blocks so small that records are cut.</summary>
+[Needs(Tool.Azurite)]
 public sealed class AzureLedgerJournalWithSmallSegmentsTests(AzuriteServer server) : AzureLedgerJournalConformance(
     server, new AzureJournalOptions { SegmentBytes = 300, SegmentBlocks = 20, BlockBytes = 50 });
 

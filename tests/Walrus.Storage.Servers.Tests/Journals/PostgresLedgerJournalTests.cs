@@ -6,6 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
+[Needs(Tool.Postgres)]
 public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJournalConformance
 {
     private static int _schemas;
@@ -91,6 +92,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
+    [Needs(Tool.PgBouncer)]
     public async Task A_pooler_that_shares_sessions_is_refused()
     {
         await using PgBouncerServer pooler = await PgBouncerServer.StartAsync(_connectionString, "transaction");
@@ -102,6 +104,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
+    [Needs(Tool.PgBouncer)]
     public async Task A_pooler_that_gives_each_client_a_session_is_taken()
     {
         await using PgBouncerServer pooler = await PgBouncerServer.StartAsync(_connectionString, "session");

@@ -9,6 +9,7 @@ namespace Walrus.Storage.Servers.Tests.Journals;
 /// A database that promises a copy on a standby, while the standby is away: nothing is acknowledged that is on one machine only. The
 /// setting is that of a whole server, so these tests have one of their own.
 /// </summary>
+[Needs(Tool.Postgres)]
 public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<PostgresServer>, IAsyncLifetime
 {
     private const string Waiting = "wait_event = 'SyncRep'";

@@ -7,6 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
+[Needs(Tool.Azurite)]
 public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreConformance
 {
     private BlobContainerClient _container = null!;

@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Devices;
 
 /// <summary>These need Linux and a real disk. <c>/tmp</c> may be in memory, so they use <c>/var/tmp</c>.</summary>
-[Trait("Needs", "Unix")]
+[LinuxOnly]
 public sealed class DiskReaderTests : IDisposable
 {
     private const int Long = 300_000;

@@ -11,9 +11,9 @@ public sealed class LockHolderTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Needs(Tool.Shell)]
     public async Task The_process_is_named_and_whether_it_is_frozen()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells who holds a lock.");
         string file = Path.Combine(_folder, "lock");
         ProcessStartInfo start =
             new("flock", ["--close", file, "sh", "-c", "echo locked; exec sleep 60"]) { RedirectStandardOutput = true };

@@ -24,6 +24,8 @@ public sealed class OldStoreTests : IDisposable
     [InlineData("v3", "killed")]
     [InlineData("v4", "stopped")]
     [InlineData("v4", "killed")]
+    [InlineData("v5", "stopped")]
+    [InlineData("v5", "killed")]
     public async Task An_old_store_needs_no_new_index_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");

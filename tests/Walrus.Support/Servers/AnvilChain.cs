@@ -25,6 +25,7 @@ public sealed class AnvilChain(Process process, int port) : IAsyncDisposable
     /// <summary>A block is final when twice <paramref name="slots"/> blocks have followed it.</summary>
     public static async Task<AnvilChain> StartAsync(int slots = 0, string hardfork = "osaka")
     {
+        Needs.Check(Tool.Anvil);
         string packages = Path.Combine(Repository.Root, "contracts", "node_modules", "@foundry-rs");
         IEnumerable<string> folders = Directory.Exists(packages) ? Directory.EnumerateDirectories(packages, "anvil-*") : [];
         string program = ServerProcess.Find("anvil", "anvil", folders.Select(static folder => Path.Combine(folder, "bin")));

@@ -23,6 +23,7 @@ public sealed class AzuriteServer : IAsyncDisposable
     /// <summary>How to reach it, once it runs.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
+        Needs.Check(Tool.Azurite);
         await _started.Value;
         return $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};BlobEndpoint=http://127.0.0.1:{_port}/{Account};";
     }

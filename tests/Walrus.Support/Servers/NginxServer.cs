@@ -23,6 +23,7 @@ public sealed class NginxServer : IAsyncDisposable
     /// <param name="more">What its configuration says about them beside that: none is needed.</param>
     public static async Task<NginxServer> StartAsync(Uri server, string more = "")
     {
+        Needs.Check(Tool.Nginx);
         NginxServer nginx = new();
         await File.WriteAllTextAsync(nginx.Configuration, nginx.Configure(server, more));
         await nginx.RunAsync();

@@ -21,6 +21,7 @@ public sealed class PgBouncerServer : IAsyncDisposable
     /// <summary>Starts one that gives clients a session each (<c>session</c>), or each transaction any (<c>transaction</c>).</summary>
     public static async Task<PgBouncerServer> StartAsync(string connection, string mode)
     {
+        Needs.Check(Tool.PgBouncer);
         string folder = Directory.CreateTempSubdirectory("walrus-pgbouncer-").FullName;
         NpgsqlConnectionStringBuilder database = new(connection);
         int port = FreePorts.Take();

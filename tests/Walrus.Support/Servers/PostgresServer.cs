@@ -24,6 +24,7 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>How to reach its one database, once it runs.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
+        Needs.Check(Tool.Postgres);
         await _started.Value;
         return new NpgsqlConnectionStringBuilder { Host = "127.0.0.1", Port = _port, Username = User, Database = User, Timeout = 10 }
             .ConnectionString;

@@ -14,6 +14,7 @@ public sealed class RedisServer : IAsyncDisposable
     /// <summary>How to reach it, once it runs.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
+        Needs.Check(Tool.Redis);
         await _started.Value;
         return string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_port}");
     }

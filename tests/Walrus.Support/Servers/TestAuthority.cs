@@ -107,8 +107,7 @@ public sealed record IssuedCertificate(string Chain, string Key, string Thumbpri
 
         // .NET refuses to move a link to a folder over another one.
         Directory.CreateSymbolicLink(Path.Combine(folder, "..new"), version);
-        using var move = System.Diagnostics.Process.Start("mv", ["-T", Path.Combine(folder, "..new"), Path.Combine(folder, "..data")]);
-        move.WaitForExit();
+        Posix.Rename(Path.Combine(folder, "..new"), Path.Combine(folder, "..data"));
         return ["--tls-cert", Path.Combine(folder, "tls.crt"), "--tls-key", Path.Combine(folder, "tls.key")];
     }
 }

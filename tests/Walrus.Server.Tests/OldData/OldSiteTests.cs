@@ -1,0 +1,78 @@
+using System.Net;
+using System.Text.Json;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>The same promise for collections and sites. Each published folder lies beside the JSON that the command printed.</summary>
+public sealed class OldSiteTests
+{
+    private const string Dataset = "dataset", Draft = "draft", Final = "final";
+
+    [Theory]
+    [InlineData("v5")]
+    public async Task Collections_are_served_a_site_rolls_back_and_what_was_kept_is_renewed(string version)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Sites);
+        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data);
+        string site = $"/v1/sites/{Printed(Final, "siteId")}";
+        await AssertServesAsync(CollectionOf(Dataset), Dataset);
+        await AssertServesAsync(site, Final);
+
+        await HostedCommand.OutputAsync(["site", "rollback", "demo", .. ClientOptions(network, server.Gateway)]);
+        await AssertServesAsync(site, Draft);
+
+        // Nothing is sold this far ahead.
+        await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 55);
+        await AssertServesAsync(CollectionOf(Final), Final);
+        using HttpResponseMessage expired = await server.Gateway.GetAsync($"{CollectionOf(Dataset)}/index.html");
+        Assert.Equal(HttpStatusCode.NotFound, expired.StatusCode);
+        await server.StopAsync();
+
+        string CollectionOf(string name) => $"/v1/collections/{Printed(name, "collectionId")}";
+
+        JsonElement Printed(string name, string field) =>
+            JsonElement.Parse(File.ReadAllText(Path.Combine(network.Root, $"{name}.json"))).GetProperty(field);
+
+        async Task AssertServesAsync(string url, string name)
+        {
+            foreach ((string path, _) in FilesOf(name))
+            {
+                byte[] published = await File.ReadAllBytesAsync(Path.Combine(network.Root, name, path));
+                Assert.Equal(published, await server.Gateway.GetByteArrayAsync($"{url}/{path}"));
+            }
+        }
+    }
+
+    internal static async Task RecordAsync(ReleasedPrograms release, string output)
+    {
+        using OldNetwork network = OldNetwork.Create(OldNetwork.Sites);
+        await using ServerProcessHandle server = await release.StartAsync(network, OldNetwork.Founding);
+        await PublishAsync(Dataset, "--epochs", $"{OldBlobs.Epochs}");
+        await PublishAsync(Draft, "--site", "demo", "--epochs", $"{OldBlobs.Epochs}");
+        await PublishAsync(Final, "--site", "demo", "--keep", "300y", "--yes");
+        Assert.Equal(0, await server.TerminateAsync());
+        await network.PackAsync(output);
+
+        async Task PublishAsync(string name, params string[] options)
+        {
+            string folder = Path.Combine(network.Root, name);
+            Directory.CreateDirectory(Path.Combine(folder, "media"));
+            foreach ((string path, byte[] bytes) in FilesOf(name))
+                await File.WriteAllBytesAsync(Path.Combine(folder, path), bytes);
+            string printed = await release.RunAsync(["publish", folder, .. options, .. ClientOptions(network, server.Gateway)]);
+            await File.WriteAllTextAsync($"{folder}.json", printed);
+        }
+    }
+
+    /// <summary>The film needs two blobs, and the versions of the site share it.</summary>
+    private static (string Path, byte[] Bytes)[] FilesOf(string name) =>
+    [
+        ("index.html", System.Text.Encoding.UTF8.GetBytes($"<h1>{name}</h1>")),
+        ("media/empty", []),
+        ("media/crème brûlée.txt", [.. "sweet"u8]),
+        ("media/film.webm", OldBlobs.Repeated(seed: 8, name == Dataset ? 5_000 : 2_000_000)),
+    ];
+
+    private static string[] ClientOptions(OldNetwork network, HttpClient gateway) =>
+        ["--url", $"{gateway.BaseAddress}", "--wallet", Path.Combine(network.Keys, "development.account.key"), "--json"];
+}

@@ -1,0 +1,87 @@
+using Xunit.v3;
+
+namespace Walrus.Support;
+
+/// <summary>What a test may need beyond the SDK. <c>tests/scripts/install.sh</c> says where each comes from.</summary>
+public enum Tool
+{
+    /// <summary>bash, curl, openssl, git and the usual Unix commands.</summary>
+    Shell,
+
+    /// <summary>The test runs as root.</summary>
+    Root,
+
+    /// <summary>Hosts in network namespaces. The test runs as root.</summary>
+    Hosts,
+
+    /// <summary>Delays on the links between hosts.</summary>
+    SlowLinks,
+
+    /// <summary>Debian's AWS CLI, boto3, rclone and restic.</summary>
+    S3Clients,
+
+    /// <summary>The latest S3 clients and SDKs.</summary>
+    LatestS3Clients,
+
+    /// <summary>DuckDB and fsspec.</summary>
+    Datasets,
+
+    /// <summary>Wine and qemu.</summary>
+    Emulators,
+
+    Anvil,
+    Azurite,
+    Chromium,
+    Compose,
+    Faketime,
+    Helm,
+    Kubernetes,
+    Nginx,
+    Node,
+    OpenIdProvider,
+    PgBouncer,
+    Postgres,
+    Promtool,
+    Python,
+    Redis,
+    Systemd,
+    Tcpdump,
+    TypeScript,
+    Vite,
+}
+
+/// <summary>
+/// Takes a test out of <c>dotnet test</c>. The gate then runs exactly the tests with this trait, so each test is in one of the two sets.
+/// </summary>
+[AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class NeedsAttribute(params Tool[] tools) : Attribute, ITraitAttribute
+{
+    public IReadOnlyList<Tool> Tools => tools;
+
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() =>
+        [.. tools.Select(static tool => KeyValuePair.Create(Needs.Trait, $"{tool}"))];
+}
+
+/// <summary>Marks a test that needs signals, links or <c>/proc</c>. Other systems leave it out of <c>dotnet test</c>.</summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class LinuxOnlyAttribute : Attribute, ITraitAttribute
+{
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Platform", "Linux")];
+}
+
+internal static class Needs
+{
+    /// <summary>Marks one row of a theory: <c>Traits = [Needs.Trait, nameof(Tool.Postgres)]</c>.</summary>
+    public const string Trait = "Needs";
+
+    /// <summary>Fails a test of the gate that uses a tool without saying so, even on a machine that has the tool.</summary>
+    public static void Check(Tool tool)
+    {
+        ITestContext context = TestContext.Current;
+        var traits = context.Test?.Traits ?? context.TestClass?.Traits;
+        if (traits is null || traits.ContainsKey(nameof(Suite)))
+            return;
+        bool isDeclared = traits.GetValueOrDefault(Trait)?.Contains($"{tool}") == true;
+        Assert.True(isDeclared, $"This test uses {tool}. Mark it with [Needs(Tool.{tool})].");
+    }
+}

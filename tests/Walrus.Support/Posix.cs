@@ -1,0 +1,30 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Walrus.Support;
+
+/// <summary>System calls that .NET lacks. With these, a test needs neither <c>kill</c> nor <c>mv</c>.</summary>
+internal static class Posix
+{
+    private const int SigTerm = 15, NoSuchProcess = 3;
+
+    /// <summary>Sends SIGTERM, unless the process has ended.</summary>
+    public static void Terminate(int process)
+    {
+        if (Kill(process, SigTerm) != 0 && Marshal.GetLastPInvokeError() != NoSuchProcess)
+            throw new Win32Exception();
+    }
+
+    public static void Rename(string from, string to)
+    {
+        if (Rename(Encoding.UTF8.GetBytes($"{from}\0"), Encoding.UTF8.GetBytes($"{to}\0")) != 0)
+            throw new Win32Exception();
+    }
+
+    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static extern int Kill(int process, int signal);
+
+    [DllImport("libc", EntryPoint = "rename", SetLastError = true)]
+    private static extern int Rename(byte[] from, byte[] to);
+}
