@@ -22,7 +22,8 @@ public sealed class OldSiteTests
         await AssertServesAsync(site, Draft);
 
         // Nothing is sold this far ahead.
-        await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 55);
+        for (int passed = 0; passed < 55; passed += 5)
+            await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 5);
         await AssertServesAsync(CollectionOf(Final), Final);
         using HttpResponseMessage expired = await server.Gateway.GetAsync($"{CollectionOf(Dataset)}/index.html");
         Assert.Equal(HttpStatusCode.NotFound, expired.StatusCode);
