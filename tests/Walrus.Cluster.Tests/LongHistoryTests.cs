@@ -8,7 +8,7 @@ namespace Walrus.Cluster.Tests;
 
 /// <summary>A start and a look at an old block cost the end of the journal, or the one block: not the whole.</summary>
 [Suite(Suite.Scale)]
-[Needs(Tool.Postgres, Tool.Azurite, Tool.Redis)]
+[Needs(Tool.Postgres, Tool.Azurite)]
 public sealed class LongHistoryTests(PostgresServer postgres)
 {
     private const long Blocks = 200_000;
@@ -34,6 +34,7 @@ public sealed class LongHistoryTests(PostgresServer postgres)
 
 /// <summary>The long form: three million blocks, with the times that people wait.</summary>
 [Suite(Suite.Scale)]
+[Needs(Tool.Postgres, Tool.Redis)]
 public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis)
 {
     private const long Blocks = 3_000_000;

@@ -23,6 +23,7 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
 
 /// <summary>The long form: ten nodes, any f of the weight away at once. The short form covers the other membership stores.</summary>
 [Suite(Suite.Crashes)]
+[Needs(Tool.Postgres, Tool.Shell)]
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     [Fact]

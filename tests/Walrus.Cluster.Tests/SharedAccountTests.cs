@@ -12,7 +12,7 @@ namespace Walrus.Cluster.Tests;
 /// orderer, and silent links hold its slivers.
 /// </summary>
 [Suite(Suite.Crashes)]
-[Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
+[Needs(Tool.Postgres, Tool.Shell)]
 public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     private const int Stores = 100;

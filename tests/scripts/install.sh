@@ -5,6 +5,7 @@
 gate_tools=(Anvil Azurite Chromium Compose Helm Hosts Nginx PgBouncer Postgres Promtool Python S3Clients Shellcheck Systemd TypeScript)
 # While this program refuses, installing a package starts no service.
 policy=/usr/sbin/policy-rc.d
+refusal='exit 101 # Walrus.Cloud is installing tools for its tests.'
 
 # packages_of TOOL: its Debian packages, each as FILE=PACKAGE. A package is needed if its file is missing.
 packages_of() {
@@ -16,9 +17,8 @@ packages_of() {
       echo /usr/bin/aws=awscli /usr/lib/python3/dist-packages/boto3=python3-boto3
       echo /usr/bin/rclone=rclone /usr/bin/restic=restic "$(packages_of Shell)"
       ;;
-    LatestS3Clients) echo /usr/bin/node=nodejs /usr/bin/npm=npm "$(packages_of S3Clients)" ;;
-    Node | Anvil | Azurite | OpenIdProvider | TypeScript | Vite) command -v npm >/dev/null || echo /usr/bin/npm=npm ;;
-    Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell "$(packages_of Node)" ;;
+    LatestS3Clients) echo /usr/bin/node=nodejs "$(packages_of S3Clients)" ;;
+    Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell ;;
     Compose) echo /usr/bin/docker-compose=docker-compose ;;
     Emulators) echo /usr/lib/wine/wine64=wine64 /usr/bin/wine=wine /usr/bin/qemu-aarch64=qemu-user ;;
     Faketime) echo "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1=libfaketime" ;;
@@ -31,7 +31,7 @@ packages_of() {
     Shellcheck) echo /usr/bin/shellcheck=shellcheck ;;
     Systemd) echo /usr/bin/systemd-analyze=systemd ;;
     Tcpdump) echo /usr/bin/tcpdump=tcpdump ;;
-    Datasets | Helm | Kubernetes | Root) ;;
+    Anvil | Azurite | Datasets | Helm | Kubernetes | Node | OpenIdProvider | Root | TypeScript | Vite) ;;
     *) fail "tests/scripts/install.sh does not know the tool $1." ;;
   esac
 }
@@ -88,7 +88,7 @@ from_debian() {
   command -v apt-get >/dev/null || fail "Use the dev container, or run 'dotnet test', which needs only the SDK."
   [ "$(id -u)" = 0 ] || command -v sudo >/dev/null || fail "Installing them needs root. 'dotnet test' needs only the SDK."
   if [ -t 0 ]; then
-    read -rp 'Install them? No service will be started or enabled. [y/N] ' reply || reply=
+    read -rp 'Install them? No service will be left running. [y/N] ' reply || reply=
     [[ $reply == [Yy]* ]] || fail "They were not installed. 'dotnet test' needs only the SDK."
   fi
   install_without_services "${missing[@]}"
@@ -101,25 +101,27 @@ install_without_services() (
     [ -e "/etc/init.d/$service" ] || new+=("$service")
   done
   trap 'end_installation "${new[@]}"' EXIT
-  [ ! -e $policy ] || as_root mv --no-clobber $policy $policy.saved
-  printf '#!/bin/sh\nexit 101\n' | as_root tee $policy >/dev/null
-  as_root chmod 755 $policy
+  if [ ! -e $policy ]; then
+    printf '#!/bin/sh\n%s\n' "$refusal" | as_root tee $policy >/dev/null
+    as_root chmod 755 $policy
+  fi
   as_root apt-get update -qq
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 )
 
-# end_installation SERVICE...: restores the policy, and disables these services. It runs after a failure too.
+# end_installation SERVICE...: runs after a failure too. A system's own policy stays, and may have let these services start.
 end_installation() {
-  as_root rm -f "$policy"
-  [ ! -e "$policy.saved" ] || as_root mv "$policy.saved" "$policy"
+  if grep -qsxF "$refusal" $policy; then as_root rm $policy; fi
   for service; do
-    [ ! -e "/etc/init.d/$service" ] || as_root /usr/sbin/update-rc.d "$service" disable
+    [ -e "/etc/init.d/$service" ] || continue
+    as_root /usr/sbin/update-rc.d "$service" disable
+    as_root /usr/sbin/service "$service" stop >/dev/null || echo "Could not stop the service $service." >&2
   done
 }
 
 # The npm packages need Node 20.19, and Debian 12 has 18.
 use_recent_node() {
-  if ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
+  if ! command -v npm >/dev/null || ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
     from_conda_forge node node 'nodejs>=22'
     PATH=$PWD/artifacts/node/bin:$PATH
   fi

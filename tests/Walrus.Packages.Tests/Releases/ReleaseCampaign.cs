@@ -119,7 +119,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
             "dotnet", "publish", project, "-c", "Release", "-r", platform, "--sc", "-o", "vectors", "--artifacts-path", "built");
         File.Copy(Path.Combine(folder, "Walrus.Core.dll"), _user["vectors/Walrus.Core.dll"], overwrite: true);
         string tests = _user[platform == "win-x64" ? "vectors/Walrus.Core.Tests.exe" : "vectors/Walrus.Core.Tests"];
-        string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign", "Needs=Unix"];
+        string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign", "Platform=Linux"];
         string vectors = $"WALRUS_VECTORS={Path.Combine(Repository.Root, "tests", "vectors")}";
 
         // The archive's programs run without profile-guided compilation. With it, these tests often overflow a stack under Wine.
