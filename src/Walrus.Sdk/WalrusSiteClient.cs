@@ -152,7 +152,7 @@ public sealed class WalrusSiteClient
         WalrusCollection open = await _parts.Client.Collections.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
         HoldingsBody holdings = await new Holdings(_parts).GetAsync(open.Blobs, cancellationToken).ConfigureAwait(false);
         int missing = holdings.Blobs.Count(static blob => blob.EndEpoch is null);
-        return Lifespan.Of(holdings.Blobs)
-            ?? throw new WalrusException(WalrusError.Refused, $"Collection {collection} has lost {missing} of its blobs. Publish it again.");
+        return Lifespan.Of(holdings.Blobs) ?? throw new WalrusException(
+            WalrusError.Refused, $"Collection {collection} has lost {missing} of its blobs. Publish it again.");
     }
 }
