@@ -28,6 +28,7 @@ public sealed class ServerProcessTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [LinuxOnly]
     public async Task A_disk_that_is_not_mounted_stops_its_own_node_alone(int lost)
     {
         using TemporaryFolder folder = new();

@@ -14,6 +14,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Hosting.Tests.Tls;
 
+[LinuxOnly]
 public sealed class ListenerTlsTests : IDisposable
 {
     private readonly TestAuthority _authority = new();
@@ -76,7 +77,6 @@ public sealed class ListenerTlsTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "Unix")]
     public void Certificates_beyond_the_shortest_path_are_sent_too()
     {
         IssuedCertificate issued = _authority.Issue();
