@@ -34,7 +34,6 @@ internal sealed record OutlookBody(
         (string future, string past) = Kind switch
         {
             Disk => ("will be full", "is full"),
-            "capacity" => ("sells out", "is sold out"),
             "renewals" => ("are behind: the first blob expires", "are behind: blobs have expired"),
             _ when IsContent() => ("expires", "has expired"),
             _ => ("runs out", "has run out"),

@@ -22,14 +22,14 @@ internal static class ClusterOutlook
             from report in distinct
             let isAmbiguous = namesakes[(report.Entry.Kind, report.Entry.Name)].Count() > 1
             select isAmbiguous ? report.Entry with { Title = $"{report.Entry.Title} on {report.Process}" } : report.Entry;
-        return [.. entries.Append(redundancy).OrderBy(Rank)];
+        return [.. entries.Prepend(redundancy).OrderBy(Rank)];
     }
 
     public static OutlookBody DescribeRedundancy(int held, int shards, ToleranceBody tolerance)
     {
         int toRead = new RedStuffParameters(shards).PrimarySymbols;
         string level = held < toRead ? OutlookBody.Critical
-            : held < ShardWeights.MinCorrect(shards) ? OutlookBody.Warning
+            : held < ShardWeights.MinCorrect(shards) || tolerance.Writes < 0 ? OutlookBody.Warning
             : OutlookBody.Ok;
         return new OutlookBody(
             OutlookBody.Redundancy, "shards", "Redundancy", level, $"{held} of {shards} shards hold their data. {tolerance.Describe()}",

@@ -4,6 +4,7 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Ledger;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Outlook;
 
@@ -20,6 +21,8 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
     private List<OutlookEntry> Describe(LedgerMachine machine)
     {
         List<OutlookEntry> entries = [DescribeCapacity(machine)];
+        if (ServesClients && machine.FindSoldOutEpoch() is { } soldOut)
+            entries.Add(DescribeSoldOut(machine, soldOut));
         if (identity.Accounts.TryGetValue("gateway", out Address account))
             entries.Add(DescribeGateway(machine, account));
         return entries;
@@ -27,7 +30,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
 
     private OutlookEntry DescribeCapacity(LedgerMachine machine)
     {
-        ulong total = machine.TotalCapacity;
+        ulong total = machine.CapacityForSale;
         ulong free = total - Math.Min(total, machine.UsedCapacity);
         return new(OutlookKind.Capacity, "network", "The network's capacity", $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.")
         {
@@ -35,6 +38,26 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
             Consequence = "Nothing new can be stored then.",
             Remedy = AddCapacity,
             IsForOperator = ServesClients,
+        };
+    }
+
+    private static OutlookEntry DescribeSoldOut(LedgerMachine machine, Epoch epoch)
+    {
+        OutlookEntry entry = new(OutlookKind.Capacity, "sold_out", "Storage for sale", $"Epoch {epoch} is sold out.")
+        {
+            RunsOut = machine.StartOf(epoch.Value),
+            Consequence = "New blobs cannot be stored for that epoch. Renewals are not affected.",
+            Remedy = AddCapacity,
+        };
+        if (machine.IsActive(Feature.AssuredRenewals))
+            return entry;
+
+        return entry with
+        {
+            Consequence = "No blob can be stored or renewed for that epoch.",
+            Remedy = "Add capacity, or adopt the rules that protect renewals with `walrus node adopt-rules`.",
+            IsAtRisk = true,
+            LosesData = true,
         };
     }
 

@@ -50,7 +50,7 @@ public sealed class OutlookBoardTests
 
         OutlookBody[] all = ClusterOutlook.Combine(processes, ClusterOutlook.DescribeRedundancy(10, 10, new(3, 6)));
 
-        Assert.Equal(["Disk on b", "Capacity", "Site", "Disk on a", "Redundancy"], all.Select(static entry => entry.Title));
+        Assert.Equal(["Disk on b", "Capacity", "Site", "Redundancy", "Disk on a"], all.Select(static entry => entry.Title));
         Assert.Equal("critical", all[1].Level);
     }
 

@@ -1,0 +1,186 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Blobs.Renewing;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger.Commands;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Outlook;
+
+/// <summary>The outlook and the jobs of running servers, as <c>walrus status</c> shows them.</summary>
+public sealed class OutlookTests
+{
+    private static readonly string[] Small = ["--nodes", "4", "--shards", "10"];
+    private static readonly Uri Route = new("/v1/network/status", UriKind.Relative);
+
+    [Fact]
+    public async Task A_disk_that_filled_before_the_start_gets_a_date_and_a_remedy()
+    {
+        using DataFolder data = new();
+        long free = new DriveInfo(Directory.CreateDirectory(data.Path).FullName).AvailableFreeSpace;
+        long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+        IEnumerable<string> lastDay =
+            from ago in Enumerable.Range(1, 24).Reverse() select $"{now - ago * 3600} {free + ago * free / (14 * 24)} Disk/node-0";
+        await File.WriteAllLinesAsync(Path.Combine(data.Path, OutlookHistory.FileName), lastDay);
+        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), data.Path, Small);
+        await RefreshAsync(server.Services);
+
+        string text = (await RunAsync(server.Gateway.BaseAddress!)).Out;
+
+        Assert.Matches(@"Warning: The disk of node-0 and 3 other nodes will be full in \d+ days, on .*\n.*\n  Free some space", text);
+        Assert.Matches("The gateway's account +too little history", text);
+        Assert.DoesNotContain(data.Path, text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Steady_uploads_give_the_capacity_a_date()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
+        for (int hour = 0; hour < 8; hour++)
+        {
+            await network.Client.StoreAsync(Enumerable.Repeat((byte)hour, 1_000_000).ToArray(), epochs: 5);
+            await network.Clock.AdvanceAsync(TimeSpan.FromHours(1));
+            await RefreshAsync(network.Services(0));
+        }
+
+        NetworkStatusBody status = Parse(await network.Gateway.GetStringAsync(Route));
+
+        (ulong used, ulong total) = (status.Capacity.UsedBytes, status.Capacity.TotalBytes);
+        double hoursLeft = (total - used) / (used / 8.0);
+        Assert.Equal(hoursLeft, status.Outlook!.Single(static entry => entry.Kind == "capacity").SecondsLeft!.Value / 3600.0, tolerance: 1);
+    }
+
+    [Fact]
+    public async Task An_update_that_shortens_a_kept_site_is_announced_without_changing_the_exit_code()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
+        using WalrusAccount account = await network.CreateAccountAsync();
+        using WalrusClient walrus = network.CreateClient(new() { Account = account });
+        Uri url = (await network.ListenAsync()).Gateway;
+        PublishOptions forYears = new() { KeepFor = TimeSpan.FromDays(5 * 365) };
+        PublishedCollection kept = await walrus.Collections.PublishAsync([CollectionFile.FromBytes("index.html", [1])], forYears);
+        WalrusSite site = await walrus.Sites.CreateAsync(kept.Id, "demo");
+        await RefreshAsync(network.Services(0));
+        Assert.Matches("The site \"demo\" +in 5 years", (await RunAsync(url)).Out);
+
+        CollectionFile[] corrected = [CollectionFile.FromBytes("index.html", [2])];
+        PublishedCollection update = await walrus.Collections.PublishAsync(corrected, new() { Epochs = 8 });
+        await walrus.Sites.MoveAsync(site.Id, update.Id);
+        await RefreshAsync(network.Services(0));
+
+        CommandRun run = await RunAsync(url);
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("Note: The site \"demo\" expires in 8 days, on 2026-01-09.", run.Out, StringComparison.Ordinal);
+        Assert.Contains($"walrus keep {update.Id} --for 1y", run.Out, StringComparison.Ordinal);
+        Assert.Equal("notice", Parse((await RunAsync(url, "--json")).Out).Outlook![0].Level);
+    }
+
+    [Theory, InlineData(false, "ok"), InlineData(true, "warning")]
+    public async Task A_distant_sold_out_epoch_is_named_and_is_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
+    {
+        WalrusNetworkOptions options = new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1), WithoutNewRules = hasOldRules };
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(options);
+        ulong capacity = network.Ledger.Read(static machine => machine.TotalCapacity);
+        await network.Holder.SubmitAsync(new ReserveSpaceFor(capacity, new Epoch(51), new Epoch(52)));
+
+        OutlookBody entry = await FindAsync(network, "sold_out");
+
+        Assert.Equal(("Epoch 51 is sold out.", "in 50 days"), (entry.State, entry.DescribeTimeLeft()));
+        Assert.Equal((level, hasOldRules), (entry.Level, entry.LosesData));
+    }
+
+    [Fact]
+    public async Task Renewals_get_a_date_once_they_fall_behind()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
+        network.Services(0).GetRequiredService<RenewalService>().ReportBacklog("archives", due: 1200, new Epoch(13));
+        OutlookBody early = await FindAsync(network, "archives");
+        Assert.Equal(("ok", "1,200 blobs due; the first expires at epoch 13. Renewals keep up."), (early.Level, early.State));
+
+        await network.Clock.AdvanceEpochsAsync(2);
+
+        OutlookBody late = await FindAsync(network, "archives");
+        Assert.Equal(("warning", "Renewals for archives are behind: the first blob expires in 10 days"), (late.Level, late.Headline()));
+    }
+
+    [Fact]
+    public async Task The_entries_and_jobs_of_another_process_are_included()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 2 });
+        await network.Services(1).GetRequiredService<JobBoard>().RunnerOf<OutlookJob>().StopAsync(CancellationToken.None);
+        network.Services(1).GetRequiredService<OutlookBoard>().Publish([new(OutlookKind.Disk, "far", "A disk", "") { IsAtRisk = true }]);
+
+        NetworkStatusBody status = null!;
+        await Until("both processes answer", async () =>
+        {
+            status = Parse(await network.Gateway.GetStringAsync(Route));
+            return status.Processes is [{ Answers: true }, { Answers: true }];
+        });
+
+        Assert.Contains(status.Outlook!, static entry => entry is { Name: "far", Level: "warning" });
+        Assert.Equal(2, status.ListJobs().Count(static listed => listed.Job.Name == "outlook"));
+    }
+
+    [Fact]
+    public async Task A_failing_source_hides_no_other_and_only_the_owner_sees_the_cause()
+    {
+        using DataFolder data = new();
+        await using HostedServer server = await HostedServer.StartAsync(
+            ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, Small), environment: null,
+            static services => services.Insert(0, ServiceDescriptor.Singleton<IOutlookSource>(new BrokenSource())));
+        await RefreshAsync(server.Services);
+
+        Assert.Matches(" outlook +failing.*secret-folder", (await RunAsync(server.Gateway.BaseAddress!, "--jobs")).Out);
+        server.Gateway.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
+        string open = await server.Gateway.GetStringAsync(Route);
+        Assert.DoesNotContain("secret-folder", open, StringComparison.Ordinal);
+        Assert.Contains(Parse(open).Outlook!, static entry => entry.Kind == "disk");
+    }
+
+    [Fact]
+    public async Task The_command_says_what_an_older_server_cannot_report()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10 });
+        JsonObject status = JsonNode.Parse(await network.Gateway.GetStringAsync(Route))!.AsObject();
+        Assert.True(status.Remove("outlook") && status["processes"]![0]!.AsObject().Remove("jobs"));
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
+        builder.Logging.ClearProviders();
+        await using WebApplication older = builder.Build();
+        older.Run(http => http.Response.WriteAsync(status.ToJsonString()));
+        await older.StartAsync();
+        Uri url = new(older.Urls.Single());
+
+        Assert.Contains("before 1.2, so it cannot say what runs out", (await RunAsync(url)).Out, StringComparison.Ordinal);
+        Assert.Contains("before 1.2, so its jobs are not listed", (await RunAsync(url, "--jobs")).Out, StringComparison.Ordinal);
+    }
+
+    private static async Task<OutlookBody> FindAsync(WalrusNetwork network, string name)
+    {
+        await RefreshAsync(network.Services(0));
+        return Parse(await network.Gateway.GetStringAsync(Route)).Outlook!.Single(entry => entry.Name == name);
+    }
+
+    private static Task<CommandRun> RunAsync(Uri gateway, params string[] more) =>
+        HostedCommand.RunAsync(["status", "--url", gateway.AbsoluteUri, .. more]);
+
+    private static NetworkStatusBody Parse(string json) => ApiJson.Read<NetworkStatusBody>(JsonElement.Parse(json));
+
+    private static Task RefreshAsync(IServiceProvider process) => Until("the outlook has been read", async () =>
+    {
+        await process.GetRequiredService<JobBoard>().RunnerOf<OutlookJob>().SettleAsync(CancellationToken.None);
+        return process.GetRequiredService<OutlookBoard>().Describe().Length > 0;
+    });
+
+    private sealed class BrokenSource : IOutlookSource
+    {
+        public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
+            throw new IOException("Cannot read secret-folder.");
+    }
+}
