@@ -10,6 +10,7 @@ using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Tls;
 using Walrus.ServiceDefaults;
@@ -148,6 +149,7 @@ public static class WalrusServer
         });
         ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder);
+        builder.Services.AddDiskOutlook(options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);
         builder.UseOrleans(silo =>
