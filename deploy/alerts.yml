@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The process {{ $labels.instance }} does not answer Prometheus.
+          summary: The process {{ $labels.instance }} does not respond to Prometheus.
 
       # The rules below use metrics that the processes report. This one fires when there are none.
       - alert: WalrusGatewaysDown
@@ -15,7 +15,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No gateway answers Prometheus.
+          summary: No gateway responds to Prometheus.
 
       # These two cover every problem that /health reports. docs/reference/health.md lists them.
       - alert: WalrusUnhealthy
@@ -37,7 +37,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Storage node {{ $labels.node }} does not answer the gateway {{ $labels.instance }}.
+          summary: Storage node {{ $labels.node }} does not respond to the gateway {{ $labels.instance }}.
 
       - alert: WalrusStoresFail
         expr: increase(walrus_stores_total{result="failed"}[5m]) > 0

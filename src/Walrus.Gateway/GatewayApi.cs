@@ -49,7 +49,7 @@ public static class GatewayApi
         GatewayOptions options = services.GetRequiredService<GatewayOptions>();
         BlobServices blobs = services.GetService<BlobServices>() ?? new BlobServices(services, options);
         RequestTally reads = new(
-            services.GetRequiredService<IMeterFactory>(), "walrus.reads", "{read}", "Requests to read a blob, by what became of them.");
+            services.GetRequiredService<IMeterFactory>(), "walrus.reads", "{read}", "Requests to read a blob, by result.");
         ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
         return new GatewayReaders(
             blobs, guard, ActivatorUtilities.CreateInstance<CollectionEndpoints>(services, blobs, guard, options.Sites));
@@ -78,7 +78,7 @@ public static class GatewayApi
     {
         Publisher publisher = publishers.For(options.Account, options.BurnsAfterStore);
         RequestTally stores = new(
-            services.GetRequiredService<IMeterFactory>(), "walrus.stores", "{store}", "Requests to store a blob, by what became of them.");
+            services.GetRequiredService<IMeterFactory>(), "walrus.stores", "{store}", "Requests to store a blob, by result.");
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         SpoolSpace space = services.GetRequiredService<SpoolSpace>();
         BodyLimit limit = new(options.MaxBodySize ?? publisher.Parameters.MaxBlobSize, publisher.Parameters);

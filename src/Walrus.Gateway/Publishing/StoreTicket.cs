@@ -187,6 +187,6 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     [LoggerMessage(
         3, LogLevel.Information,
-        "The grain of blob {Blob} did not answer, so waiting stores will read this one's progress from the ledger: {Cause}")]
+        "The grain of blob {Blob} did not respond, so waiting stores will read this one's progress from the ledger: {Cause}")]
     private static partial void LogUnreachable(ILogger logger, BlobId blob, string cause);
 }

@@ -300,7 +300,7 @@ public sealed class AccountSubmitter
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
-                    _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} does not answer."));
+                    _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} is unreachable."));
                 if (unknown is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
                     throw new LedgerSilentException(unknown);
             }
@@ -359,7 +359,7 @@ public sealed class LedgerRefusedException(string reason) : Exception($"The ledg
 
 /// <summary>The ledger did not say in time what became of a transaction: it may still be applied until it expires, or never.</summary>
 public sealed class LedgerSilentException(Exception lastFailure)
-    : Exception(lastFailure is LedgerHaltedException ? lastFailure.Message : "The ledger does not answer.", lastFailure);
+    : Exception(lastFailure is LedgerHaltedException ? lastFailure.Message : "The ledger is unreachable.", lastFailure);
 
 /// <summary>The committee decides no blocks. The message says why, and any caller may see it.</summary>
 internal sealed class LedgerHaltedException(string cause) : Exception(cause);

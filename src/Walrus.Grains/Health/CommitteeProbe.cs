@@ -57,7 +57,7 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
             NodeHealth health = await clients.For(url, node.NetworkKey).GetHealthAsync(detailed: false, cancellationToken);
             return HasKeyOf(node, health)
                 ? new ProbeResult(node, health, Failure: null, IsReachable: true)
-                : new ProbeResult(node, Health: null, "another node answers at its URL", IsReachable: false);
+                : new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
         }
         // The ledger takes any text as a URL, and anything may listen there.
         catch (Exception failure)

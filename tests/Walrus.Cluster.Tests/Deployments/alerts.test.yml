@@ -55,12 +55,12 @@ tests:
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: critical, job: walrus, instance: 'gateway:31415'}
-            exp_annotations: {summary: 'The process gateway:31415 does not answer Prometheus.'}
+            exp_annotations: {summary: 'The process gateway:31415 does not respond to Prometheus.'}
       - alertname: WalrusGatewaysDown
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: No gateway answers Prometheus.}
+            exp_annotations: {summary: No gateway responds to Prometheus.}
 
   - name: Prometheus was never told where the gateways are
     interval: 1m
@@ -70,7 +70,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: No gateway answers Prometheus.}
+            exp_annotations: {summary: No gateway responds to Prometheus.}
 
   - name: A storage node is down, and requests fail
     interval: 1m
@@ -83,7 +83,7 @@ tests:
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: warning, instance: 'gateway:31415', node: 3}
-            exp_annotations: {summary: 'Storage node 3 does not answer the gateway gateway:31415.'}
+            exp_annotations: {summary: 'Storage node 3 does not respond to the gateway gateway:31415.'}
       - alertname: WalrusStoresFail
         eval_time: 15m
         exp_alerts:

@@ -66,7 +66,7 @@ public sealed class ProblemTests : IAsyncLifetime
         NodeProfile wrong = new(node.Name, "http://node-1.test", default, NodeMetadata.Empty);
         await node.SubmitAsync(new ChangeNodeProfile(node.Id, wrong));
         await problems.ProbeAsync(Cancel);
-        Assert.Contains("another node answers at its URL", Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+        Assert.Contains("another node responds at its URL", Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
