@@ -145,7 +145,8 @@ internal static class StatusCommand
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
-        IReadOnlyList<(string Where, string What)> problems = status.ListProblems();
+        // The outlook has already explained what is running out.
+        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(except: status.Outlook is null ? null : "running_out");
         string[] warnings = status.Warnings ?? [];
         if (problems.Count + warnings.Length > 0)
             output.WriteLine();

@@ -62,7 +62,7 @@ internal static class OutlookView
         if (expiring is null)
             return (Level.Good, "Your data is safe");
 
-        string subject = expiring.Kind == "endowment" ? "an endowment" : $"a {expiring.Kind}";
-        return (Level.Notice, $"The network is healthy, but {subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");
+        string subject = expiring.Kind == "endowment" ? "An endowment" : $"A {expiring.Kind}";
+        return (Level.Notice, $"{subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");
     }
 }

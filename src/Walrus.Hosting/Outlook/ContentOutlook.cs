@@ -1,3 +1,5 @@
+using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Ledger;
@@ -8,7 +10,7 @@ namespace Walrus.Hosting.Outlook;
 /// <summary>The sites and kept collections that end next. They belong to users, so they never affect health.</summary>
 internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
 {
-    private const int MaxUpcoming = 5, MaxOffline = 2, ShortIdLength = 10;
+    private const int MaxUpcoming = 5, MaxOffline = 2, MaxNameLength = 63;
 
     private static readonly OutlookEntry Incomplete =
         new(OutlookKind.Site, "others", "Other sites and collections", "Not all have been examined since the server started.")
@@ -29,13 +31,16 @@ internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
         return report.IsComplete ? entries : [.. entries, Incomplete];
     }
 
+    private static string? FindName(PublishedExpiry expiry) =>
+        expiry.Site is { } site ? site.Name : FileHeaders.Of(expiry.Attributes.Pairs).Name?.Visible();
+
     private static OutlookEntry Describe(LedgerMachine machine, PublishedExpiry expiry)
     {
         (OutlookKind kind, string id) = expiry.Site is null
             ? (OutlookKind.Collection, expiry.Collection.ToString())
             : (OutlookKind.Site, expiry.Object.ToString());
-        string name = expiry.Site?.Name ?? id[..ShortIdLength];
-        string title = $"The {(expiry.Site is null ? "collection" : "site")} \"{name}\"";
+        string name = FindName(expiry) is { Length: <= MaxNameLength } given ? $"\"{given}\"" : id;
+        string title = $"The {(expiry.Site is null ? "collection" : "site")} {name}";
         OutlookEntry expired = new(kind, id, title, "Its files are no longer stored.")
         {
             RunsOut = machine.StartOf(machine.Epoch.Value),

@@ -19,7 +19,7 @@ public sealed class OverviewTests : BunitContext
         PublishedCollection published = await walrus.Collections.PublishAsync(files, new() { Epochs = 8 });
         await walrus.Sites.CreateAsync(published.Id, "demo");
 
-        IRenderedComponent<Overview> page = await ShowAsync("The network is healthy, but a site expires soon");
+        IRenderedComponent<Overview> page = await ShowAsync("A site expires soon");
 
         Assert.Equal("The site \"demo\" expires in 8 days", page.Find(".shortage h3").TextContent);
         Assert.Equal("9 Jan 2026", page.Find(".shortage time").TextContent);

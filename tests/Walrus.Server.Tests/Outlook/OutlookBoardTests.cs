@@ -54,7 +54,7 @@ public sealed class OutlookBoardTests
         Assert.Equal("critical", all[1].Level);
     }
 
-    [Fact]
+    [Fact, LinuxOnly]
     public void Folders_are_grouped_by_the_disk_that_their_links_lead_to()
     {
         using DataFolder data = new();
