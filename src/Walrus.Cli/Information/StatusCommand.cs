@@ -145,8 +145,7 @@ internal static class StatusCommand
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
-        // The outlook has already explained what is running out.
-        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(except: status.Outlook is null ? null : "running_out");
+        IReadOnlyList<(string Where, string What)> problems = [.. status.ListProblems().Where(problem => !IsInOutlook(problem.What))];
         string[] warnings = status.Warnings ?? [];
         if (problems.Count + warnings.Length > 0)
             output.WriteLine();
@@ -156,6 +155,8 @@ internal static class StatusCommand
             output.WriteLine($"{where}: {what}".Visible());
         if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))
             output.WriteLine("Each process logs the reasons. They also show here if you ask a gateway on loopback, as its user.");
+
+        bool IsInOutlook(string problem) => status.Outlook is not null && problem.StartsWith("running_out", StringComparison.Ordinal);
     }
 
     private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);

@@ -6,7 +6,7 @@ namespace Walrus.Client.Json;
 
 /// <summary>One thing that can run out: when it does, and what to do.</summary>
 internal sealed record OutlookBody(
-    [Description("disk, capacity, account, gas, renewals, site, collection, endowment or redundancy.")] string Kind,
+    [Description("disk, capacity, account, gas, renewals, site, collection, endowment, redundancy or process.")] string Kind,
     string Name,
     string Title,
     [Description("ok; unknown: no forecast yet; notice: its owner should act; warning or critical: the operator must act.")] string Level,
@@ -19,7 +19,7 @@ internal sealed record OutlookBody(
     [Description("The command that applies the remedy.")] string? Command = null)
 {
     public const string Ok = "ok", Unknown = "unknown", Notice = "notice", Warning = "warning", Critical = "critical";
-    public const string Disk = "disk", Redundancy = "redundancy";
+    public const string Disk = "disk", Redundancy = "redundancy", Process = "process";
 
     public bool NeedsOperator() => Level is Warning or Critical;
 
@@ -27,6 +27,9 @@ internal sealed record OutlookBody(
 
     /// <summary>Whether it is something that a user has published.</summary>
     public bool IsContent() => Kind is "site" or "collection" or "endowment";
+
+    /// <summary>Whether it stands for something unchecked on which stored data depends.</summary>
+    public bool MayHideRisk() => Level == Unknown && LosesData && (Kind == Process || IsContent());
 
     /// <summary>"The site demo expires in 6 days".</summary>
     public string Headline()
@@ -50,7 +53,7 @@ internal sealed record OutlookBody(
     {
         0 => IsContent() ? "expired" : "now",
         { } seconds => $"in {RoundText.Duration(seconds)}",
-        null when Level == Unknown => "too little history",
+        null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when NeedsAction() => "at risk",
         null => Kind is Redundancy or "renewals" ? "good" : "no end in sight",
     };

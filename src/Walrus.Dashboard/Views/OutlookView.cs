@@ -12,6 +12,7 @@ internal static class OutlookView
     private static readonly Dictionary<string, string> Threats = new()
     {
         ["s3_objects_lost"] = "S3 has lost objects.",
+        ["s3_funds_low"] = "S3's account is running low.",
         ["s3_off"] = "S3 is off, so nothing renews its objects.",
         ["s3_database_down"] = "S3 cannot read its database, so nothing renews its objects.",
         ["s3_maintenance_failing"] = "S3's maintenance is failing.",
@@ -55,10 +56,13 @@ internal static class OutlookView
 
         // The server cannot know whether the viewer owns the content that expires.
         OutlookBody? expiring = outlook.FirstOrDefault(static entry => entry.IsContent() && entry.NeedsAction());
+        bool isIncomplete = outlook.Any(static entry => entry.MayHideRisk());
         if (!canWrite)
-            return (level, expiring is null ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
+            return (level, expiring is null && !isIncomplete ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
         if (urgent is [var first, ..])
             return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
+        if (isIncomplete)
+            return (Level.Unknown, "The outlook is incomplete");
         if (expiring is null)
             return (Level.Good, "Your data is safe");
 

@@ -6,7 +6,7 @@ namespace Walrus.Grains.Outlook;
 /// <summary>Combines the outlooks of a cluster's processes into one list, with the most urgent entry first.</summary>
 internal static class ClusterOutlook
 {
-    public static OutlookBody[] Combine(IEnumerable<ProcessStatusBody> processes, OutlookBody redundancy)
+    public static OutlookBody[] Combine(ProcessStatusBody[] processes, OutlookBody redundancy)
     {
         // Each process has its own disks, and may have its own accounts. For the rest, the worst report counts.
         (string Process, OutlookBody Entry)[] distinct =
@@ -22,7 +22,7 @@ internal static class ClusterOutlook
             from report in distinct
             let isAmbiguous = namesakes[(report.Entry.Kind, report.Entry.Name)].Count() > 1
             select isAmbiguous ? report.Entry with { Title = $"{report.Entry.Title} on {report.Process}" } : report.Entry;
-        return [.. entries.Prepend(redundancy).OrderBy(Rank)];
+        return [.. entries.Prepend(redundancy).Concat(DescribeUnreported(processes)).OrderBy(Rank)];
     }
 
     public static OutlookBody DescribeRedundancy(int held, int shards, ToleranceBody tolerance)
@@ -38,6 +38,21 @@ internal static class ClusterOutlook
             Remedy: "Start the nodes that are down, and let repairs finish before you stop another.");
     }
 
+    /// <summary>Data may be at risk if a process without an outlook is the only one with a role that renews.</summary>
+    private static IEnumerable<OutlookBody> DescribeUnreported(ProcessStatusBody[] processes)
+    {
+        HashSet<string> covered = [.. from process in processes where process.Outlook is [_, ..] from role in process.Roles select role];
+        foreach (ProcessStatusBody process in processes.Where(static process => process.Outlook is null or []))
+        {
+            string state = !process.Answers ? "It does not respond."
+                : process.Outlook is null ? "It runs a release before 1.2, which has no outlook."
+                : "It is still starting.";
+            bool renewsAlone = process.Roles.Except(covered).Any(static role => role is "gateway" or "s3");
+            yield return new OutlookBody(
+                OutlookBody.Process, process.Name, $"The process {process.Name}", OutlookBody.Unknown, state, LosesData: renewsAlone);
+        }
+    }
+
     private static string? FindAccount(ProcessStatusBody process, OutlookBody entry) =>
         process.Funds.FirstOrDefault(funds => funds.Account == entry.Name)?.Address.ToString();
 
@@ -45,6 +60,7 @@ internal static class ClusterOutlook
     private static (int Group, long SecondsLeft) Rank(OutlookBody entry) => entry switch
     {
         { Level: OutlookBody.Notice, SecondsLeft: 0 } => (1, 0),
+        _ when entry.MayHideRisk() => (1, 0),
         _ when entry.NeedsAction() => (0, entry.SecondsLeft ?? 0),
         { SecondsLeft: { } seconds } => (2, seconds),
         _ => (entry.Level == OutlookBody.Unknown ? 4 : 3, 0),

@@ -47,10 +47,23 @@ internal static class Forecast
                 rates.Add(MedianRate(recent));
         }
 
-        // Rare bursts, such as a monthly backup, show only in the long-term average.
-        if (last.At - history[0].At >= Notice)
-            rates.Add(Rate(history[0], last));
         return rates.Count == 0 ? null : Math.Max(0, rates.Max());
+    }
+
+    /// <summary>As <see cref="DailyUse"/>, for a balance. Refills do not offset spending, and rare large payments count too.</summary>
+    public static double? DailySpending(IReadOnlyList<Reading> history)
+    {
+        Reading[] withoutRefills = [.. history];
+        for (int i = 1; i < history.Count; i++)
+        {
+            double spent = Math.Max(0, history[i - 1].Left - history[i].Left);
+            withoutRefills[i] = history[i] with { Left = withoutRefills[i - 1].Left - spent };
+        }
+
+        if (DailyUse(withoutRefills) is not { } sustained)
+            return null;
+        bool hasLongHistory = history[^1].At - history[0].At >= Notice;
+        return hasLongHistory ? Math.Max(sustained, Rate(withoutRefills[0], withoutRefills[^1])) : sustained;
     }
 
     private static double MedianRate(Reading[] readings)

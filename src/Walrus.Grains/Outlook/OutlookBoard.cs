@@ -60,7 +60,7 @@ internal sealed class OutlookBoard
     /// <summary>Users' content has one series for each kind, so that users cannot create series.</summary>
     private IEnumerable<Measurement<double>> MeasureTimeLeft() =>
         from entry in _entries
-        let left = SecondsLeft(entry)
+        let left = entry is { IsAtRisk: true, RunsOut: null } ? 0 : SecondsLeft(entry)
         where entry.IsForOperator || (left > 0 && Describe(entry).IsContent())
         group left by (entry.Kind, Name: entry.IsForOperator ? entry.Name : "next", entry.IsForOperator) into series
         select new Measurement<double>(

@@ -62,7 +62,9 @@ internal sealed class OutlookJob(
         // Other programs fill a disk in real time, however fast a development clock runs.
         TimeProvider time = entry.Kind == OutlookKind.Disk ? clock.Underlying : clock;
         IReadOnlyList<Reading> readings = history.Add($"{entry.Kind}/{entry.Name}", new Reading(time.GetUtcNow(), left));
-        if (Forecast.DailyUse(readings) is not { } perDay)
+        bool isBalance = entry.Kind is OutlookKind.Account or OutlookKind.Gas;
+        double? rate = isBalance ? Forecast.DailySpending(readings) : Forecast.DailyUse(readings);
+        if (rate is not { } perDay)
             return entry with { LacksHistory = true };
 
         DateTimeOffset? forecast = Forecast.RunsOut(left, perDay, clock.GetUtcNow());

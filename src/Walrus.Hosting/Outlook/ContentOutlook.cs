@@ -10,24 +10,33 @@ namespace Walrus.Hosting.Outlook;
 /// <summary>The sites and kept collections that end next. They belong to users, so they never affect health.</summary>
 internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
 {
-    private const int MaxUpcoming = 5, MaxOffline = 2, MaxNameLength = 63;
+    private const int Candidates = 100, MaxUpcoming = 3, MaxOffline = 2, MaxNameLength = 63;
 
     private static readonly OutlookEntry Incomplete =
         new(OutlookKind.Site, "others", "Other sites and collections", "Not all have been examined since the server started.")
         {
             LacksHistory = true,
+            LosesData = true,
             IsForOperator = false,
         };
 
-    private readonly ExpirySurvey _survey = new(MaxUpcoming);
+    private readonly ExpirySurvey _survey = new(Candidates);
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Survey));
 
     private OutlookEntry[] Survey(LedgerMachine machine)
     {
         ExpiryReport report = _survey.Step(machine);
-        IEnumerable<PublishedExpiry> listed = report.Next.Concat(report.Offline.Take(MaxOffline));
-        OutlookEntry[] entries = [.. listed.Select(expiry => Describe(machine, expiry))];
+        DateTimeOffset now = machine.StartOf(machine.Epoch.Value);
+
+        // Short-lived sites must not hide kept ones, and an abandoned site must not be listed forever.
+        IEnumerable<PublishedExpiry> upcoming = report.Next
+            .GroupBy(static expiry => expiry.IsKept)
+            .SelectMany(static group => group.Take(MaxUpcoming));
+        IEnumerable<PublishedExpiry> offline = report.Offline
+            .Where(expiry => (now - expiry.Site!.Moved).Duration() <= Forecast.Notice)
+            .Take(MaxOffline);
+        OutlookEntry[] entries = [.. upcoming.Concat(offline).Select(expiry => Describe(machine, expiry))];
         return report.IsComplete ? entries : [.. entries, Incomplete];
     }
 

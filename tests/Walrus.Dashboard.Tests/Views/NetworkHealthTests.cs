@@ -57,6 +57,7 @@ public sealed class NetworkHealthTests
     [InlineData("account", "ok", true, "Your data is safe")]
     [InlineData("account", "warning", true, "Your data is at risk")]
     [InlineData("account", "warning", false, "Funds are running out")]
+    [InlineData("process", "unknown", true, "The outlook is incomplete")]
     [InlineData("disk", "critical", false, "Space is running out")]
     public void The_headline_follows_the_outlook(string kind, string level, bool losesData, string headline)
     {

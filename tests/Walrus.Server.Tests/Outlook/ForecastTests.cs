@@ -17,11 +17,11 @@ public sealed class ForecastTests
         Assert.Null(Forecast.RunsOut(left: ulong.MaxValue, perDay: 1, Start));
     }
 
-    [Theory, InlineData(6), InlineData(30), InlineData(500)]
+    [Theory, InlineData(6), InlineData(30), InlineData(700)]
     public void A_burst_of_two_hours_does_not_count_wherever_it_falls(int hours) =>
         Assert.All(Enumerable.Range(0, hours), start => Assert.Equal(0, DailyUse(hours, hour => 1000 * Math.Clamp(hour - start, 0, 2))));
 
-    [Theory, InlineData(1), InlineData(7), InlineData(30)]
+    [Theory, InlineData(1), InlineData(7)]
     public void Regular_backups_count(int everyDays) =>
         Assert.InRange(DailyUse(hours: 35 * 24, hour => hour / (24 * everyDays) * 100 * everyDays)!.Value, 85, 101);
 
@@ -30,6 +30,15 @@ public sealed class ForecastTests
     {
         Assert.Equal(24, DailyUse(hours: 816, static hour => Math.Max(0, hour - 800)));
         Assert.Equal(24, DailyUse(hours: 100, static hour => hour < 90 ? hour : hour - 5000));
+    }
+
+    [Fact]
+    public void A_refill_does_not_offset_a_monthly_payment()
+    {
+        Reading[] month = [.. Enumerable.Range(0, 31).Select(static day => new Reading(Start.AddDays(day), BalanceOn(day)))];
+        Assert.Equal(30, Forecast.DailySpending(month));
+
+        static double BalanceOn(int day) => day < 10 ? 100 : day < 20 ? 1100 : 200;
     }
 
     [Fact]

@@ -43,7 +43,6 @@ public sealed class OutlookBoardTests
         ProcessStatusBody old = new("old", Answers: true, [], IsOrderer: false, 0, [], []);
         ProcessStatusBody[] processes =
         [
-            old,
             old with { Name = "a", Outlook = [disk, capacity, expired] },
             old with { Name = "b", Outlook = [disk with { Level = "critical", SecondsLeft = 5 }, capacity with { Level = "critical" }] },
         ];
@@ -52,6 +51,18 @@ public sealed class OutlookBoardTests
 
         Assert.Equal(["Disk on b", "Capacity", "Site", "Redundancy", "Disk on a"], all.Select(static entry => entry.Title));
         Assert.Equal("critical", all[1].Level);
+    }
+
+    [Theory, InlineData("s3", false), InlineData("node", true)]
+    public void A_silent_process_is_a_risk_unless_another_has_its_role(string otherRole, bool isRisk)
+    {
+        ProcessStatusBody silent = new("a", Answers: false, ["s3"], IsOrderer: false, 0, [], []);
+        ProcessStatusBody other =
+            silent with { Name = "b", Answers = true, Roles = [otherRole], Outlook = [new("disk", "", "", "ok", "")] };
+
+        OutlookBody[] all = ClusterOutlook.Combine([silent, other], ClusterOutlook.DescribeRedundancy(10, 10, new(3, 6)));
+
+        Assert.Equal(isRisk, all.Single(static entry => entry.Name == "a").MayHideRisk());
     }
 
     [Fact, LinuxOnly]

@@ -82,6 +82,27 @@ public sealed class OutlookTests
         Assert.Equal("notice", Parse((await RunAsync(url, "--json")).Out).Outlook![0].Level);
     }
 
+    [Fact]
+    public async Task Short_lived_sites_do_not_hide_a_kept_collection_and_leave_the_list_once_abandoned()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(20) });
+        using WalrusAccount account = await network.CreateAccountAsync();
+        using WalrusClient walrus = network.CreateClient(new() { Account = account });
+        PublishOptions forLong = new() { Name = "archive", KeepFor = TimeSpan.FromDays(365) };
+        PublishedCollection kept = await walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", [1])], forLong);
+        PublishedCollection brief = await walrus.Collections.PublishAsync([CollectionFile.FromBytes("b", [2])], new() { Epochs = 1 });
+        for (int site = 0; site < 6; site++)
+            await walrus.Sites.CreateAsync(brief.Id, $"site-{site}");
+        Assert.Equal("The collection \"archive\"", (await FindAsync(network, kept.Id.ToString())).Title);
+
+        foreach (int listed in (int[])[2, 0])
+        {
+            await network.Clock.AdvanceEpochsAsync(1);
+            await RefreshAsync(network.Services(0));
+            Assert.Equal(listed, Parse(await network.Gateway.GetStringAsync(Route)).Outlook!.Count(static entry => entry.Kind == "site"));
+        }
+    }
+
     [Theory, InlineData(false, "ok"), InlineData(true, "warning")]
     public async Task A_distant_sold_out_epoch_is_named_and_is_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
     {
