@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -105,12 +106,21 @@ internal sealed partial class ReadSettler(
     private async Task WatchLedgerAsync(CancellationToken stopping)
     {
         Epoch seen = replica.Read(static machine => machine.Epoch);
+        Backoff backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(8), clock.Underlying);
         for (Task moved = replica.NextMove(); ; moved = replica.NextMove())
         {
             Epoch now = replica.Read(static machine => machine.Epoch);
             // Vouchers expire and channels close: these do not wait for reads to end.
             if (now != seen || accounts.IsAnyClosing())
+            {
                 await TryAsync(SettleAsync, stopping);
+                // An aborted settlement makes a block, which must not start the next attempt at once.
+                if (Failure is null)
+                    backoff.Reset();
+                else
+                    await backoff.PauseAsync(stopping);
+            }
+
             seen = now;
             await moved.WaitAsync(stopping);
         }

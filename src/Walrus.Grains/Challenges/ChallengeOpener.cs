@@ -20,8 +20,7 @@ internal sealed partial class ChallengeOpener(
     LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, ChallengePace pace,
     NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
 {
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(200);
-
+    private readonly RefusalBackoff<(Epoch, byte)> _backoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
     private ChallengeChain? _chain;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -43,8 +42,8 @@ internal sealed partial class ChallengeOpener(
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = replica.NextMove();
-            if (await TryOpenAsync(stoppingToken) is { } wait)
-                await Task.WhenAny(moved, Task.Delay(wait, clock, stoppingToken));
+            if (await TryOpenAsync(stoppingToken) is var (wait, time))
+                await Task.WhenAny(moved, Task.Delay(wait, time, stoppingToken));
             else
                 await moved.WaitAsync(stoppingToken);
         }
@@ -60,7 +59,7 @@ internal sealed partial class ChallengeOpener(
     }
 
     /// <summary>Opens the round that waits for it. Returns when to look again; null: when the ledger moves.</summary>
-    private async Task<TimeSpan?> TryOpenAsync(CancellationToken cancellationToken)
+    private async Task<(TimeSpan Wait, TimeProvider Clock)?> TryOpenAsync(CancellationToken cancellationToken)
     {
         if (replica.Read(FindUnopened) is not { } round)
         {
@@ -68,11 +67,13 @@ internal sealed partial class ChallengeOpener(
             return null;
         }
 
+        if (_backoff.FindWait((round.Epoch, round.Number)) is { } pause)
+            return (pause, clock.Underlying);
         ulong now = clock.GetUnixMilliseconds();
         Bytes32? found = FindPreimage(round, now);
         pace.OpensHere = found is not null;
         if (found is not { } preimage)
-            return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
+            return round.WithoutChainMs > now ? (TimeSpan.FromMilliseconds(round.WithoutChainMs - now), clock) : null;
         try
         {
             await submitters.Steps.SubmitAsync(
@@ -84,7 +85,8 @@ internal sealed partial class ChallengeOpener(
             // Another process opened it, or it is over: the next attempt shows which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
             pace.OpensHere = false;
-            return PauseAfterFailure;
+            _backoff.NoteRefusal();
+            return (TimeSpan.Zero, clock);
         }
     }
 

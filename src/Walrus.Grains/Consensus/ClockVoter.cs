@@ -74,8 +74,8 @@ internal sealed partial class ClockVoter(
         }
         catch (LedgerRefusedException refused) when (refused.Reason is Reason.EObjectNotFound or Reason.EInvalidParameterValue)
         {
-            // The vote has passed without this node.
-            return true;
+            // Usually the vote has passed without this node. If the step is still due, it must not be repeated at once.
+            return !replica.Read(FindSteps).Contains((node, command));
         }
         catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
         {

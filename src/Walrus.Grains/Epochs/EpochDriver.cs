@@ -27,14 +27,16 @@ internal sealed partial class EpochDriver(
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = wakeUps.Next();
-            TimeSpan wait = await WakeAsync(stoppingToken);
+            TimeSpan? untilDue = await WakeAsync(stoppingToken);
             using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
-            await Task.WhenAny(moved, Task.Delay(wait, clock, awake.Token));
+            TimeProvider time = untilDue is null ? clock.Underlying : clock;
+            await Task.WhenAny(moved, Task.Delay(untilDue ?? PauseAfterFailure, time, awake.Token));
             await awake.CancelAsync();
         }
     }
 
-    private async Task<TimeSpan> WakeAsync(CancellationToken stopping)
+    /// <summary>Returns the network's time until the next step; null if a step has to be tried again.</summary>
+    private async Task<TimeSpan?> WakeAsync(CancellationToken stopping)
     {
         Epoch current = replica.Read(static machine => machine.Epoch);
         try
@@ -42,9 +44,9 @@ internal sealed partial class EpochDriver(
             EpochReport report = await grains.GetGrain<IEpochGrain>(current.Value).WakeAsync();
             (_failingSince, _isLogged) = (null, false);
             TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
-            // A step that is due and was not taken has been refused, as by a full disk.
+            // A step that is still due was refused. The grain backs off, however often it is woken.
             return wait <= TimeSpan.Zero
-                ? PauseAfterFailure
+                ? null
                 : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
@@ -56,7 +58,7 @@ internal sealed partial class EpochDriver(
                 _isLogged = true;
             }
 
-            return PauseAfterFailure;
+            return null;
         }
     }
 

@@ -22,12 +22,13 @@ internal sealed partial class EpochGrain(
     : Grain, IEpochGrain
 {
     private readonly OverdueSync _sync = new(replica, submitters, clock, logger);
+    private readonly RefusalBackoff<EpochStage> _backoff = new(clock, TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(8));
 
     public async Task<EpochReport> WakeAsync()
     {
         this.MoveIfCutOff(replica);
         EpochReport report = Inspect();
-        if (report.Due is not { } due || due > clock.GetUtcNow())
+        if (report.Due is not { } due || due > clock.GetUtcNow() || _backoff.FindWait(report.Stage) is not null)
             return report;
         try
         {
@@ -35,11 +36,13 @@ internal sealed partial class EpochGrain(
         }
         catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
         {
+            _backoff.NoteRefusal();
             MoveToNextProcess();
         }
         catch (LedgerRefusedException)
         {
-            // The step is permissionless: another process took it first, which the next read shows.
+            // Another process was first, which the next read shows, or this machine's clock is ahead of the orderer's.
+            _backoff.NoteRefusal();
             await replica.CatchUpAsync();
         }
 
@@ -78,7 +81,8 @@ internal sealed partial class EpochGrain(
         {
             await SubmitAsync(new ProcessSubsidies(), new InitiateEpochChange());
         }
-        catch (LedgerRefusedException refused)
+        // Any other refusal, such as for being early, may be over a moment later. The epoch would then end without its subsidies.
+        catch (LedgerRefusedException refused) when (refused.Reason is Reason.EInsufficientFundsInPool or Reason.EOverflow)
         {
             await SubmitAsync(new InitiateEpochChange());
             Log.NotSubsidized(logger, Mine, refused.Reason);

@@ -27,6 +27,7 @@ public sealed partial class ChallengeMember(
     private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
+    private readonly RefusalBackoff<(Epoch, byte?, ChallengeStep)> _backoff = new(clock, RetryPause, FailurePause);
     private int _state = State.Idle;
 
     // Up to where it knew the ledger, and with it the clock, when it began to wait for time; -1 while it does not.
@@ -76,31 +77,38 @@ public sealed partial class ChallengeMember(
         {
             Task moved = replica.NextMove();
             long position = replica.Position;
-            if (await TryStepAsync() is not { } wait)
+            if (await StepAsync() is not var (wait, time))
                 return;
             if (wait > TimeSpan.Zero)
-                await WaitAsync(moved, position, wait);
+                await WaitAsync(moved, position, wait, time);
         }
     }
 
-    private async Task WaitAsync(Task moved, long position, TimeSpan timeout)
+    private async Task WaitAsync(Task moved, long position, TimeSpan timeout, TimeProvider time)
     {
         using CancellationTokenSource awake = new();
         Volatile.Write(ref _waitingAt, position);
-        await Task.WhenAny(moved, Task.Delay(timeout, clock, awake.Token));
+        await Task.WhenAny(moved, Task.Delay(timeout, time, awake.Token));
         Volatile.Write(ref _waitingAt, -1);
         await awake.CancelAsync();
     }
 
     /// <summary>Takes one step, and says when to look again; null: when the ledger moves.</summary>
-    private async Task<TimeSpan?> TryStepAsync()
+    private async Task<(TimeSpan Wait, TimeProvider Clock)?> StepAsync()
     {
         // The challenges that a catching-up process replays are over.
         if (replica.IsBehind)
-            return FailurePause;
+            return (FailurePause, clock);
         ulong now = (ulong)(clock.GetUtcNow() + node.ClockError).ToUnixTimeMilliseconds();
         if (replica.Read(machine => ChallengeDuty.Of(machine, node.Name, now)) is not { } duty)
             return null;
+        if (_backoff.FindWait((duty.Epoch, duty.Round?.Number, duty.Step)) is { } pause)
+            return (pause, clock.Underlying);
+        return await TryDutyAsync(duty, now) is { } wait ? (wait, clock) : null;
+    }
+
+    private async Task<TimeSpan?> TryDutyAsync(ChallengeDuty duty, ulong now)
+    {
         try
         {
             switch (duty.Step)
@@ -122,7 +130,8 @@ public sealed partial class ChallengeMember(
         {
             // The ledger's clock is behind this one, or the round is over: the next look shows which.
             Log.Refused(logger, node.Name, duty.Step, duty.Epoch, refused.Reason);
-            return RetryPause;
+            _backoff.NoteRefusal();
+            return TimeSpan.Zero;
         }
         catch (Exception failure)
         {

@@ -8,6 +8,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Slivers;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Queries;
 using Walrus.Ledger.Transactions;
@@ -298,10 +299,13 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
 internal sealed partial class NodeAttester(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, ILogger logger)
 {
+    // With the wrong keys, every attestation would abort, and its block would wake the node for the next one.
+    private Epoch? _refusedIn;
+
     /// <summary>Submits the attestation. Nothing happens when it is not due, or the node is stopped.</summary>
     public async Task AttestAsync(Epoch epoch)
     {
-        if (committees.Find(node.Name) is not { } me || !IsDue(me, epoch))
+        if (epoch == _refusedIn || committees.Find(node.Name) is not { } me || !IsDue(me, epoch))
             return;
         await node.Store.FlushAsync();
         // The node may have been stopped since it was woken, even before this epoch began.
@@ -315,6 +319,8 @@ internal sealed partial class NodeAttester(
         {
             // Another activation attested, or the epoch moved on: the next look decides.
             Log.NotAttested(logger, node.Name, epoch, refused.Reason);
+            if (refused.Reason is Reason.ENotOwner or Reason.ENotInCommittee)
+                _refusedIn = epoch;
         }
     }
 

@@ -35,9 +35,9 @@ public sealed class SubsidyTests
         Assert.Equal(500ul, network.Ledger.Read(static machine => machine.Subsidies.Pool));
     }
 
-    private static async Task SetRatesAsync(WalrusNetwork network, SubsidyRates rates)
+    internal static async Task SetRatesAsync(WalrusNetwork network, SubsidyRates rates)
     {
-        using Ed25519Account foundation = new KeyRing(folder: null, Seed).Account("treasury");
+        Ed25519Account foundation = network.Keys.Account(NetworkFounder.TreasuryAccount);
         ObjectId capability = network.Ledger.Read((LedgerMachine machine) => machine.OwnedObjects(foundation.Address)
             .Single(id => machine.FindObject(id) is Capability { Role: CapabilityRole.SubsidyAdmin }));
         await network.Services(0).GetRequiredService<AccountSubmitters>().For(foundation)
