@@ -33,6 +33,9 @@ internal sealed record JobOptions(string Name)
     /// <summary>The problem that the process has while the job fails; null for <c>job_failing</c>. No two jobs may share one.</summary>
     public Problem? Problem { get; init; }
 
+    /// <summary>Whether its failures reach <c>/health</c> in another way, so that <c>job_failing</c> leaves them out.</summary>
+    public bool IsReportedElsewhere { get; init; }
+
     /// <summary>Whether the job starts only once the replica can be read.</summary>
     public bool NeedsLedger { get; init; } = true;
 

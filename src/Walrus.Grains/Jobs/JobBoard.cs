@@ -65,7 +65,7 @@ internal sealed class JobBoard
         [
             .. from runner in _runners
                let failure = runner.Failure
-               where failure is not null && runner.Job.Options.Problem is null
+               where failure is not null && runner.Job.Options is { Problem: null, IsReportedElsewhere: false }
                select failure,
         ];
         return failures is [] ? null : string.Join(' ', failures);

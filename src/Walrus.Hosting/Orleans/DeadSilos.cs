@@ -27,7 +27,7 @@ internal sealed partial class DeadSilos(
     private readonly HashSet<SiloAddress> _fallen = [];
     private SiloAddress[] _silent = [];
 
-    public JobOptions Options { get; } = new("peer_probes") { NeedsLedger = false, MaxBackoffPeriods = 1 };
+    public JobOptions Options { get; } = new("peer_probes") { NeedsLedger = false, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
 
     public TimeSpan Period => TimeSpan.FromMilliseconds(400);
 
