@@ -24,8 +24,8 @@ internal sealed partial class AccountRefill(
     private const ulong Installment = InstallmentWal * SpendingParts.Wal;
     private const int MaxLostRaces = 5, ForecastYears = 10;
 
-    // The treasury keeps enough for receipts and ordinary fees. Without a balance it could not send anything.
-    private const ulong TreasuryReserve = SpendingParts.Wal;
+    // `walrus node add` needs 100,000 WAL in the treasury. One more pays for receipts and ordinary fees.
+    private const ulong TreasuryReserve = 100_001 * SpendingParts.Wal;
 
     // Saves looking up the same receipts again.
     private volatile Tally _known = new(Year: 0, Paid: 0);

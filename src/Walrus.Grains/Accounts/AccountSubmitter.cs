@@ -78,7 +78,7 @@ public sealed class AccountSubmitter
     /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
     public Task<TransactionEffects> SubmitAsync(
         TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation = default) =>
-        SubmitAsync(commands, by, mayGuess: false, cancellation);
+        SubmitAsync(commands, by, isStore: false, cancellation);
 
     /// <summary>
     /// Submits commands that should apply only once even if another process submits equal ones, as those of a store. That allows a guess at
@@ -90,7 +90,7 @@ public sealed class AccountSubmitter
         // The missing members may just have come back.
         for (long started = _time.GetTimestamp(); _replica.Contact?.Halt is not null && _time.GetElapsedTime(started) < NormalPause;)
             await Task.Delay(RetryPause, _time);
-        return await SubmitAsync(commands, SendUnlessHaltedAsync, mayGuess: true, CancellationToken.None);
+        return await SubmitAsync(commands, SendUnlessHaltedAsync, isStore: true, CancellationToken.None);
 
         Task<SubmissionReply> SendUnlessHaltedAsync(LedgerSubmission submission) =>
             _replica.Contact?.Halt is { } cause ? throw new LedgerHaltedException(cause) : by(submission);
@@ -100,7 +100,7 @@ public sealed class AccountSubmitter
     internal async Task<TransactionEffects> SubmitWithNonceAsync(
         TransactionBuilder commands, ulong nonce, CancellationToken cancellationToken)
     {
-        FeeOffer? offer = await OfferAsync(commands, cancellationToken);
+        FeeOffer? offer = await OfferAsync(commands, isStore: false, cancellationToken);
         SignedTransaction? signed = null;
         SubmissionReply? reply = null;
         try
@@ -123,13 +123,15 @@ public sealed class AccountSubmitter
     }
 
     private async Task<TransactionEffects> SubmitAsync(
-        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool isStore, CancellationToken cancellationToken)
     {
         await _replica.WaitForPositionAsync(1, cancellationToken);
         long started = _time.GetTimestamp();
-        for (; ; mayGuess = false)
+        for (bool mayGuess = isStore; ; mayGuess = false)
         {
-            SubmissionReply reply = await SignAndSendAsync(commands, by, mayGuess, cancellationToken);
+            // The wait for a lower fee comes before the nonce, so that it holds up no other transaction of the account.
+            FeeOffer? offer = await OfferAsync(commands, isStore, cancellationToken);
+            SubmissionReply reply = await SignAndSendAsync(commands, offer, by, mayGuess, cancellationToken);
             if (reply.Refusal is not { } refusal)
                 return RequireSuccess(reply);
 
@@ -142,10 +144,9 @@ public sealed class AccountSubmitter
     }
 
     private async Task<SubmissionReply> SignAndSendAsync(
-        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
+        TransactionBuilder commands, FeeOffer? offer, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess,
+        CancellationToken cancellationToken)
     {
-        // The wait for a lower fee comes before the nonce, so that it holds up no other transaction of the account.
-        FeeOffer? offer = await OfferAsync(commands, cancellationToken);
         bool isAlone = Interlocked.Increment(ref _submitting) == 1;
         SignedTransaction? signed = null;
         SubmissionReply? reply = null;
@@ -166,8 +167,8 @@ public sealed class AccountSubmitter
         }
     }
 
-    private ValueTask<FeeOffer?> OfferAsync(TransactionBuilder commands, CancellationToken cancellationToken) =>
-        Fees is null ? default : Fees.OfferAsync(Address, commands, cancellationToken);
+    private ValueTask<FeeOffer?> OfferAsync(TransactionBuilder commands, bool isStore, CancellationToken cancellationToken) =>
+        Fees is null ? default : Fees.OfferAsync(Address, commands, isStore, cancellationToken);
 
     private void Settle(FeeOffer? offer, SignedTransaction? signed, SubmissionReply? reply)
     {

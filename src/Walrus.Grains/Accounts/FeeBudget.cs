@@ -1,16 +1,30 @@
 namespace Walrus.Grains.Ledger;
 
+/// <summary>Who gets the last of the budget. Each level leaves a share to those above it.</summary>
+internal enum FeePriority
+{
+    NewWork,
+
+    /// <summary>The certificate of a store whose registration is paid.</summary>
+    Certificate,
+
+    /// <summary>An extension that the server itself has decided on, so that no caller can claim this level.</summary>
+    Renewal,
+}
+
 /// <summary>What a transaction would pay in the next block. Amounts are FROST.</summary>
 /// <param name="Fee">Its fee at the current prices.</param>
 /// <param name="FloorFee">Its fee on a quiet network.</param>
 /// <param name="Ceiling">The most that it may offer, whatever the budget.</param>
-internal readonly record struct FeeQuote(ulong Fee, ulong FloorFee, ulong Ceiling)
+internal sealed record FeeQuote(ulong Fee, ulong FloorFee, ulong Ceiling)
 {
     /// <summary>How long the ledger's targets take to absorb what it uses of expensive resources; zero if none is expensive.</summary>
     public TimeSpan TargetTime { get; init; }
 
-    /// <summary>Whether it completes a store whose registration is paid. Such a transaction goes before new work.</summary>
-    public bool CompletesStore { get; init; }
+    public FeePriority Priority { get; init; }
+
+    /// <summary>The transaction without which this one is wasted: a registration's certificate.</summary>
+    public FeeQuote? Next { get; init; }
 }
 
 /// <summary>The highest fee of one transaction. Amounts are FROST.</summary>
@@ -36,9 +50,6 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
 
     // A transaction pays the block's price, not its offer. A generous offer keeps it from getting stuck while prices rise.
     private const ulong MinHeadroom = 2, UsualShare = 32;
-
-    // New work leaves a tenth of the bucket for the stores that have begun.
-    private const ulong CompletionShare = 10;
 
     private static readonly TimeSpan RefillTime = TimeSpan.FromHours(8);
     private static readonly TimeSpan UnpacedBurst = TimeSpan.FromSeconds(5);
@@ -81,17 +92,17 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
     /// <summary>Makes an offer, which must be settled. Returns null if the fee is too high, or the delay would be too long.</summary>
     public FeeOffer? TryOffer(FeeQuote quote, TimeSpan maxDelay)
     {
-        ulong exempt = Times(quote.FloorFee, ExemptFloors, quote.Ceiling);
-        ulong needed = Less(Times(quote.Fee, MinHeadroom, quote.Ceiling), exempt);
+        if (quote.Fee > quote.Ceiling || quote.Next?.Fee > quote.Ceiling)
+            return null;
+        (ulong exempt, ulong needed) = Split(quote);
+        ulong neededNext = quote.Next is { } next ? Split(next).Needed : 0;
         lock (_lock)
         {
-            ulong usable = quote.CompletesStore ? Available : Less(Available, _capacity / CompletionShare);
-            bool isAffordable = quote.Fee <= exempt || (quote.Fee <= quote.Ceiling && needed <= usable);
-            if (!isAffordable || TryPace(quote, maxDelay) is not { } delay)
+            ulong usable = Less(Available, _capacity / 100 * PercentLeftBy(quote.Priority));
+            if (needed + neededNext > usable || TryPace(quote, maxDelay) is not { } delay)
                 return null;
 
-            ulong wanted = Math.Clamp(usable / UsualShare, needed, quote.Ceiling - exempt);
-            FeeOffer offer = new(exempt, Math.Min(wanted, usable), delay);
+            FeeOffer offer = new(exempt, Math.Clamp(usable / UsualShare, needed, quote.Ceiling - exempt), delay);
             _reserved += offer.Reserved;
             return offer;
         }
@@ -109,6 +120,20 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
         }
     }
 
+    /// <summary>Splits the lowest sensible offer into the part that is exempt and the part that needs the budget.</summary>
+    private static (ulong Exempt, ulong Needed) Split(FeeQuote quote)
+    {
+        ulong exempt = Times(quote.FloorFee, ExemptFloors, quote.Ceiling);
+        return (exempt, Less(Times(quote.Fee, MinHeadroom, quote.Ceiling), exempt));
+    }
+
+    private static ulong PercentLeftBy(FeePriority priority) => priority switch
+    {
+        FeePriority.NewWork => 25,
+        FeePriority.Certificate => 15,
+        _ => 0,
+    };
+
     private static ulong Less(ulong amount, ulong part) => amount - Math.Min(amount, part);
 
     private static ulong Times(ulong amount, ulong factor, ulong max) => (ulong)UInt128.Min((UInt128)amount * factor, max);
@@ -121,10 +146,10 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
             return TimeSpan.Zero;
         DateTimeOffset now = time.GetUtcNow();
         DateTimeOffset start = Later(_pacedUntil, now - UnpacedBurst);
-        TimeSpan delay = quote.CompletesStore ? TimeSpan.Zero : Later(start, now) - now;
-        if (delay > maxDelay)
+        TimeSpan delay = quote.Priority == FeePriority.Certificate ? TimeSpan.Zero : Later(start, now) - now;
+        if (delay > maxDelay && quote.Priority == FeePriority.NewWork)
             return null;
         _pacedUntil = start + quote.TargetTime;
-        return delay;
+        return delay < maxDelay ? delay : maxDelay;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
 
     private readonly TimeProvider _time = clock.Underlying;
     private readonly ConcurrentQueue<(FeeOffer Offer, Transaction Sent)> _undecided = new();
-    private volatile Holdup? _holdup;
+    private volatile Holdup? _holdup, _refusal;
     private DateTimeOffset _saved;
 
     public FeeBudget Budget { get; } = new(parts.FeeWalPerDay * SpendingParts.Wal, clock.Underlying);
@@ -40,19 +40,24 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
 
     /// <summary>Waits until the transaction may be sent. Returns its offer, which must be settled; null if it needs none.</summary>
     /// <exception cref="LedgerRefusedException">The fee stayed too high.</exception>
-    public async ValueTask<FeeOffer?> OfferAsync(Address sender, TransactionBuilder commands, CancellationToken cancellationToken)
+    public async ValueTask<FeeOffer?> OfferAsync(
+        Address sender, TransactionBuilder commands, bool isStore, CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
         for (TimeSpan left = MaxWait; left > TimeSpan.Zero; left = MaxWait - _time.GetElapsedTime(started))
         {
-            if (commands.MaxFee is not null || replica.Read(machine => FeeQuotes.Of(machine, sender, commands)) is not { } quote)
+            if (commands.MaxFee is not null || replica.Read(machine => FeeQuotes.Of(machine, sender, commands, isStore)) is not { } quote)
                 return null;
             if (Budget.TryOffer(quote, left) is { } offer)
                 return await DelayAsync(offer, cancellationToken);
             NoteHoldup();
+            // A waiting store holds one of a few slots. If each waited in vain, those in the queue would get no response for minutes.
+            if (quote.Priority == FeePriority.NewWork && _refusal is { } last && _time.GetElapsedTime(last.Timestamp) < MaxWait)
+                break;
             await Task.Delay(RetryPause, _time, cancellationToken);
         }
 
+        _refusal = _holdup;
         throw new LedgerRefusedException(Reason.EFeeTooLow);
     }
 

@@ -10,16 +10,23 @@ namespace Walrus.Grains.Ledger;
 internal static class FeeQuotes
 {
     // Pacing starts early enough that a lone bulk upload needs no budget.
-    private const ulong PacedFloors = FeeBudget.ExemptFloors / 2;
+    private const ulong PacedFloors = FeeBudget.ExemptFloors / 4;
+
+    // About what the certificate of a store without attributes uses.
+    private const ulong CertificateUnits = 2500;
 
     /// <summary>Null if the transaction needs no limit: it is free, or its sender has too little to overpay.</summary>
-    public static FeeQuote? Of(LedgerMachine machine, Address sender, TransactionBuilder commands)
+    public static FeeQuote? Of(LedgerMachine machine, Address sender, TransactionBuilder commands, bool isStore)
     {
         if (machine.Fees is not { IsCharged: true } fees)
             return null;
         Transaction draft = commands.Build(machine.Network, sender, nonce: 0, machine.Epoch).WithMaxFee(ulong.MaxValue);
         Bid bid = machine.BidOf(draft);
-        FeeQuote quote = Of(fees, bid) with { CompletesStore = draft.Commands is [CertifyBlob, ..] };
+        FeeQuote quote = Of(fees, bid) with
+        {
+            Priority = PriorityOf(draft, isStore),
+            Next = draft.Commands.Any(static command => command is RegisterBlob) ? OfCertificate(fees) : null,
+        };
         ulong balance = machine.FindAccount(sender)?.Balance ?? 0;
         return bid.Fee == 0 || balance / FeeBudget.ExemptFloors < quote.FloorFee ? null : quote;
     }
@@ -52,4 +59,14 @@ internal static class FeeQuotes
 
     public static Transaction WithMaxFee(this Transaction draft, ulong maxFee) =>
         new(draft.Network, draft.Sender, draft.Nonce, draft.Expiry, draft.Commands, maxFee);
+
+    private static FeeQuote OfCertificate(FeeStatus fees) =>
+        Of(fees, new Bid(Lane.Paid, CertificateUnits, fees.DefaultMaxFee, Tariff.Frost((UInt128)CertificateUnits * fees.UnitPrice)));
+
+    private static FeePriority PriorityOf(Transaction draft, bool isStore) => draft.Commands switch
+    {
+        [CertifyBlob, ..] => FeePriority.Certificate,
+        [.., ExtendBlob or ExtendSharedBlob or RenewBlob or RenewSharedBlob] when !isStore => FeePriority.Renewal,
+        _ => FeePriority.NewWork,
+    };
 }

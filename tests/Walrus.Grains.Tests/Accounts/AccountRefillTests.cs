@@ -57,7 +57,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
 
         AccountSubmitter treasury = _network.SubmitterOf(_network.Keys.Account(NetworkFounder.TreasuryAccount));
         ulong funds = _network.Ledger.Read(machine => machine.FindAccount(treasury.Address)!.Balance);
-        await treasury.SubmitAsync(new TransactionBuilder().Add(new BurnWal(funds - 4500 * Wal)), Cancel);
+        await treasury.SubmitAsync(new TransactionBuilder().Add(new BurnWal(funds - 104_500 * Wal)), Cancel);
         Assert.Equal(now.AddDays(400), Start().RunsOut(balance: 0, frostPerDay: 10.0 * Wal));
         await Start().TopUpAsync(Account, ulong.MaxValue, Cancel);
         Assert.Equal(4000ul, BalanceInWal);

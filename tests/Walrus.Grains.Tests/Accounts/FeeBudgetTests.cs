@@ -21,7 +21,7 @@ public sealed class FeeBudgetTests
         int[] paid = new int[24];
         for (int second = 0; second < 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
             paid[second / 3600] += TryPay(Wal / 10) ? 1 : 0;
-        Assert.InRange(paid.Sum(), 950, 1000);
+        Assert.InRange(paid.Sum(), 900, 1000);
         Assert.InRange(paid.Min(), 30, 32);
     }
 
@@ -37,9 +37,9 @@ public sealed class FeeBudgetTests
     public void Open_offers_never_exceed_the_bucket_and_leave_room_for_stores_that_have_begun()
     {
         FeeOffer[] open = [.. Enumerable.Range(0, 100).Select(_ => _budget.TryOffer(Quote(Wal), MaxDelay)).OfType<FeeOffer>()];
-        Assert.Equal(11, open.Length);
-        Assert.NotNull(_budget.TryOffer(Quote(Wal) with { CompletesStore = true }, MaxDelay));
-        Assert.Null(_budget.TryOffer(Quote(Wal) with { CompletesStore = true }, MaxDelay));
+        Assert.Equal(9, open.Length);
+        Assert.NotNull(_budget.TryOffer(Quote(Wal) with { Priority = FeePriority.Certificate }, MaxDelay));
+        Assert.Null(_budget.TryOffer(Quote(Wal) with { Priority = FeePriority.Certificate }, MaxDelay));
 
         Array.ForEach(open, offer => _budget.Settle(offer, fee: 0));
         Assert.Equal(23ul, _budget.Available / Wal);
@@ -49,11 +49,32 @@ public sealed class FeeBudgetTests
     public void Without_a_budget_it_offers_a_hundred_times_the_floor_and_never_more_than_the_ceiling()
     {
         FeeBudget none = new(frostPerDay: 0, _time);
-        Assert.Equal(100 * FloorFee, none.TryOffer(Quote(100 * FloorFee), MaxDelay)!.MaxFee);
-        Assert.Null(none.TryOffer(Quote(100 * FloorFee + 1), MaxDelay));
+        Assert.Equal(100 * FloorFee, none.TryOffer(Quote(50 * FloorFee), MaxDelay)!.MaxFee);
+        Assert.Null(none.TryOffer(Quote(50 * FloorFee + 1), MaxDelay));
         Assert.Equal(Ceiling, _budget.TryOffer(Quote(Ceiling), MaxDelay)!.MaxFee);
         Assert.Null(_budget.TryOffer(Quote(Ceiling + 1), MaxDelay));
         Assert.Null(_budget.TryOffer(Quote(ulong.MaxValue), MaxDelay));
+    }
+
+    [Fact]
+    public void Stores_that_take_all_they_can_do_not_starve_a_larger_renewal()
+    {
+        FeeQuote renewal = Quote(Wal) with { Priority = FeePriority.Renewal };
+        for (int second = 1; second <= 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
+        {
+            TryPay(Wal / 10);
+            TryPay(Quote(Wal / 10) with { Priority = FeePriority.Certificate });
+            if (second % 1800 == 0)
+                Assert.True(TryPay(renewal));
+        }
+    }
+
+    [Fact]
+    public void A_cheap_registration_is_refused_if_its_certificate_would_be()
+    {
+        FeeQuote registration = Quote(FloorFee) with { Next = Quote(200 * FloorFee) };
+        Assert.Null(new FeeBudget(frostPerDay: 0, _time).TryOffer(registration, MaxDelay));
+        Assert.NotNull(_budget.TryOffer(registration, MaxDelay));
     }
 
     /// <summary>The ledger's price rule with its default target, and a client that would send 16 stores a second.</summary>
@@ -76,19 +97,21 @@ public sealed class FeeBudgetTests
             state = state with { Excess = state.ExcessAfter(before, NowMs(), Bytes) };
         }
 
-        Assert.InRange(total, Wal / 100, Wal / 50);
-        Assert.InRange((_time.GetUtcNow() - _time.Start).TotalMinutes, 34, 38);
+        Assert.InRange(total, Wal / 200, Wal / 100);
+        Assert.InRange((_time.GetUtcNow() - _time.Start).TotalMinutes, 35, 39);
 
         ulong NowMs() => (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
     private static FeeQuote Quote(ulong fee) => new(fee, FloorFee, Ceiling);
 
-    private bool TryPay(ulong fee)
+    private bool TryPay(ulong fee) => TryPay(Quote(fee));
+
+    private bool TryPay(FeeQuote quote)
     {
-        if (_budget.TryOffer(Quote(fee), MaxDelay) is not { } offer)
+        if (_budget.TryOffer(quote, MaxDelay) is not { } offer)
             return false;
-        _budget.Settle(offer, fee);
+        _budget.Settle(offer, quote.Fee);
         return true;
     }
 }

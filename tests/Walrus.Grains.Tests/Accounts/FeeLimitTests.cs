@@ -54,6 +54,11 @@ public sealed class FeeLimitTests : IAsyncLifetime
         Assert.InRange(before - Balance, Bucket / 2, Bucket);
         foreach (HttpResponseMessage refused in (HttpResponseMessage[])[response, await named])
             Assert.Equal((HttpStatusCode.TooManyRequests, "5"), (refused.StatusCode, $"{refused.Headers.RetryAfter}"));
+
+        // Once one has waited in vain, the next is refused without a wait.
+        TransactionBuilder expensive = new TransactionBuilder().Add(new SetAttribute(due, "name", new string('n', 50_000)));
+        await Assert.ThrowsAsync<LedgerRefusedException>(() => Gateway.SubmitAsync(expensive, Cancel));
+        Assert.True(Limit.OfferAsync(Gateway.Address, expensive, isStore: true, Cancel).AsTask().IsFaulted);
         ActiveProblem problem = Services.GetRequiredService<HealthBoard>().Check().Single(static it => it.Problem.Name == "fees_high");
         Assert.Contains("walrus node set-parameter TargetStateBytesPerDay 512000000", problem.Reason, StringComparison.Ordinal);
 
