@@ -97,8 +97,8 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Opens a blob as it is stored, even if the client encrypts.</summary>
-    internal Task<Stream> OpenStoredAsync(BlobId blob, CancellationToken cancellationToken) =>
-        OpenStoredAsync(blob, null, $"/v1/blobs/{blob}", cancellationToken);
+    internal Task<Stream> OpenStoredAsync(BlobId blob, bool mayBuy, CancellationToken cancellationToken) =>
+        OpenStoredAsync(blob, null, $"/v1/blobs/{blob}", mayBuy, cancellationToken);
 
     /// <summary>Reads stored bytes from an offset, and fetches no others.</summary>
     internal async Task ReadRangeAsync(BlobId blob, long offset, Memory<byte> destination, CancellationToken cancellationToken)
@@ -116,14 +116,15 @@ public sealed partial class WalrusClient
 
     private async Task<Stream> OpenReadAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
     {
-        Stream content = await OpenStoredAsync(blob, file, path, cancellationToken).ConfigureAwait(false);
+        Stream content = await OpenStoredAsync(blob, file, path, mayBuy: true, cancellationToken).ConfigureAwait(false);
         return _options.Encryption is { } key ? await key.DecryptAsync(content, cancellationToken).ConfigureAwait(false) : content;
     }
 
-    private async Task<Stream> OpenStoredAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
+    private async Task<Stream> OpenStoredAsync(
+        BlobId blob, QuiltColumns? file, string path, bool mayBuy, CancellationToken cancellationToken)
     {
         using Activity? activity = Activities.StartActivity("walrus open")?.SetTag("walrus.blob", blob.ToString());
-        bool canBuy = _verified is null && _account is not null && file is null;
+        bool canBuy = mayBuy && _verified is null && _account is not null && file is null;
         try
         {
             return await BlobStream.OpenAsync(_gateway, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);

@@ -103,7 +103,7 @@ public sealed class WalrusSiteClient
     /// <summary>Null unless the site is kept beyond <paramref name="end"/>.</summary>
     internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
     {
-        Epoch? keptEnd = await new Lifespans(_parts).FindKeptEndAsync(site.CollectionId, cancellationToken).ConfigureAwait(false);
+        Epoch? keptEnd = await new Lifespans(_parts).FindKeptEndAsync(site, cancellationToken).ConfigureAwait(false);
         if (keptEnd is not { } previous || previous <= end)
             return null;
 

@@ -65,19 +65,23 @@ internal static class CollectionCommand
         new Command("list", "Lists the collections that the account owns or has kept, and when they end."), console,
         async (session, _, cancellationToken) =>
         {
-            List<InventoryEntry> entries = await session.Walrus.Collections.Inventory.ListAsync(cancellationToken);
+            List<InventoryEntry> entries = await session.Walrus.Collections.Inventory.ListAsync(
+                reason => console.Error.WriteLine($"Warning: the list may be incomplete. {reason}"), cancellationToken);
             EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
             foreach (InventoryEntry entry in entries)
                 LifetimeFields.NoteIfUnchecked(console, entry.Id, entry.Lifespan);
             return Rows<InventoryEntry>(
                 [.. entries.OrderBy(static entry => entry.Lifespan?.End)],
                 ["COLLECTION ID", "STORED UNTIL", "NAME"],
-                entry => [entry.Id.ToString(), LifetimeFields.Describe(entry.Lifespan, calendar), entry.Name ?? ""],
+                entry => [entry.Id.ToString(), LifetimeFields.Describe(entry.Lifespan, calendar), LabelOf(entry)],
                 entry => new FieldReport()
                     .Add("collectionId", entry.Id.ToString())
                     .AddLifespanJson(entry.Lifespan, calendar)
-                    .Add("name", entry.Name));
+                    .Add("name", entry.Name)
+                    .Add("ownership", entry.IsUnverified ? "unverified" : null));
         });
+
+    private static string LabelOf(InventoryEntry entry) => entry.IsUnverified ? $"(unverified) {entry.Name}" : entry.Name ?? "";
 
     private static Command CreateStatus(CommandConsole console)
     {

@@ -1,14 +1,16 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
+using Walrus.Cli.Output;
 using Walrus.Core.Identifiers;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>--keep DURATION|same</c> of the commands that give a site a new version.</summary>
+/// <summary><c>--keep DURATION|same</c> and <c>--max-cost</c> of the commands that give a site a new version.</summary>
 internal sealed class KeepOption
 {
     private const string Same = "same";
+    private const int PlausibleYears = 10;
 
     public Option<string> Option { get; } = new Option<string>("--keep")
     {
@@ -16,23 +18,49 @@ internal sealed class KeepOption
         HelpName = "DURATION|same",
     }.Accept(static text => text == Same || KeepCommand.IsDuration(text), $"{KeepCommand.DurationForm}, or '{Same}'");
 
+    public Option<string> MaxCost { get; } =
+        WalOption.Create("--max-cost", "With --keep: fail if the estimated cost to the account is higher than this.");
+
     /// <summary>The epoch until which the user wants the new version kept; null without the option.</summary>
-    /// <exception cref="CommandFailedException">The user asks for the same date, but there is none.</exception>
-    public async Task<Epoch?> FindEndAsync(WalrusClient walrus, WalrusSite? site, ParseResult parsed, CancellationToken cancellationToken)
+    /// <exception cref="CommandFailedException">The user asks for the same date, but there is no reliable one.</exception>
+    public async Task<Epoch?> FindEndAsync(ClientSession session, WalrusSite? site, ParseResult parsed, CancellationToken cancellationToken)
     {
+        bool hasLimit = parsed.GetValue(MaxCost) is not null;
         if (parsed.GetValue(Option) is null)
-            return null;
+            return hasLimit ? throw new CommandFailedException("--max-cost needs --keep.", "Nothing was spent or changed.") : null;
         if (KeepCommand.DurationOf(parsed, Option) is { } duration)
-            return await walrus.Collections.GetEpochAfterAsync(duration, cancellationToken);
+            return await session.Walrus.Collections.GetEpochAfterAsync(duration, cancellationToken);
         if (site is null)
             throw NoDate("--keep same needs an existing site to take the date from.");
 
-        Lifespans lifespans = walrus.Collections.Lifespans;
-        Epoch? end = await lifespans.FindKeptEndAsync(site.CollectionId, cancellationToken);
-        // Someone who forgot the option repeats the command with it. By then, the kept version is the previous one.
-        if (end is null && site.PreviousCollectionId is { } previous)
-            end = await lifespans.FindKeptEndAsync(previous, cancellationToken);
-        return end ?? throw NoDate($"--keep same has no date: neither site {site.Label} nor its previous version is kept.");
+        Lifespans lifespans = session.Walrus.Collections.Lifespans;
+        Epoch end = await lifespans.FindKeptEndAsync(site, cancellationToken)
+            ?? throw NoDate($"--keep same has no date: neither site {site.Label} nor its previous version is kept.");
+        if (await lifespans.IsPriceSpikeAsync(site.CollectionId, cancellationToken))
+            throw NoDate("--keep same has no reliable date during a price spike: the site's funds will last longer once it ends.");
+        if (!hasLimit)
+            await RequirePlausibleAsync(session, end, cancellationToken);
+        return end;
+    }
+
+    /// <exception cref="CommandFailedException">The cost, in FROST, is above the user's limit.</exception>
+    public void RequireWithinLimit(ulong cost, ParseResult parsed)
+    {
+        if (parsed.Frost(MaxCost) is { } limit && cost > limit)
+        {
+            throw new CommandFailedException(
+                $"Keeping this version costs {WalOption.ToText(cost)}, but --max-cost is {WalOption.ToText(limit)}.",
+                "Nothing was spent or changed. Raise the limit, or give --keep a shorter duration.");
+        }
+    }
+
+    /// <summary>Anyone can fund a small version for centuries. That must not commit the owner to the same for a large one.</summary>
+    private static async Task RequirePlausibleAsync(ClientSession session, Epoch end, CancellationToken cancellationToken)
+    {
+        if (end <= await session.Walrus.Collections.GetEpochAfterAsync(TimeSpan.FromDays(366 * PlausibleYears), cancellationToken))
+            return;
+        string date = HumanText.Time((await session.GetCalendarAsync(cancellationToken)).StartOf(end));
+        throw NoDate($"The site is kept until {date}. Anyone can add funds, so beyond {PlausibleYears}y --keep same needs --max-cost.");
     }
 
     private static CommandFailedException NoDate(string message) =>

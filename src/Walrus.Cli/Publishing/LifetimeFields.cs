@@ -30,20 +30,34 @@ internal static class LifetimeFields
         if (lifespan is null)
             return report.Add("state", "gone").Add("endEpoch", calendar.Current.Value);
         return report
-            .Add("state", lifespan.IsKept ? "kept" : "stored")
+            .Add("state", StateOf(lifespan))
+            .Add("reason", lifespan.ManifestFailure)
             .Add("endEpoch", lifespan.PaidEnd.Value)
             .Add("expiresOn", Iso(calendar.StartOf(lifespan.PaidEnd)))
             .Add("keptUntilEpoch", lifespan.IsKept ? (long?)lifespan.End.Value : null)
             .Add("keptUntil", lifespan.IsKept ? Iso(calendar.StartOf(lifespan.End)) : null);
     }
 
-    public static string Describe(Lifespan? lifespan, EpochCalendar calendar) => lifespan is null
-        ? "expired or deleted"
-        : $"{HumanText.Time(calendar.StartOf(lifespan.End))}, epoch {lifespan.End}{(lifespan.IsKept ? " (kept)" : "")}";
+    public static string Describe(Lifespan? lifespan, EpochCalendar calendar)
+    {
+        if (lifespan is null)
+            return "expired or deleted";
+        string date = $"{HumanText.Time(calendar.StartOf(lifespan.End))}, epoch {lifespan.End}";
+        if (lifespan.ManifestFailure is not null)
+            return $"{date} (at most)";
+        return lifespan.IsKept ? $"{date} (kept)" : date;
+    }
 
     public static void NoteIfUnchecked(CommandConsole console, BlobId collection, Lifespan? lifespan)
     {
         if (lifespan?.ManifestFailure is { } failure)
-            console.Error.WriteLine($"Note: the date of {collection} covers only its root, which could not be read. {failure.Visible()}");
+            console.Error.WriteLine($"Note: the date of {collection} covers only its root. {failure.Visible()}");
     }
+
+    private static string StateOf(Lifespan lifespan) => lifespan switch
+    {
+        { ManifestFailure: not null } => "unknown",
+        { IsKept: true } => "kept",
+        _ => "stored",
+    };
 }

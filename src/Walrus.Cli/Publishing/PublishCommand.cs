@@ -59,7 +59,8 @@ internal sealed class PublishCommand(CommandConsole console)
     {
         Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
         {
-            _folder, _site, _keep.Option, _permanent, _previous, _name, _ignore, _followLinks, _allowSecrets, _state, _dryRun, _yes,
+            _folder, _site, _keep.Option, _keep.MaxCost, _permanent, _previous, _name,
+            _ignore, _followLinks, _allowSecrets, _state, _dryRun, _yes,
         };
         _lifetime.AddTo(command);
         ClientOptions client = new(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep.Option] };
@@ -127,7 +128,7 @@ internal sealed class PublishCommand(CommandConsole console)
             Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
             Epochs = _lifetime.EpochsFrom(parsed, network),
             Permanent = parsed.Has(_permanent),
-            KeepUntil = await _keep.FindEndAsync(session.Walrus, site, parsed, cancellationToken),
+            KeepUntil = await _keep.FindEndAsync(session, site, parsed, cancellationToken),
             Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,
             StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
             Progress = uploading,
@@ -137,6 +138,7 @@ internal sealed class PublishCommand(CommandConsole console)
             plan = await session.Walrus.Collections.PlanAsync(scan.Files, options, hashing, cancellationToken);
         if (plan.ReuseFailure is { } failure)
             console.Error.WriteLine($"Note: the previous version is not used. {failure.Visible()}");
+        _keep.RequireWithinLimit(plan.AccountCost, parsed);
         if (parsed.Has(_dryRun))
             return await ReportPlanAsync(session.Walrus, plan, site, cancellationToken);
 

@@ -17,7 +17,10 @@ internal sealed class SiteMoveCommand(CommandConsole console)
     public Command CreateMove()
     {
         Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The collection's id." }.AcceptBlobId();
-        Command command = new("move", "Shows a collection at a site. A new name creates a site.") { _site, collection, _keep.Option, _yes };
+        Command command = new("move", "Shows a collection at a site. A new name creates a site.")
+        {
+            _site, collection, _keep.Option, _keep.MaxCost, _yes,
+        };
         return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             WalrusSite? site = await SiteCommand.FindAsync(session.Walrus, parsed.GetValue(_site)!, cancellationToken);
@@ -27,7 +30,7 @@ internal sealed class SiteMoveCommand(CommandConsole console)
 
     public Command CreateRollback()
     {
-        Command command = new("rollback", "Moves a site back to its previous collection.") { _site, _keep.Option, _yes };
+        Command command = new("rollback", "Moves a site back to its previous collection.") { _site, _keep.Option, _keep.MaxCost, _yes };
         return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             WalrusSite site = await SiteCommand.GetAsync(session.Walrus, parsed.GetValue(_site)!, cancellationToken);
@@ -40,8 +43,8 @@ internal sealed class SiteMoveCommand(CommandConsole console)
         ClientSession session, WalrusSite? site, BlobId collection, ParseResult parsed, CancellationToken cancellationToken)
     {
         WalrusClient walrus = session.Walrus;
-        if (await _keep.FindEndAsync(walrus, site, parsed, cancellationToken) is { } end)
-            await KeepAsync(walrus, collection, end, parsed.Has(_yes), cancellationToken);
+        if (await _keep.FindEndAsync(session, site, parsed, cancellationToken) is { } end)
+            await KeepAsync(walrus, collection, end, parsed, cancellationToken);
 
         WalrusSite moved = site is null
             ? await walrus.Sites.CreateAsync(collection, parsed.GetValue(_site), cancellationToken)
@@ -55,13 +58,14 @@ internal sealed class SiteMoveCommand(CommandConsole console)
         return new Report(row.ToText().WriteText, row.ToJson().AddObject("shortened", notice?.ToJson()).WriteJson);
     }
 
-    private async Task KeepAsync(WalrusClient walrus, BlobId collection, Epoch end, bool hasConsent, CancellationToken cancellationToken)
+    private async Task KeepAsync(WalrusClient walrus, BlobId collection, Epoch end, ParseResult parsed, CancellationToken cancellationToken)
     {
         // Any blob can be kept, but a site can show only a collection. Check that before funds are locked.
         await walrus.Collections.OpenAsync(collection, cancellationToken);
         KeepPlan plan = await walrus.Collections.PlanKeepingAsync(collection, end, cancellationToken);
+        _keep.RequireWithinLimit(plan.Cost, parsed);
         console.Error.WriteLine(KeepCommand.PriceOf(plan));
-        KeepCommand.RequireConsent(console, hasConsent);
+        KeepCommand.RequireConsent(console, parsed.Has(_yes));
         await plan.RunAsync(cancellationToken);
     }
 }

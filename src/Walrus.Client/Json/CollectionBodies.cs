@@ -5,7 +5,8 @@ namespace Walrus.Client.Json;
 
 /// <summary>Who holds some blobs. This file has the bodies of the routes for collections and sites (collections 5).</summary>
 internal sealed record HoldingsBody(
-    uint Epoch, [Description("The most that a renewal takes from a kept blob's funds, in FROST.")] Amount RenewalFee, HoldingBody[] Blobs)
+    uint Epoch, [Description("The most that a renewal takes from a kept blob's funds, in FROST.")] Amount RenewalFee, HoldingBody[] Blobs,
+    [Description("Present while storage costs more than twice its recent price."), OmitNull] bool? PriceSpike = null)
 {
     public const int MaxBlobs = 100;
 }

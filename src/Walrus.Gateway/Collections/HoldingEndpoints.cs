@@ -97,7 +97,8 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
             var keeping = Keeping.Of(machine);
             // A blob with many copies is looked up once, however often the query repeats it.
             Dictionary<BlobId, HoldingBody> found = blobs.Distinct().ToDictionary(static blob => blob, Describe);
-            return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, Array.ConvertAll(blobs, blob => found[blob]));
+            HoldingBody[] holdings = Array.ConvertAll(blobs, blob => found[blob]);
+            return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, holdings, machine.IsPriceSpike ? true : null);
 
             HoldingBody Describe(BlobId blob) =>
                 ToBody(machine.FindHolding(blob, owner), keeping) with { SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value };

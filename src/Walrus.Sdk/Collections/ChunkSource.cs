@@ -21,6 +21,9 @@ internal sealed class ChunkSource(ClientParts parts)
     // Reads that cost are sold by the blob. The temporary files go when the collection is no longer used.
     private readonly ConcurrentDictionary<BlobId, Lazy<Task<Stream>>> _bought = [];
 
+    /// <summary>Whether to pay for a root if reads have a price.</summary>
+    public bool MayBuyRoots { get; init; } = true;
+
     public static BlobId IdOf(ReadOnlyMemory<byte> bytes, RedStuffParameters encoding) =>
         new BlobEncoder(encoding).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
 
@@ -104,7 +107,7 @@ internal sealed class ChunkSource(ClientParts parts)
     /// <summary>The manifest is null for a blob that does not start like a root.</summary>
     private async Task<(Manifest? Manifest, long Size)> TryOpenAsync(BlobId id, CancellationToken cancellationToken)
     {
-        using Stream content = await parts.Client.OpenStoredAsync(id, cancellationToken).ConfigureAwait(false);
+        using Stream content = await parts.Client.OpenStoredAsync(id, MayBuyRoots, cancellationToken).ConfigureAwait(false);
         if (content.Length > ManifestRoot.MaxBytes)
             return (null, content.Length);
 

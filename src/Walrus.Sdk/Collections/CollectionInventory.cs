@@ -7,7 +7,8 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Sdk;
 
 /// <summary>A collection of an account. Its lifespan is null if a part of it is gone.</summary>
-internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan);
+/// <remarks>It is unverified if only an attribute, which anyone can write, ties it to the account.</remarks>
+internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan, bool IsUnverified);
 
 /// <summary>
 /// Lists what an account owns or has kept. A kept collection has no owner, so it counts if it names the account, if the account once
@@ -15,41 +16,54 @@ internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespa
 /// </summary>
 internal sealed class CollectionInventory(ClientParts parts)
 {
+    // Strangers can add unverified entries, so the work for them is limited.
+    private const int MaxUnverified = 1000;
+    private const int MaxUnverifiedReads = 10;
+
     private readonly Lifespans _lifespans = new(parts);
 
     /// <summary><c>OwnEnd</c> is the end of the account's own copy, if it has one.</summary>
-    private sealed record Candidate(BlobId Id, string? Name, Epoch? OwnEnd = null);
+    private sealed record Candidate(BlobId Id, string? Name, Epoch? OwnEnd = null, bool IsUnverified = false);
 
-    public async Task<List<InventoryEntry>> ListAsync(CancellationToken cancellationToken)
+    private Address Account => parts.Client.Account.Address;
+
+    /// <summary>If the list may be incomplete, <paramref name="onPartial"/> receives the reason.</summary>
+    public async Task<List<InventoryEntry>> ListAsync(Action<string> onPartial, CancellationToken cancellationToken)
     {
-        List<Candidate> found = await FindCandidatesAsync(cancellationToken).ConfigureAwait(false);
+        List<Candidate> found = await FindOwnAsync(cancellationToken).ConfigureAwait(false);
+        found.AddRange(await FindUnverifiedAsync(onPartial, cancellationToken).ConfigureAwait(false));
         Candidate[] candidates = [.. found.OrderByDescending(static one => one.OwnEnd).DistinctBy(static one => one.Id)];
         IEnumerable<BlobId> ids = candidates.Select(static candidate => candidate.Id);
         HoldingsBody roots = await new Holdings(parts).GetAsync(ids, cancellationToken).ConfigureAwait(false);
 
         List<InventoryEntry> entries = [];
+        int unverified = 0;
         foreach ((Candidate candidate, HoldingBody root) in candidates.Zip(roots.Blobs))
         {
-            if (root.Kept is not null)
-                entries.Add(new(candidate.Id, candidate.Name, await _lifespans.FindAsync(root, cancellationToken).ConfigureAwait(false)));
-            else if (candidate.OwnEnd is { } end && end.Value > roots.Epoch)
-                entries.Add(new(candidate.Id, candidate.Name, new Lifespan(end, end, IsKept: false)));
+            bool isOwned = candidate.OwnEnd?.Value > roots.Epoch;
+            if (!isOwned && root.Kept is null)
+                continue;
+            if (candidate.IsUnverified)
+                unverified++;
+
+            Lifespan? lifespan = candidate.IsUnverified && unverified > MaxUnverifiedReads
+                ? OfRootOnly(root)
+                : await _lifespans.FindAsync(root, cancellationToken).ConfigureAwait(false);
+            entries.Add(new InventoryEntry(candidate.Id, candidate.Name, lifespan, candidate.IsUnverified));
         }
 
         return entries;
     }
 
-    private async Task<List<Candidate>> FindCandidatesAsync(CancellationToken cancellationToken)
-    {
-        Address account = parts.Client.Account.Address;
-        List<Candidate> candidates = [];
-        await foreach (LedgerBlob root in ListRootsAsync("owner").ConfigureAwait(false))
-            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name, root.Storage.End));
+    private static Lifespan? OfRootOnly(HoldingBody root) => Lifespan.Of([root]) is { } lifespan
+        ? lifespan with { ManifestFailure = $"A list reads at most {MaxUnverifiedReads} unverified collections." }
+        : null;
 
-        // A gateway of release 1.1 ignores the filter, and lists every collection.
-        var mark = KeyValuePair.Create(Keeping.Attribute, account.ToString());
-        await foreach (LedgerBlob root in ListRootsAsync("keptBy").Where(root => root.Attributes.Contains(mark)).ConfigureAwait(false))
-            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name));
+    private async Task<List<Candidate>> FindOwnAsync(CancellationToken cancellationToken)
+    {
+        List<Candidate> candidates = [];
+        await foreach (LedgerBlob root in ListRootsAsync("owner", cancellationToken).ConfigureAwait(false))
+            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name, root.Storage.End));
 
         await foreach (WalrusSite site in parts.Client.Sites.ListAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -59,8 +73,35 @@ internal sealed class CollectionInventory(ClientParts parts)
         }
 
         return candidates;
-
-        IAsyncEnumerable<LedgerBlob> ListRootsAsync(string filter) =>
-            parts.Gateway.ListObjectsAsync($"/v1/collections?{filter}={account}", cancellationToken);
     }
+
+    private async Task<List<Candidate>> FindUnverifiedAsync(Action<string> onPartial, CancellationToken cancellationToken)
+    {
+        List<Candidate> candidates = [];
+        await foreach (LedgerBlob root in ListRootsAsync("keptBy", cancellationToken).ConfigureAwait(false))
+        {
+            // A gateway of release 1.1 ignores the filter, and would list every collection.
+            if (!root.Attributes.Any(NamesAccount))
+            {
+                onPartial("The gateway needs release 1.2 to find the collections that an account has kept.");
+                break;
+            }
+
+            if (candidates.Count == MaxUnverified)
+            {
+                onPartial($"More than {MaxUnverified} kept collections name this account.");
+                break;
+            }
+
+            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name, IsUnverified: true));
+        }
+
+        return candidates;
+    }
+
+    private bool NamesAccount(KeyValuePair<string, string> attribute) =>
+        attribute.Key == Keeping.Attribute && Address.TryParse(attribute.Value, out Address named) && named == Account;
+
+    private IAsyncEnumerable<LedgerBlob> ListRootsAsync(string filter, CancellationToken cancellationToken) =>
+        parts.Gateway.ListObjectsAsync($"/v1/collections?{filter}={Account}", cancellationToken);
 }

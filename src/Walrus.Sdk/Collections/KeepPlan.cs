@@ -149,7 +149,7 @@ internal sealed class KeepPlan
         }
 
         using FileStream file = TemporaryFile.Create();
-        using (Stream content = await _parts.Client.OpenStoredAsync(step.Blob.Id, cancellationToken).ConfigureAwait(false))
+        using (Stream content = await _parts.Client.OpenStoredAsync(step.Blob.Id, mayBuy: true, cancellationToken).ConfigureAwait(false))
             await content.CopyToAsync(file, cancellationToken).ConfigureAwait(false);
         file.Position = 0;
         await _parts.Client.StoreAsync(file, options, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Walrus.Client.Collections;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
@@ -9,7 +10,7 @@ namespace Walrus.Sdk;
 /// <param name="IsKept">Whether every blob is kept.</param>
 internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
 {
-    /// <summary>Why the manifest could not be read, so that this covers only the root; null if it covers every blob.</summary>
+    /// <summary>Why the manifest was not read, so that this covers only the root; null if it covers every blob.</summary>
     public string? ManifestFailure { get; init; }
 
     /// <summary>Null if a blob is gone.</summary>
@@ -24,10 +25,11 @@ internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
     public static Epoch EndOf(HoldingBody blob) => new(Math.Max(blob.EndEpoch ?? 0, blob.Kept?.FundedUntilEpoch ?? 0));
 }
 
-/// <summary>Asks the gateway for the <see cref="Lifespan"/> of collections.</summary>
+/// <summary>Asks the gateway for the <see cref="Lifespan"/> of collections. It never pays for a read.</summary>
 internal sealed class Lifespans(ClientParts parts)
 {
     private readonly Holdings _holdings = new(parts);
+    private readonly ChunkSource _source = new(parts) { MayBuyRoots = false };
 
     /// <summary>Null if the collection, or a part of it, is gone.</summary>
     public async Task<Lifespan?> FindAsync(BlobId collection, CancellationToken cancellationToken)
@@ -36,8 +38,21 @@ internal sealed class Lifespans(ClientParts parts)
         return await FindAsync(root, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>The epoch until which a site is kept. After an update that was not funded, its previous version has the date.</summary>
+    public async Task<Epoch?> FindKeptEndAsync(WalrusSite site, CancellationToken cancellationToken)
+    {
+        Epoch? end = await FindKeptEndAsync(site.CollectionId, cancellationToken).ConfigureAwait(false);
+        if (end is null && site.PreviousCollectionId is { } previous)
+            return await FindKeptEndAsync(previous, cancellationToken).ConfigureAwait(false);
+        return end;
+    }
+
+    /// <summary>Whether a price spike makes the collection's funds seem to run out early.</summary>
+    public async Task<bool> IsPriceSpikeAsync(BlobId collection, CancellationToken cancellationToken) =>
+        (await _holdings.GetAsync([collection], cancellationToken).ConfigureAwait(false)).PriceSpike is true;
+
     /// <summary>The epoch until which a collection is kept; null if it is not kept.</summary>
-    public async Task<Epoch?> FindKeptEndAsync(BlobId collection, CancellationToken cancellationToken)
+    private async Task<Epoch?> FindKeptEndAsync(BlobId collection, CancellationToken cancellationToken)
     {
         HoldingBody root = await _holdings.GetAsync(collection, cancellationToken).ConfigureAwait(false);
         if (root.Kept is null)
@@ -51,18 +66,19 @@ internal sealed class Lifespans(ClientParts parts)
         if (Lifespan.Of([root]) is not { } ofRoot)
             return null;
 
-        WalrusCollection collection;
+        Manifest manifest;
         try
         {
-            collection = await parts.Client.Collections.OpenAsync(root.BlobId, cancellationToken).ConfigureAwait(false);
+            manifest = await _source.OpenAsync(root.BlobId, cancellationToken).ConfigureAwait(false);
         }
         catch (WalrusException unreadable)
         {
             // A blocked or damaged version must not break a list, or stop its site from moving to another.
-            return ofRoot with { ManifestFailure = unreadable.Message };
+            bool hasPrice = unreadable.Error == WalrusError.PaymentRequired;
+            return ofRoot with { ManifestFailure = hasPrice ? "Reading its manifest has a price." : unreadable.Message };
         }
 
-        HoldingsBody all = await _holdings.GetAsync(collection.Blobs, cancellationToken).ConfigureAwait(false);
+        HoldingsBody all = await _holdings.GetAsync(manifest.Blobs, cancellationToken).ConfigureAwait(false);
         return Lifespan.Of(all.Blobs);
     }
 }

@@ -142,7 +142,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Anyone_keeps_a_site_by_its_id_and_lists_only_that_even_at_an_old_gateway()
+    public async Task Anyone_keeps_a_site_by_its_id_and_lists_it_as_unverified()
     {
         await PublishKeptSiteAsync();
         Edit();
@@ -150,8 +150,103 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         _wallet = await _live.CreateWalletAsync();
         await JsonAsync(["keep", Text(site, "siteId"), "--for", "30d"]);
 
+        JsonElement row = Assert.Single((await JsonAsync(["collection", "list"])).EnumerateArray());
+        Assert.Equal((Text(site, "collectionId"), "unverified"), (Text(row, "collectionId"), Text(row, "ownership")));
+    }
+
+    [Fact]
+    public async Task A_list_from_an_old_gateway_says_that_it_is_partial()
+    {
+        await PublishKeptSiteAsync();
+        _wallet = await _live.CreateWalletAsync();
+        JsonElement own = await PublishKeptSiteAsync();
+
         CliRun run = await RunRewrittenAsync("keptBy=", "unknown=", ["collection", "list", "--json"]);
-        Assert.Equal(Text(site, "collectionId"), Text(Assert.Single(run.Json().EnumerateArray()), "collectionId"));
+        Assert.Contains("may be incomplete", run.Error, StringComparison.Ordinal);
+        JsonElement row = Assert.Single(JsonElement.Parse(run.Out).EnumerateArray());
+        Assert.Equal((Text(own, "collectionId"), false), (Text(row, "collectionId"), row.TryGetProperty("ownership", out _)));
+    }
+
+    [Fact]
+    public async Task A_list_reads_only_ten_unverified_collections()
+    {
+        // The site vouches for its last two versions.
+        for (int version = 0; version < 13; version++)
+            await PublishKeptSiteAsync();
+        string[] states = [.. (await JsonAsync(["collection", "list"])).EnumerateArray().Select(static row => Text(row, "state"))];
+        Assert.Equal([.. Enumerable.Repeat("kept", 12), "unknown"], states.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Both_lists_notice_a_deleted_part()
+    {
+        Edit();
+        string id = Text(await JsonAsync(Update), "collectionId");
+        string pack = (await JsonAsync(["collection", "blobs", id]))[0].GetString()!;
+        await JsonAsync(["delete", "--blob-ids", pack, "--yes", "--no-status-check"]);
+        Assert.Equal("gone", Text(await GetSiteAsync(), "state"));
+        Assert.Equal("gone", Text((await JsonAsync(["collection", "list"]))[0], "state"));
+    }
+
+    [Fact]
+    public async Task A_second_update_without_funds_warns_again()
+    {
+        JsonElement first = await PublishKeptSiteAsync();
+        Edit();
+        await JsonAsync(Update);
+        Edit();
+        Assert.Equal(Text(first, "keptUntil"), Text((await JsonAsync(Update)).GetProperty("shortened"), "previousEnd"));
+    }
+
+    [Fact]
+    public async Task Funds_from_a_stranger_do_not_decide_what_the_owner_locks()
+    {
+        string id = Text(await PublishKeptSiteAsync(), "collectionId");
+        CliRun gift = await _live.RunAsync("keep", id, "--for", "50y", "--json", "--wallet", await _live.CreateWalletAsync());
+        Edit();
+        string next = Text(await JsonAsync(Publish), "collectionId");
+        string balance = Text(await JsonAsync(["balance"]), "balance");
+
+        string[][] commands = [Update, ["site", "move", "demo", next]];
+        foreach (string[] command in commands)
+        {
+            (await RunAsync([.. command, "--keep", "same"])).AssertFails(1, "needs --max-cost");
+            (await RunAsync([.. command, "--keep", "same", "--max-cost", "0.001"])).AssertFails(1, "--max-cost is 0.001 WAL");
+            (await RunAsync([.. command, "--max-cost", "1"])).AssertFails(1, "needs --keep");
+        }
+
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
+        Assert.Equal(KeptEnd(JsonElement.Parse(gift.Out)), KeptEnd(await JsonAsync([.. Update, "--keep", "same", "--max-cost", "50"])));
+    }
+
+    [Fact]
+    public async Task Keep_same_is_refused_until_a_price_spike_ends()
+    {
+        await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
+        _live = own;
+        JsonElement first = await PublishKeptSiteAsync();
+        Edit();
+        await SetPriceAsync("--storage-price", "5000");
+        (await RunAsync([.. Update, "--keep", "same"])).AssertFails(1, "price spike");
+        await SetPriceAsync("--storage-price", "100");
+        Assert.Equal(KeptEnd(first), KeptEnd(await JsonAsync([.. Update, "--keep", "same"])));
+    }
+
+    [Fact]
+    public async Task Lists_buy_no_reads_and_say_that_the_state_is_unknown()
+    {
+        await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
+        _live = own;
+        await PublishKeptSiteAsync();
+        await SetPriceAsync("--read-price", "1000");
+        string balance = Text(await JsonAsync(["balance"]), "balance");
+        foreach (string kind in (string[])["site", "collection"])
+        {
+            JsonElement row = (await JsonAsync([kind, "list", "--pay-up-to", "1"]))[0];
+            Assert.Equal(("unknown", "Reading its manifest has a price."), (Text(row, "state"), Text(row, "reason")));
+        }
+
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
     }
 
     [Fact]
@@ -179,7 +274,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         string missing = $"/v1/blobs/{default(BlobId)}";
         CliRun list = await RunRewrittenAsync(root, missing, ["site", "list"]);
         Assert.Contains("covers only its root", list.Error, StringComparison.Ordinal);
-        Assert.Contains("(kept)", list.Out, StringComparison.Ordinal);
+        Assert.Contains("(at most)", list.Out, StringComparison.Ordinal);
 
         Edit();
         Assert.Contains("Warning: site demo", (await RunRewrittenAsync(root, missing, Update)).Error, StringComparison.Ordinal);
@@ -225,6 +320,12 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     {
         Edit();
         return JsonAsync([.. Update, "--keep", "30d"]);
+    }
+
+    private async Task SetPriceAsync(string option, string price)
+    {
+        (await _live.RunAsync("node", "set-votes", "node-0", option, price, "--keys", _live.WriteKeys())).AssertDone();
+        await (await _live.GetAsync()).Clock.AdvanceEpochsAsync(2);
     }
 
     private async Task<JsonElement> GetSiteAsync() => Assert.Single((await JsonAsync(["site", "list"])).EnumerateArray());

@@ -18,7 +18,7 @@ export interface SiteShortening {
 }
 
 export interface MovedSite extends WalrusSite {
-  /** Present only after a move from a kept collection to one that ends earlier. */
+  /** Present only if the new collection ends before the date until which the site was kept. */
   readonly shortened?: SiteShortening;
 }
 
@@ -29,7 +29,9 @@ export async function findShortening(
   nextBlobs: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<SiteShortening | undefined> {
-  const previousEndEpoch = await findKeptEnd(network, site.collectionId, signal);
+  let previousEndEpoch = await findKeptEnd(network, site.collectionId, signal);
+  // After an update that was not funded, the previous version has the date.
+  if (site.previousCollectionId) previousEndEpoch ??= await findKeptEnd(network, site.previousCollectionId, signal);
   if (previousEndEpoch === undefined) return undefined;
   const { calendar } = await network.getState(signal);
   const next = await getHoldings(network.gateway, nextBlobs, undefined, signal);

@@ -71,6 +71,15 @@ export function siteLifetimeTests(server: TestServer): void {
     assert.equal(kept.objects.length, 2);
   });
 
+  test('a second update without funds reports the kept date again', async () => {
+    const walrus = await server.owner({ onWarning: () => undefined });
+    const site = await createKeptSite(walrus, 'funded');
+    for (const text of ['forgotten once', 'forgotten twice']) {
+      const { collectionId } = await walrus.collections.publish({ 'index.html': text });
+      assert.equal((await walrus.sites.move(site.siteId, collectionId)).shortened?.previousEndEpoch, site.fundedUntilEpoch);
+    }
+  });
+
   test('a site moves away from a kept version that cannot be read, and warns on the console', async (t) => {
     const warn = t.mock.method(console, 'warn', () => undefined);
     const blocked = new Set<string>();
