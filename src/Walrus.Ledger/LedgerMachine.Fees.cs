@@ -1,7 +1,5 @@
-using Walrus.Core.Identifiers;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Fees;
-using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
@@ -58,10 +56,6 @@ public sealed partial class LedgerMachine
         Tariff tariff = new(_state);
         return Bidding.FindRefusal(_state, tariff, transaction, Bidding.Of(_state, tariff, transaction));
     }
-
-    /// <summary>Whether extending this blob object now would be a renewal, if its owner can pay for the storage.</summary>
-    internal bool IsDueForRenewal(ObjectId blob) =>
-        _state.Objects.Find(blob) is BlobObject found && Renewals.IsDue(_state, blob, found.RegisteredEpoch, found.End);
 
     /// <summary>Pairings are checked ahead only for a transaction that the next block would charge for them.</summary>
     private bool IsWorthChecking(SignedTransaction signed) =>

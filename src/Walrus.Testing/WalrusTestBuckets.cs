@@ -76,7 +76,7 @@ public sealed class WalrusTestBuckets
 
         string[] origins = [.. (corsOrigins ?? []).Select(text => DeclaredBucket.TryParseOrigin(text)
             ?? throw new ArgumentException($"Invalid origin '{text}': expected one such as https://app.example.", nameof(corsOrigins)))];
-        using DeclaredBuckets buckets = ActivatorUtilities.CreateInstance<DeclaredBuckets>(_network.Services(0));
+        DeclaredBuckets buckets = ActivatorUtilities.CreateInstance<DeclaredBuckets>(_network.Services(0));
         await buckets.ApplyAsync(new DeclaredBucket(name, publicReads, versioning, origins), cancellationToken);
     }
 

@@ -22,20 +22,6 @@ internal sealed record BlobRow(long Id, ObjectId Object, BlobId Blob, long EndEp
     public bool IsPermanent { get; init; }
 }
 
-/// <summary>A blob is extended if it ends by the epoch for its kind. <c>Locked</c> is for one that would end before its locks.</summary>
-internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
-
-/// <summary>A blob that is due to be extended. A permanent one has the epoch in which its locks end.</summary>
-internal sealed record EndingBlob(ObjectId Object, long? LockedEpoch);
-
-/// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
-internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlobs = 0, long PendingFiles = 0, long PendingBytes = 0)
-{
-    public static BucketUsage Sum(IEnumerable<BucketUsage> all) => all.Aggregate(new BucketUsage(), static (sum, next) => new BucketUsage(
-        sum.Blobs + next.Blobs, sum.Units + next.Units, sum.LostBlobs + next.LostBlobs, sum.PendingFiles + next.PendingFiles,
-        sum.PendingBytes + next.PendingBytes));
-}
-
 /// <summary>
 /// The table <c>blob</c>: one row for each blob object of the account, with the bytes that extents still use. Stores and maintenance
 /// meet at the column <c>state</c>: a blob is marked before it is deleted, and a store cannot claim a marked one.
@@ -45,6 +31,14 @@ internal static class BlobTable
     /// <summary>The bucket of snapshots, and of blobs that no store has claimed.</summary>
     public const long NoBucket = 0;
 
+    /// <summary>A blob without live bytes that was never released belongs to an upload. A partial index has this condition.</summary>
+    public const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
+
+    public const string CreateSparseIndex = $"CREATE INDEX blob_sparse ON blob (touched) WHERE {IsSparse}";
+
+    // The older index blob_dying means the same, but SQLite never matches a query with the way its condition is written.
+    private const string IsSparse = "size - 2 * live >= 0";
+
     private const string Kept = "0", Deleting = "1", Gone = "2";
 
     private const string Insert = $"""
@@ -52,19 +46,12 @@ internal static class BlobTable
         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}, $10) ON CONFLICT (object_id) DO
         """;
 
-    // Each of these repeats the condition of a partial index. A blob without live bytes that was never released belongs to an upload.
+    // Each of these repeats the condition of a partial index.
     // Records name the place of each file in a permanent quilt, so such a quilt is never rewritten.
-    private const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
-    private const string IsMostlyDead = $"2 * live <= size AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
+    private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
     private const string IsPurging =
         $"purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone}) AND state <> {Deleting} AND locked_epoch IS NULL";
-    private const string IsDead = $"2 * live <= size AND live = 0 AND state <> {Gone}";
-
-    private const string Ending = $"""
-        SELECT bucket, object_id, locked_epoch, end_epoch FROM blob
-        WHERE {IsNeeded} AND end_epoch <= $1 AND (locked_epoch IS NULL OR end_epoch <= $2)
-        UNION SELECT bucket, object_id, locked_epoch, end_epoch FROM blob WHERE {IsNeeded} AND locked_epoch > end_epoch AND end_epoch <= $3
-        """;
+    private const string IsDead = $"{IsSparse} AND live = 0 AND state <> {Gone}";
 
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
@@ -103,21 +90,14 @@ internal static class BlobTable
     }
 
     /// <summary>The buckets that may have a task due. A deleted one is among them while copies still use its blobs.</summary>
-    public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, Renewal renewal, TimeSpan settling, TimeSpan grace) =>
-        db.QueryAsync(
-            $"""
-            SELECT bucket FROM ({Ending}) ending
-            UNION SELECT bucket FROM extent WHERE blob IS NULL AND created <= $4
-            UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $4
-            UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $5
-            UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $6
-            """,
-            static row => row.GetInt64(0), renewal.Deletable, renewal.Permanent, renewal.Locked, db.Now - settling, db.Now - grace, db.Now);
-
-    public static Task<List<EndingBlob>> FindEndingBlobsAsync(this SqlSession db, long bucket, Renewal renewal, int limit) => db.QueryAsync(
-        $"SELECT object_id, locked_epoch FROM ({Ending}) ending WHERE bucket = $4 ORDER BY end_epoch LIMIT $5",
-        static row => new EndingBlob(row.GetObjectId("object_id"), row["locked_epoch"] as long?),
-        renewal.Deletable, renewal.Permanent, renewal.Locked, bucket, limit);
+    public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
+        $"""
+        SELECT bucket FROM extent WHERE blob IS NULL AND created <= $1
+        UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $1
+        UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $2
+        UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $3
+        """,
+        static row => row.GetInt64(0), db.Now - settling, db.Now - grace, db.Now);
 
     /// <summary>Quilts that are mostly dead or due to be purged. The choice is random, so that unreadable ones block no others.</summary>
     public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
@@ -177,7 +157,7 @@ internal static class BlobTable
         db.Execute("UPDATE blob SET purge_at = $2 WHERE id = $1", id, isPossible ? db.Now : null);
 
     public static void ForgetGoneBlobs(this SqlSession db, TimeSpan retention) =>
-        db.Execute($"DELETE FROM blob WHERE 2 * live <= size AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
+        db.Execute($"DELETE FROM blob WHERE {IsSparse} AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
 
     /// <summary>No row says whether a deleted file was encrypted, so its bucket does. One that is gone may have been public.</summary>
     public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
@@ -191,20 +171,6 @@ internal static class BlobTable
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
-
-    /// <summary>The usage of each bucket, by its id.</summary>
-    public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
-    {
-        List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
-            $"""
-            SELECT bucket, count(*) AS blobs, sum(units) AS units, 0 AS lost, 0 AS pending_files, 0 AS pending_bytes
-            FROM blob WHERE live > 0 AND state = {Kept} GROUP BY bucket
-            UNION ALL SELECT bucket, 0, 0, count(*), 0, 0 FROM blob WHERE live > 0 AND state = {Gone} AND bucket <> $1 GROUP BY bucket
-            UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
-            """,
-            static row => (row.GetInt64("bucket"), ReadUsage(row)), NoBucket);
-        return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);
-    }
 
     /// <summary>
     /// The last snapshot must not need the blob. One that is still in the table of changes was alive for all that snapshot knows,
@@ -233,9 +199,6 @@ internal static class BlobTable
         IsScheduled = !row.IsDBNull("purge_at"),
         IsPermanent = !row.IsDBNull("locked_epoch"),
     };
-
-    private static BucketUsage ReadUsage(DbDataReader row) => new(
-        row.GetInt64("blobs"), row.GetInt64("units"), row.GetInt64("lost"), row.GetInt64("pending_files"), row.GetInt64("pending_bytes"));
 
     private static ObjectId ReadObjectId(DbDataReader row) => row.GetObjectId(0);
 }

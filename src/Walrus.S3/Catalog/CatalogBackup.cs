@@ -31,8 +31,6 @@ internal abstract class CatalogBackup
     /// <summary>Names the database in messages.</summary>
     public abstract string Place { get; }
 
-    protected abstract string CountStateTables { get; }
-
     public static CatalogBackup ForSqlite(string folder) => new InSqlite(folder);
 
     public static CatalogBackup ForPostgres(string connection) => new InPostgres(connection);
@@ -92,7 +90,7 @@ internal abstract class CatalogBackup
 
         await using SqlSession db = await engine.BeginAsync(SessionKind.Read);
         db.AllowLongStatements();
-        if (await db.NumberAsync(CountStateTables) == 0)
+        if (await db.NumberAsync(engine.CountTables, "state") == 0)
             return null;
 
         CatalogSummary? summary = await db.FindAsync(
@@ -113,6 +111,7 @@ internal abstract class CatalogBackup
         db.AllowLongStatements();
         await CatalogSchema.MigrateAsync(db, engine, owner);
         long result = await write(db);
+        await db.RecountIfStaleAsync(engine);
         await db.CommitAsync();
         return result;
     });
@@ -139,8 +138,6 @@ internal abstract class CatalogBackup
     {
         public override string Place => folder;
 
-        protected override string CountStateTables => "SELECT count(*) FROM sqlite_schema WHERE name = 'state'";
-
         public override Task<string> MoveAsideAsync(string suffix)
         {
             string aside = Path.Combine(folder, suffix);
@@ -162,8 +159,6 @@ internal abstract class CatalogBackup
         private readonly NpgsqlConnectionStringBuilder _database = new(connection);
 
         public override string Place => $"the database {_database.Host}:{_database.Port}/{_database.Database}";
-
-        protected override string CountStateTables => "SELECT count(to_regclass('walrus_s3.state'))";
 
         public override Task<string> MoveAsideAsync(string suffix) => UseAsync(async engine =>
         {

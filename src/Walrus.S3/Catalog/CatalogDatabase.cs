@@ -79,6 +79,13 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         }
     }
 
+    /// <summary>Recounts the blobs if any process has restored the catalog since they were counted.</summary>
+    public async Task RefreshUsageAsync()
+    {
+        if (await QueryAsync(db => db.IsUsageStaleAsync(engine)))
+            await WriteAsync(db => db.RecountIfStaleAsync(engine), CancellationToken.None);
+    }
+
     private async Task<T> ReadAsync<T>(SessionKind kind, Func<SqlSession, Task<T>> read)
     {
         try

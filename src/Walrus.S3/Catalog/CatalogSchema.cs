@@ -79,6 +79,22 @@ internal static class CatalogSchema
                 $"The S3 database belongs to {actual}, but this process has {owner}. "
                 + "Give it the matching buckets.key, or another database.");
         }
+
+        await AddDerivedDataAsync(db, engine);
+    }
+
+    /// <summary>
+    /// Counters and indexes get no version. Release 1.1 stops writing when the version changes, and must serve during a rolling upgrade.
+    /// </summary>
+    private static async Task AddDerivedDataAsync(SqlSession db, ISqlEngine engine)
+    {
+        if (await db.NumberAsync(engine.CountTables, "blob_usage") == 0)
+        {
+            db.AllowLongStatements();
+            await db.RunScriptAsync($"{EndingBlobs.CreateIndex}; {BlobTable.CreateSparseIndex}; {UsageTable.Create(engine)}");
+        }
+
+        await db.RecountIfStaleAsync(engine);
     }
 
     private static string AddPermanentLocks(ISqlEngine engine) => $"""

@@ -41,6 +41,16 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
             BEGIN INSERT INTO walrus_s3.change (row_id) VALUES (coalesce(NEW.id, OLD.id)); RETURN NULL; END $$;
         """;
 
+    // A load truncates the table, which gives it a new file.
+    public string LoadStamp => "CAST(pg_relation_filenode('blob') AS bigint)";
+
+    public string CountTables => "SELECT count(*) FROM pg_tables WHERE schemaname = 'walrus_s3' AND tablename = $1";
+
+    public string CreateTrigger(string name, string change, string condition, string statements) => $"""
+        CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql SET search_path = walrus_s3 AS $$ BEGIN {statements} RETURN NULL; END $$;
+        CREATE TRIGGER {name} AFTER {change} FOR EACH ROW WHEN ({condition}) EXECUTE FUNCTION {name}()
+        """;
+
     public string TrackChanges(string table, string filter) => $"""
         CREATE TRIGGER written AFTER INSERT OR UPDATE ON {table} FOR EACH ROW WHEN (NEW.{filter} <> 0) EXECUTE FUNCTION note_change();
         CREATE TRIGGER deleted AFTER DELETE ON {table} FOR EACH ROW WHEN (OLD.{filter} <> 0) EXECUTE FUNCTION note_change()

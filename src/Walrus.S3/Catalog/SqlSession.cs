@@ -36,6 +36,15 @@ internal interface ISqlEngine : IDisposable
 
     string CreateFunctions { get; }
 
+    /// <summary>An expression whose value changes when any release loads a snapshot or a backup. It may change at other times.</summary>
+    string LoadStamp { get; }
+
+    /// <summary>A query that counts the tables with the name in <c>$1</c>.</summary>
+    string CountTables { get; }
+
+    /// <summary>A trigger that runs statements after each row of a change, such as <c>INSERT ON blob</c>.</summary>
+    string CreateTrigger(string name, string change, string condition, string statements);
+
     /// <summary>Triggers that note each changed row in the table <c>change</c>, unless its <paramref name="filter"/> column is 0.</summary>
     string TrackChanges(string table, string filter);
 

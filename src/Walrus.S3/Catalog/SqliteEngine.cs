@@ -34,6 +34,14 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     public string CreateFunctions => "";
 
+    // A load drops the triggers and creates them again.
+    public string LoadStamp => "(SELECT schema_version FROM pragma_schema_version)";
+
+    public string CountTables => "SELECT count(*) FROM sqlite_schema WHERE name = $1";
+
+    public string CreateTrigger(string name, string change, string condition, string statements) =>
+        $"CREATE TRIGGER {name} AFTER {change} WHEN {condition} BEGIN {statements} END";
+
     public string TrackChanges(string table, string filter) => string.Join(";\n",
         from trigger in new[] { (Event: "insert", Row: "NEW"), (Event: "update", Row: "NEW"), (Event: "delete", Row: "OLD") }
         select $"CREATE TRIGGER {table}_{trigger.Event} AFTER {trigger.Event} ON {table} WHEN {trigger.Row}.{filter} <> 0 "

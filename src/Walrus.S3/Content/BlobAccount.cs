@@ -1,24 +1,31 @@
 using System.Threading.RateLimiting;
+using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
 using Walrus.Http;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.S3.Content;
 
 /// <summary>The account that owns and pays for the blobs of S3, as this process's replica of the ledger sees it.</summary>
-internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, LedgerFounding founding)
+internal sealed partial class BlobAccount(
+    S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, RenewalService renewals, AccountRefill refill,
+    LedgerFounding founding, ILogger<BlobAccount> logger)
 {
     private const int PageSize = 500;
 
     private readonly ConcurrencyLimiter _funding = Limiters.Create(1, waiting: int.MaxValue);
 
     public Address Address => setup.Key.Account.Address;
+
+    public RenewalPayer Payer => new("S3", setup.Key.Account);
 
     /// <summary>The longest lifetime that the ledger sells.</summary>
     public uint MaxEpochs => founding.Genesis.MaxEpochsAhead;
@@ -28,6 +35,9 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
     public Epoch Epoch => replica.Read(static machine => machine.Epoch);
 
     public ulong Balance => BalanceOf(Address);
+
+    /// <summary>The balance of the development account, if that tops this one up.</summary>
+    public ulong SponsorBalance => setup.Sponsor is { } sponsor ? BalanceOf(sponsor.Address) : 0;
 
     /// <summary>The number of the account's transactions.</summary>
     public ulong Nonce => replica.Read(machine => machine.FindAccount(Address)?.Nonce ?? 0);
@@ -55,9 +65,6 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
     public bool Holds(ObjectId id) => FindHeld(id) is not null;
 
     public BlobObject? FindHeld(ObjectId id) => Find(id) is { CertifiedEpoch: not null } blob && blob.End > Epoch ? blob : null;
-
-    /// <summary>Whether the ledger charges fees, and would extend this object at the floor price.</summary>
-    public bool IsDueForRenewal(ObjectId id) => replica.Read(machine => machine.Fees.IsCharged && machine.IsDueForRenewal(id));
 
     /// <summary>Whether the blob can be read, whichever account pays for it.</summary>
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
@@ -93,8 +100,24 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
     /// <summary>Whether the account's spare space and the network's free capacity add up to so many encoded bytes.</summary>
     public bool HasSpaceFor(long bytes)
     {
-        double free = replica.Read(static machine => Math.Max((double)machine.TotalCapacity - machine.UsedCapacity, 0));
-        return free + ListSpareSpace().Sum(static space => (double)space.Size) >= bytes;
+        double free = replica.Read(static machine => Math.Max((double)machine.CapacityForSale - machine.UsedCapacity, 0));
+        double spare = ListSpareSpace().Sum(static space => (double)space.Size);
+        return free + spare >= bytes && replica.Read(machine => machine.HasRoomToRegister((ulong)bytes));
+    }
+
+    /// <summary>
+    /// For how many epochs to reserve so many encoded bytes. If a later epoch is sold out, and the ledger would extend a stored blob
+    /// through it, the reservation ends there.
+    /// </summary>
+    public uint EpochsToReserve(ulong bytes) =>
+        replica.Read(machine => machine.IsActive(Feature.AssuredRenewals) ? Math.Max(machine.EpochsForSale(bytes), 1) : MaxEpochs);
+
+    /// <summary>Extends blobs for a request that is waiting, and refuses that request unless all of them get their ends.</summary>
+    public async Task ExtendNowAsync(IReadOnlyCollection<DueBlob> blobs, CancellationToken cancellationToken)
+    {
+        RenewalResult result = await renewals.RenewAsync(Payer with { CannotWait = true }, blobs, cancellationToken);
+        if (!blobs.All(blob => FindHeld(blob.Id)?.End >= blob.Until))
+            throw S3Exception.SlowDown($"The network did not extend a blob as far as this request needs. {result.Failure}".TrimEnd());
     }
 
     /// <summary>Call it before concluding that the ledger lacks something.</summary>
@@ -118,7 +141,7 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
             throw S3Exception.QuotaExceeded($"The S3 account has {Balance} FROST but needs {balance}: {reason}. Fund it: {FundingCommand}");
     }
 
-    /// <summary>Returns whether the account has this balance. A development network tops it up first.</summary>
+    /// <summary>Returns whether the account has this balance. The sponsor or the treasury tops it up first, if there is one.</summary>
     public async ValueTask<bool> TopUpAsync(ulong balance)
     {
         if (Balance >= balance)
@@ -126,11 +149,27 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
 
         using RateLimitLease turn = await _funding.AcquireAsync();
         await CatchUpAsync(CancellationToken.None);
-        if (Balance < balance && setup.Sponsor is { } sponsor && BalanceOf(sponsor.Address) / 100 is var gift
-            && gift >= balance - Balance)
+        if (Balance < balance && setup.Sponsor is { } sponsor && SponsorBalance / 100 is var gift && gift >= balance - Balance)
             await submitters.For(sponsor).SubmitAsync(new TransactionBuilder().Add(new TransferWal(Address, gift)));
+        await RefillAsync(balance);
         return Balance >= balance;
     }
 
+    /// <summary>A refill that fails must not stop the renewals that the present balance pays for.</summary>
+    private async Task RefillAsync(ulong balance)
+    {
+        try
+        {
+            await refill.TopUpAsync(Address, balance, CancellationToken.None);
+        }
+        catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
+        {
+            LogNotRefilled(failure.Message);
+        }
+    }
+
     private ulong BalanceOf(Address address) => replica.Read(machine => machine.FindAccount(address)?.Balance ?? 0);
+
+    [LoggerMessage(1, LogLevel.Warning, "The S3 account could not be refilled: {Cause}")]
+    private partial void LogNotRefilled(string cause);
 }

@@ -9,6 +9,7 @@ using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
@@ -237,13 +238,15 @@ internal sealed class BlobNetwork
         CancellationToken cancellationToken)
     {
         await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(length), request.Epochs), "that is the cost of this store");
+        Epoch end = _account.Epoch.Plus(request.Epochs);
         for (int attempt = 1; ; attempt++)
         {
             try
             {
                 PublishOutcome outcome = await store(request);
-                return (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
+                BlobObject blob = (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
                     ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
+                return blob.End < end ? await ExtendAsync(blob, end, cancellationToken) : blob;
             }
             catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
             {
@@ -253,10 +256,17 @@ internal sealed class BlobNetwork
                 if (!retries)
                     throw S3Exception.QuotaExceeded("The network has no free space left.");
 
-                // Only the account's spare space may be left.
+                // Only the account's spare space may be left, or only the first epochs.
                 request = request with { Epochs = _request.Epochs, Space = _request.Space };
             }
         }
+    }
+
+    /// <summary>A blob that was stored only up to a sold-out epoch gets its full lifetime before the store is acknowledged.</summary>
+    private async Task<BlobObject> ExtendAsync(BlobObject blob, Epoch end, CancellationToken cancellationToken)
+    {
+        await _account.ExtendNowAsync([new DueBlob(blob.Id, end)], cancellationToken);
+        return _account.Find(blob.Id) ?? throw S3Exception.SlowDown($"The S3 account has just lost the blob object {blob.Id}.");
     }
 
     private async Task<bool> MakeSpaceAsync(long bytes, bool forSnapshot, CancellationToken cancellationToken)

@@ -26,7 +26,7 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     public Renewal FindRenewal()
     {
         (Epoch now, uint max) = (account.Epoch, account.MaxEpochs);
-        return new Renewal(now.Plus(max / 2), now.Plus(Math.Min(Margin, max - 1)), now.Plus(max - Math.Max(max / 8, 1)));
+        return new Renewal(now.Plus(max / 2), now.Plus(Math.Min(Margin, max / 2)), now.Plus(max - Math.Max(max / 8, 1)));
     }
 
     private long EpochsIn(TimeSpan time) => Math.Max((long)Math.Ceiling(time / account.EpochDuration), 0);

@@ -5,11 +5,10 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Http;
 using Walrus.Ledger.Blobs;
-using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Transactions;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
@@ -54,23 +53,26 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
 
         using RateLimitLease turn = await _extending.AcquireAsync(1, cancellationToken);
         await account.CatchUpAsync(cancellationToken);
-        ExtendBlob[] extensions = [.. lockedEpochs.Select(blob => FindExtension(blob.Key, blob.Value)).OfType<ExtendBlob>()];
-        double cost = lockedEpochs.Sum(blob => CostOf(blob.Key, FindExtension(blob.Key, blob.Value)));
+        DueBlob[] extensions = [.. lockedEpochs.Select(blob => FindExtension(blob.Key, blob.Value)).OfType<DueBlob>()];
+        double cost = extensions.Sum(CostOf);
         await account.RequireFundsAsync(ulong.CreateSaturating(cost), "that is the cost of this lock");
-        foreach (ExtendBlob[] some in extensions.Chunk(TransactionLimits.MaxCommands))
-            await account.SubmitAsync(some, cancellationToken);
+        await account.ExtendNowAsync(extensions, cancellationToken);
     }
 
-    private ExtendBlob? FindExtension(ObjectId id, long lockedEpoch)
+    private DueBlob? FindExtension(ObjectId id, long lockedEpoch)
     {
         BlobObject blob = account.FindHeld(id) ?? throw S3Exception.SlowDown($"The S3 account has just lost the blob object {id}.");
         Epoch wanted = terms.EndFor(lockedEpoch);
-        return blob.End.Value < lockedEpoch && blob.End < wanted ? new ExtendBlob(id, wanted.Value - blob.End.Value) : null;
+        return blob.End.Value < lockedEpoch && blob.End < wanted ? new DueBlob(id, wanted) : null;
     }
 
-    private double CostOf(ObjectId id, ExtendBlob? extension) =>
-        (double)(extension?.Epochs ?? 0) * account.CostPerEpoch(
-            RedStuffParameters.StorageUnits((long)(account.Find(id)?.Storage.Size ?? 0)));
+    private double CostOf(DueBlob extension)
+    {
+        if (account.Find(extension.Id) is not { } blob || blob.End >= extension.Until)
+            return 0;
+        double epochs = extension.Until.Value - blob.End.Value;
+        return epochs * account.CostPerEpoch(RedStuffParameters.StorageUnits((long)blob.Storage.Size));
+    }
 
     private async Task<BlobObject> RegisterAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {

@@ -47,7 +47,8 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
             }
         }
 
-        return await register(new TransactionBuilder().Add(new ReserveSpace(size, account.MaxEpochs), out ObjectArgument fresh), fresh);
+        ReserveSpace purchase = new(size, account.EpochsToReserve(size));
+        return await register(new TransactionBuilder().Add(purchase, out ObjectArgument fresh), fresh);
     }
 
     /// <summary>The smallest piece that is large enough, or else the largest ones until they are.</summary>
@@ -66,11 +67,11 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         return pieces;
     }
 
-    /// <summary>Commands that make one reservation of exactly this size, from now for the longest lifetime.</summary>
+    /// <summary>Commands that make one reservation of exactly this size, from now for as long as possible.</summary>
     private TransactionBuilder Assemble(List<StorageReservation> pieces, ulong size, out ObjectArgument whole)
     {
         TransactionBuilder commands = new();
-        Epoch now = account.Epoch, end = now.Plus(account.MaxEpochs);
+        Epoch now = account.Epoch, end = FindEnd(pieces, size, now);
         ulong available = SizeOf(pieces);
         if (available > size)
         {
@@ -87,6 +88,8 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
             if (group.Key < end)
                 commands.Add(new ReserveSpaceFor(SizeOf(group), group.Key, end), out ObjectArgument later)
                     .Add(new FusePeriods(parts[^1], later));
+            else if (group.Key > end)
+                commands.Add(new SplitByEpoch(parts[^1], At: end));
         }
 
         if (available < size)
@@ -97,6 +100,16 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
 
         whole = Join(commands, parts);
         return commands;
+    }
+
+    /// <summary>The latest end up to which the missing epochs and bytes are for sale.</summary>
+    private Epoch FindEnd(List<StorageReservation> pieces, ulong size, Epoch now)
+    {
+        uint owned = pieces.Min(static piece => piece.End.Value);
+        uint end = Math.Max(owned, now.Value + account.EpochsToReserve(size));
+        if (SizeOf(pieces) < size)
+            end = Math.Min(end, now.Value + account.EpochsToReserve(size - SizeOf(pieces)));
+        return new Epoch(end);
     }
 
     /// <summary>The ledger joins only reservations that start in the same epoch.</summary>

@@ -19,7 +19,8 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
 
     public async Task<BucketUsage> MeasureAsync()
     {
-        BucketUsage usage = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values);
+        await catalog.RefreshUsageAsync();
+        BucketUsage usage = BucketUsage.Sum((await catalog.QueryAsync(UsageTable.MeasureUsageAsync)).Values);
         lock (_lock)
             return _usage = usage;
     }

@@ -17,12 +17,11 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// The tasks that keep objects for as long as they have a name, although blobs end. Each handles one bounded batch and returns its
-/// size. Times are the network's.
+/// The tasks that pack, rewrite and delete blobs. Each handles one bounded batch and returns its size. Times are the network's.
 /// </summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
-    LockTerms terms, NetworkClock clock, ILogger<BlobMaintenance> logger)
+    NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
     private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
 
@@ -34,39 +33,9 @@ internal sealed partial class BlobMaintenance(
 
     public Task<List<long>> FindBusyBucketsAsync() => catalog.ReadAsync<List<long>>(async db =>
     [
-        .. await db.FindBusyBucketsAsync(terms.FindRenewal(), SettlingTime, BlobNetwork.GracePeriod),
+        .. await db.FindBusyBucketsAsync(SettlingTime, BlobNetwork.GracePeriod),
         .. await db.FindBucketsWithDueLocksAsync(clock.Underlying.GetUtcNow()),
     ]);
-
-    /// <summary>
-    /// Extends deletable blobs that have less than half of the longest lifetime left, and permanent ones by their <see cref="LockTerms"/>.
-    /// Those that end first come first.
-    /// </summary>
-    public async Task<int> ExtendAsync(long bucket, CancellationToken cancellationToken)
-    {
-        Renewal renewal = terms.FindRenewal();
-        List<EndingBlob> ending = await catalog.QueryAsync(db => db.FindEndingBlobsAsync(bucket, renewal, BlobsPerBatch));
-        if (ending.Count == 0)
-            return 0;
-
-        // When money is short, all blobs get a few epochs instead of a few blobs getting all.
-        await account.CatchUpAsync(cancellationToken);
-        long units = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values).Units;
-        ulong affordable = Math.Max(account.EpochsCovered(units) / 2 ?? ulong.MaxValue, 1);
-        IEnumerable<ExtendBlob> extensions =
-            from row in ending
-            let blob = account.FindHeld(row.Object)
-            let end = row.LockedEpoch is { } locked ? terms.EndFor(locked) : account.Epoch.Plus(account.MaxEpochs)
-            where blob is not null && (blob.Deletable ? blob.End <= renewal.Deletable : blob.End < end)
-            select new ExtendBlob(blob.Id, (uint)Math.Min(affordable, end.Value - blob.End.Value));
-
-        // Nobody can outbid a transaction that has only renewals. The other extensions come with the next batch.
-        ExtendBlob[] all = [.. extensions];
-        ExtendBlob[] due = [.. all.Where(extension => account.IsDueForRenewal(extension.Blob.Resolve(default)))];
-        await account.SubmitAsync(due.Length > 0 ? due : all, cancellationToken);
-        await CopyFromLedgerAsync(ending.ConvertAll(static row => row.Object), cancellationToken);
-        return ending.Count;
-    }
 
     /// <summary>Makes the rows of these blobs say what the ledger says. The caller has let the replica catch up.</summary>
     public Task CopyFromLedgerAsync(IReadOnlyList<ObjectId> blobs, CancellationToken cancellationToken) => catalog.WriteAsync(
@@ -217,7 +186,7 @@ internal sealed partial class BlobMaintenance(
 
     private void ReportLoss(ObjectId id)
     {
-        metrics.CountTask(BucketGrain.Extend, "lost", 1);
+        metrics.CountTask(BlobRenewals.TaskName, "lost", 1);
         LogLoss(id);
     }
 

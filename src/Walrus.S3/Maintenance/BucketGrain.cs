@@ -19,7 +19,7 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 }
 
 /// <summary>
-/// Runs a bucket's tasks one at a time in the whole cluster, so that no quilt or extension is paid for twice. All state is in the
+/// Runs a bucket's tasks one at a time in the whole cluster, so that no quilt is paid for twice. All state is in the
 /// catalog and on the ledger: a task may be cut short anywhere, and a second activation wastes money but loses nothing.
 /// </summary>
 /// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
@@ -29,9 +29,6 @@ internal sealed class BucketGrain(
     S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
     : Grain, IBucketGrain
 {
-    /// <summary>The name of this task in metrics.</summary>
-    public const string Extend = "prolong";
-
     // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
@@ -44,7 +41,7 @@ internal sealed class BucketGrain(
         this.MoveIfCutOff(replica);
         long bucket = Bucket;
         CancellationToken stopping = lifetime.ApplicationStopping;
-        int done = await RunAsync(Extend, () => blobs.ExtendAsync(bucket, stopping), TimeSpan.Zero);
+        int done = 0;
         if (bucket == BlobTable.NoBucket)
         {
             done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
@@ -91,6 +88,7 @@ internal sealed class BucketGrain(
         catch (Exception failure) when (!lifetime.ApplicationStopping.IsCancellationRequested)
         {
             metrics.CountTask(task, "failed", 1);
+            health.LogFailure(task, Bucket, failure);
             health.NoteTask(task, Bucket, failure.Message);
             _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), failure.Message);
             return 0;

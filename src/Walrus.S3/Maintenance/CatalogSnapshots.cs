@@ -126,6 +126,7 @@ internal sealed class CatalogSnapshots(
                 SnapshotState.RecordLoaded(db, newest.Label.Number, newest.Blob.Id, newest.Label.Taken);
             },
             CancellationToken.None);
+        await catalog.RefreshUsageAsync();
         await CheckAsync(newest);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
@@ -12,19 +13,33 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed class DeclaredBuckets(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock)
-    : BackgroundService
+    : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
 
-    private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(5);
-
     private bool _exist;
 
-    public override async Task StartAsync(CancellationToken cancellationToken)
+    public JobOptions Options { get; } =
+        new("s3_declared_buckets") { StartsAtOnce = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
+    public bool IsOutage(Exception failure) => failure is S3Exception;
+
+    /// <summary>If this attempt fails, the runner repeats it at once and logs the cause.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         await replica.WaitForPositionAsync(1, cancellationToken);
-        await TryCreateAsync(cancellationToken);
-        await base.StartAsync(cancellationToken);
+        await CreateAllAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (!_exist)
+            await CreateAllAsync(cancellationToken);
+        return StepResult.Finished;
     }
 
     /// <summary>Creates the bucket if it is missing, and gives it the declared settings.</summary>
@@ -46,14 +61,7 @@ internal sealed class DeclaredBuckets(
             cancellationToken);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(RetryPeriod, clock.Underlying);
-        while (!_exist && await timer.WaitForNextTickAsync(stoppingToken))
-            await TryCreateAsync(stoppingToken);
-    }
-
-    private async Task TryCreateAsync(CancellationToken cancellationToken)
+    private async Task CreateAllAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -65,6 +73,7 @@ internal sealed class DeclaredBuckets(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             health.NoteTask(TaskName, BlobTable.NoBucket, failure.Message);
+            throw;
         }
     }
 }

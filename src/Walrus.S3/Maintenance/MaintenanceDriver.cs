@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
@@ -14,12 +15,12 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class MaintenanceDriver(
     IServiceProvider services, S3Setup setup, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
-    NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService, IHostedLifecycleService
+    NetworkClock clock, ILogger<MaintenanceDriver> logger) : IJob, IHostedLifecycleService
 {
     private const string TaskName = "start";
     private const int MaxSlowBuckets = 4;
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxPeriod = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
     // The latest call of the periodic rounds to each bucket that was too slow to wait for.
@@ -28,6 +29,11 @@ internal sealed partial class MaintenanceDriver(
     // A round starts behind this bucket, so that slow ones cannot keep all places.
     private long _lastSlow = long.MaxValue;
 
+    public JobOptions Options { get; } =
+        new("s3_maintenance") { RunsAfterClockStep = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
+
+    public TimeSpan Period => PeriodFor(account.EpochDuration);
+
     // A server on which S3 is never used creates neither the database nor the services below.
     private bool IsInUse => engine.MayExist || account.WasUsed;
 
@@ -35,17 +41,17 @@ internal sealed partial class MaintenanceDriver(
 
     private S3Health Health => services.GetRequiredService<S3Health>();
 
-    /// <summary>Returns when no task can do any more at the present time.</summary>
-    public Task SettleAsync(CancellationToken cancellationToken) => RunRoundsAsync(KeepAsync, cancellationToken);
+    public static TimeSpan PeriodFor(TimeSpan epoch) => epoch < MaxPeriod ? epoch : MaxPeriod;
 
-    /// <summary>The same, but it does not wait for a bucket with long work. That must not hold up snapshots or other buckets.</summary>
-    internal Task RunPeriodAsync(CancellationToken cancellationToken) => RunRoundsAsync(KeepBrieflyAsync, cancellationToken);
+    /// <summary>One round. It does not wait for a bucket with long work, which must not hold up snapshots or other buckets.</summary>
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken) => StepAsync(KeepBrieflyAsync, cancellationToken);
 
-    public override Task StartAsync(CancellationToken cancellationToken)
-    {
-        services.GetRequiredService<ClockDriver>().AfterStep.Enqueue(SettleAsync);
-        return base.StartAsync(cancellationToken);
-    }
+    /// <summary>One round that waits for every bucket.</summary>
+    public Task<StepResult> SettleAsync(CancellationToken cancellationToken) => StepAsync(KeepAsync, cancellationToken);
+
+    public bool IsOutage(Exception failure) => failure is S3Exception;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
     /// A lost database shows in /health before the process says that it is ready. The check reports its own failures, and a silent
@@ -61,9 +67,8 @@ internal sealed partial class MaintenanceDriver(
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>S3's listener has closed by now, and the nodes of this process are still up.</summary>
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await base.StopAsync(cancellationToken);
         if (!setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
             return;
 
@@ -77,14 +82,6 @@ internal sealed partial class MaintenanceDriver(
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        using PeriodicTimer timer = new(account.EpochDuration < Period ? account.EpochDuration : Period, clock.Underlying);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-            await RunPeriodAsync(stoppingToken).WaitAsync(stoppingToken);
-    }
-
     private async Task CheckDatabaseAsync(CancellationToken cancellationToken)
     {
         await replica.WaitForPositionAsync(1, cancellationToken);
@@ -92,17 +89,16 @@ internal sealed partial class MaintenanceDriver(
             await Snapshots.RequireCurrentAsync(cancellationToken);
     }
 
-    private async Task RunRoundsAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
+    private async Task<StepResult> StepAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
         if (!IsInUse)
-            return;
+            return StepResult.Done;
 
         try
         {
-            await Snapshots.RequireCurrentAsync(cancellationToken);
-            while (await RunRoundAsync(keep, cancellationToken))
-                cancellationToken.ThrowIfCancellationRequested();
+            bool hasWorked = await RunRoundAsync(keep, cancellationToken).WaitAsync(cancellationToken);
             Health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+            return hasWorked ? StepResult.More : StepResult.Done;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -110,12 +106,14 @@ internal sealed partial class MaintenanceDriver(
 
             // The catalog reports its own failures.
             Health.NoteTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
+            throw;
         }
     }
 
     /// <summary>The snapshot comes last, so that it has the work of the others.</summary>
     private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
+        await Snapshots.RequireCurrentAsync(cancellationToken);
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
         long[] buckets =

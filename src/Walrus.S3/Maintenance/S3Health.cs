@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -7,9 +9,9 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
-internal sealed class S3Health(
+internal sealed partial class S3Health(
     CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, S3Metrics metrics, NetworkClock clock,
-    HealthBoard board)
+    HealthBoard board, S3Outlook outlook, AccountRefill refill, ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");
@@ -29,6 +31,13 @@ internal sealed class S3Health(
         ReportFailures();
     }
 
+    /// <summary>Logs the stack trace of an exception that a grain has caught, unless the task has just failed in the same way.</summary>
+    public void LogFailure(string task, long bucket, Exception failure)
+    {
+        if (_failures.GetValueOrDefault((task, bucket)) != failure.Message)
+            LogFailed(task, failure);
+    }
+
     /// <summary>A bucket without work has no failing task.</summary>
     public void ForgetTasksExcept(IReadOnlyCollection<long> busyBuckets)
     {
@@ -41,6 +50,7 @@ internal sealed class S3Health(
         BucketUsage usage = await budget.MeasureAsync();
         (SnapshotState state, TimeSpan unsaved) = await catalog.ReadAsync(MeasureUnsavedAsync);
         bool isInUse = state.HasChanges || state.Head is not null;
+        outlook.Usage = isInUse ? usage : null;
         ulong wanted = budget.BalanceFor(FundsWarning);
         bool lacksFunds = isInUse && !await account.TopUpAsync(wanted);
 
@@ -50,7 +60,7 @@ internal sealed class S3Health(
             : $"The ledger lacks {usage.LostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
         board.Report(LowFunds, !lacksFunds ? null
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at {StoreBudget.Reserve.Days}. "
-            + $"Fund it: {account.FundingCommand}");
+            + $"{refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
         board.Report(Full, !await IsOutOfSpaceAsync() ? null
             : "The network had no free space for an S3 store. Delete objects, add nodes, or let the nodes vote for more capacity.");
     }
@@ -74,4 +84,8 @@ internal sealed class S3Health(
         DateTimeOffset now = clock.Underlying.GetUtcNow();
         return (state, (await db.ListBucketsAsync()).Select(bucket => now - bucket.Created).DefaultIfEmpty().Max());
     }
+
+    // The health board warns of it in one line.
+    [LoggerMessage(1, LogLevel.Information, "The S3 task '{Task}' failed.")]
+    private partial void LogFailed(string task, Exception failure);
 }

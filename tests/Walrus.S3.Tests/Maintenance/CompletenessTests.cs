@@ -66,7 +66,8 @@ public sealed class CompletenessTests(Networks networks)
         List<string> tables = await bucket.Service<CatalogDatabase>()
             .QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
         Assert.Equal(
-            ["change", "migration", "state"], tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
+            ["blob_usage", "change", "migration", "state", "usage_stamp"],
+            tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
 
     /// <summary>Returns the requests that read it all.</summary>

@@ -14,14 +14,14 @@ public sealed class MaintenanceDriverTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         IGrainFactory grains = DispatchProxy.Create<IGrainFactory, EndlessBuckets>();
-        using MaintenanceDriver driver = ActivatorUtilities.CreateInstance<MaintenanceDriver>(network.Services(0), grains);
+        MaintenanceDriver driver = ActivatorUtilities.CreateInstance<MaintenanceDriver>(network.Services(0), grains);
 
         // A file that seems to wait for a quilt keeps the bucket busy.
         await bucket.PutAsync("key", [1]);
         await bucket.Service<CatalogDatabase>().WriteAsync(
             static db => db.Execute("UPDATE extent SET created = created - 90000"), CancellationToken.None);
-        await driver.RunPeriodAsync(TestContext.Current.CancellationToken);
-        await driver.RunPeriodAsync(TestContext.Current.CancellationToken);
+        await driver.StepAsync(TestContext.Current.CancellationToken);
+        await driver.StepAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(["bucket", "snapshots", "snapshots"], ((EndlessBuckets)grains).Calls);
     }

@@ -1,0 +1,45 @@
+using System.Data;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>A blob is extended if it ends by the epoch for its kind. <c>Locked</c> is for one that would end before its locks.</summary>
+internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
+
+/// <summary>A blob that is due to be extended. A permanent one has the epoch in which its locks end.</summary>
+internal sealed record EndingBlob(long Id, ObjectId Object, long EndEpoch, long? LockedEpoch);
+
+/// <summary>Finds the blobs that are due to be extended. Each kind is a range of one index, so no other blob is visited.</summary>
+internal static class EndingBlobs
+{
+    public const string CreateIndex = $"CREATE INDEX blob_due ON blob ({Kind}, end_epoch, id) WHERE {BlobTable.IsNeeded}";
+
+    // The position of the blob's kind in Renewal, and the number of the parameter with that epoch.
+    private const string Kind = "(CASE WHEN locked_epoch IS NULL THEN 1 WHEN locked_epoch <= end_epoch THEN 2 ELSE 3 END)";
+
+    private static readonly string FirstOfEachKind = ForEachKind(static due => $"""
+        SELECT * FROM (
+            SELECT id, object_id, end_epoch, locked_epoch FROM {due} AND (end_epoch, id) > ($4, $5) ORDER BY end_epoch, id LIMIT $6) kind
+        """);
+
+    private static readonly string CountOfEachKind =
+        ForEachKind(static due => $"SELECT count(*) AS blobs, min(end_epoch) AS earliest FROM {due}");
+
+    /// <summary>One page of the due blobs of all buckets, earliest end first.</summary>
+    public static Task<List<EndingBlob>> FindEndingBlobsAsync(this SqlSession db, Renewal renewal, EndingBlob? after, int limit) =>
+        db.QueryAsync(
+            $"{FirstOfEachKind} ORDER BY end_epoch, id LIMIT $6",
+            static row => new EndingBlob(
+                row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("end_epoch"), row["locked_epoch"] as long?),
+            renewal.Deletable, renewal.Permanent, renewal.Locked, after?.EndEpoch ?? 0, after?.Id ?? 0, limit);
+
+    public static Task<(long Due, Epoch? EarliestEnd)> CountEndingBlobsAsync(this SqlSession db, Renewal renewal) =>
+        db.FindAsync<(long, Epoch?)>(
+            $"SELECT sum(blobs), min(earliest) FROM ({CountOfEachKind}) kinds",
+            static row => (row.GetNumber(0), row.IsDBNull(1) ? null : new Epoch((uint)row.GetInt64(1))),
+            renewal.Deletable, renewal.Permanent, renewal.Locked);
+
+    private static string ForEachKind(Func<string, string> query) => string.Join(
+        " UNION ALL ",
+        Enumerable.Range(1, 3).Select(kind => query($"blob WHERE {BlobTable.IsNeeded} AND {Kind} = {kind} AND end_epoch <= ${kind}")));
+}

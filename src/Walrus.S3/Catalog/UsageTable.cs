@@ -1,0 +1,80 @@
+using System.Data;
+using System.Data.Common;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
+internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlobs = 0, long PendingFiles = 0, long PendingBytes = 0)
+{
+    public static BucketUsage Sum(IEnumerable<BucketUsage> all) => all.Aggregate(new BucketUsage(), static (sum, next) => new BucketUsage(
+        sum.Blobs + next.Blobs, sum.Units + next.Units, sum.LostBlobs + next.LostBlobs, sum.PendingFiles + next.PendingFiles,
+        sum.PendingBytes + next.PendingBytes));
+}
+
+/// <summary>
+/// The table <c>blob_usage</c> counts the blobs with live bytes, by bucket and state. Triggers maintain it, so it also follows the
+/// writes of older releases. A restore suspends triggers; <see cref="ISqlEngine.LoadStamp"/> reveals that, and the blobs are recounted.
+/// </summary>
+internal static class UsageTable
+{
+    private const string AddNew = """
+        INSERT INTO blob_usage (bucket, state, blobs, units) SELECT NEW.bucket, NEW.state, 1, NEW.units WHERE NEW.live > 0
+        ON CONFLICT (bucket, state) DO UPDATE SET blobs = blob_usage.blobs + 1, units = blob_usage.units + NEW.units;
+        """;
+
+    private const string RemoveOld = """
+        UPDATE blob_usage SET blobs = blobs - 1, units = units - OLD.units WHERE bucket = OLD.bucket AND state = OLD.state AND OLD.live > 0;
+        DELETE FROM blob_usage WHERE bucket = OLD.bucket AND state = OLD.state AND blobs = 0;
+        """;
+
+    private const string CountsDifferently =
+        "(OLD.live > 0) <> (NEW.live > 0) OR OLD.state <> NEW.state OR OLD.bucket <> NEW.bucket OR OLD.units <> NEW.units";
+
+    public static string Create(ISqlEngine engine) => $"""
+        CREATE TABLE blob_usage (
+            bucket bigint NOT NULL, state bigint NOT NULL, blobs bigint NOT NULL, units bigint NOT NULL, PRIMARY KEY (bucket, state));
+        CREATE TABLE usage_stamp (stamp bigint);
+        INSERT INTO usage_stamp VALUES (NULL);
+        {engine.CreateTrigger("count_inserted", "INSERT ON blob", "NEW.live > 0", AddNew)};
+        {engine.CreateTrigger("count_updated", "UPDATE ON blob", CountsDifferently, RemoveOld + AddNew)};
+        {engine.CreateTrigger("count_deleted", "DELETE ON blob", "OLD.live > 0", RemoveOld)}
+        """;
+
+    public static async Task<bool> IsUsageStaleAsync(this SqlSession db, ISqlEngine engine) =>
+        await db.NumberAsync($"SELECT count(*) FROM usage_stamp WHERE stamp = {engine.LoadStamp}") == 0;
+
+    /// <summary>Visits every blob if rows were loaded since the last count. The session holds the write lock.</summary>
+    public static async Task RecountIfStaleAsync(this SqlSession db, ISqlEngine engine)
+    {
+        if (!await db.IsUsageStaleAsync(engine))
+            return;
+
+        db.AllowLongStatements();
+        await db.RunScriptAsync(
+            $"""
+            DELETE FROM blob_usage;
+            INSERT INTO blob_usage SELECT bucket, state, count(*), sum(units) FROM blob WHERE live > 0 GROUP BY bucket, state;
+            UPDATE usage_stamp SET stamp = {engine.LoadStamp}
+            """);
+    }
+
+    /// <summary>The storage units that the account pays for.</summary>
+    public static Task<long> CountUnitsAsync(this SqlSession db) =>
+        db.NumberAsync("SELECT sum(units) FROM blob_usage WHERE state = $1", (int)BlobState.Kept);
+
+    /// <summary>The usage of each bucket, by its id. Only the files that wait for a quilt are visited.</summary>
+    public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
+    {
+        List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
+            """
+            SELECT bucket, blobs, units, 0 AS lost, 0 AS pending_files, 0 AS pending_bytes FROM blob_usage WHERE state = $1
+            UNION ALL SELECT bucket, 0, 0, blobs, 0, 0 FROM blob_usage WHERE state = $2 AND bucket <> $3
+            UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
+            """,
+            static row => (row.GetInt64("bucket"), ReadUsage(row)), (int)BlobState.Kept, (int)BlobState.Gone, BlobTable.NoBucket);
+        return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);
+    }
+
+    private static BucketUsage ReadUsage(DbDataReader row) => new(
+        row.GetInt64("blobs"), row.GetInt64("units"), row.GetInt64("lost"), row.GetInt64("pending_files"), row.GetInt64("pending_bytes"));
+}

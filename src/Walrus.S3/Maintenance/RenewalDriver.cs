@@ -1,0 +1,66 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Blobs.Renewing;
+using Walrus.Grains.Jobs;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Starts renewals when blobs are due. It shares neither its loop nor its grain, so no other task can delay them.</summary>
+internal sealed class RenewalDriver(
+    IServiceProvider services, BlobAccount account, LockTerms terms, RenewalService renewals, IGrainFactory grains) : IJob
+{
+    public JobOptions Options { get; } =
+        new("s3_renewals") { RunsAfterClockStep = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
+
+    public TimeSpan Period => MaintenanceDriver.PeriodFor(account.EpochDuration);
+
+    public string? Progress { get; private set; }
+
+    public bool IsOutage(Exception failure) => failure is S3Exception;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        // An unused account has no blobs, and its database must not be created just to find that out.
+        if (!account.WasUsed)
+            return StepResult.Done;
+
+        long due = await ReportBacklogAsync();
+        string? failure = due > 0 ? await RenewAsync(cancellationToken) : null;
+        NoteResult(failure);
+
+        bool hasShrunk = due > 0 && await ReportBacklogAsync() < due;
+        return hasShrunk ? StepResult.More : StepResult.FailedIf(failure);
+    }
+
+    private async Task<string?> RenewAsync(CancellationToken cancellationToken)
+    {
+        IRenewalGrain grain = grains.GetGrain<IRenewalGrain>(account.Address.ToString());
+        try
+        {
+            return await grain.RenewAsync().WaitAsync(cancellationToken);
+        }
+        catch (Exception lost) when (!cancellationToken.IsCancellationRequested)
+        {
+            NoteResult(lost.Message);
+            throw;
+        }
+    }
+
+    private void NoteResult(string? failure)
+    {
+        services.GetRequiredService<S3Health>().NoteTask(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
+        if (failure is not null)
+            services.GetRequiredService<S3Metrics>().CountTask(BlobRenewals.TaskName, "failed", 1);
+    }
+
+    private async Task<long> ReportBacklogAsync()
+    {
+        CatalogDatabase catalog = services.GetRequiredService<CatalogDatabase>();
+        (long due, Epoch? earliestEnd) = await catalog.QueryAsync(db => db.CountEndingBlobsAsync(terms.FindRenewal()));
+        renewals.ReportBacklog(account.Payer.Name, due, earliestEnd);
+        Progress = due == 0 ? null : $"{due} due";
+        return due;
+    }
+}

@@ -1,0 +1,44 @@
+using Microsoft.Extensions.Hosting;
+using Orleans.Placement;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Renews the blobs of all buckets. The key is the address of S3's account.</summary>
+[Alias("walrus.s3.renewal"), GrainInterfaceType("walrus.s3.renewal")]
+internal interface IRenewalGrain : IGrainWithStringKey
+{
+    /// <inheritdoc cref="BlobRenewals.RunRoundAsync"/>
+    [Alias("renew"), ResponseTimeout("00:10:00")]
+    Task<string?> RenewAsync();
+}
+
+/// <summary>Runs one round at a time in the whole cluster, so that processes do not pay fees to race each other.</summary>
+/// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
+[PreferLocalPlacement]
+internal sealed class RenewalGrain(
+    BlobRenewals renewals, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, IHostApplicationLifetime lifetime)
+    : Grain, IRenewalGrain
+{
+    public async Task<string?> RenewAsync()
+    {
+        this.MoveIfCutOff(replica);
+        CancellationToken stopping = lifetime.ApplicationStopping;
+        try
+        {
+            return await Task.Run(async () =>
+            {
+                await snapshots.RequireCurrentAsync(stopping);
+                return await renewals.RunRoundAsync(stopping);
+            });
+        }
+        catch (Exception failure) when (!stopping.IsCancellationRequested)
+        {
+            // The caller may be in another process, and not every exception can be serialized.
+            health.LogFailure(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
+            return failure.Message;
+        }
+    }
+}
