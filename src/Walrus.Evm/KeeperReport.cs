@@ -52,4 +52,17 @@ internal sealed record OrderReport(Bytes32 Id, Order Terms, OrderProgress Progre
 /// <param name="Terms">Its state in the newest final block.</param>
 /// <param name="StoredUntil">The epoch at whose start the first of its blobs ends; null if one is not stored.</param>
 /// <param name="Obstacle">Why the keeper does not renew it; null if it does.</param>
-internal sealed record EndowmentReport(BigInteger Id, Endowment Terms, Epoch? StoredUntil, string? Obstacle);
+internal sealed record EndowmentReport(BigInteger Id, Endowment Terms, Epoch? StoredUntil, string? Obstacle)
+{
+    /// <summary>The date up to which the keeper keeps its blobs at today's prices, in Unix seconds.</summary>
+    public ulong LastsUntil { get; init; }
+
+    /// <summary>Why the keeper cannot claim, if that ends it before its balance does. Only the operator can fix this.</summary>
+    public string? ClaimObstacle { get; init; }
+
+    /// <summary>FROST that its blobs cost for one epoch.</summary>
+    public BigInteger CostPerEpoch { get; init; }
+
+    /// <summary>The pay, in its token, for the days that the keeper has advanced since the last claim.</summary>
+    public BigInteger Forfeited { get; init; }
+}

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Evm.Chains;
 using Walrus.Gateway.Evm;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Outlook;
 using Walrus.Keeper.Books;
 using Walrus.Keeper.Watching;
 using Walrus.Keeper.Work;
@@ -15,8 +17,9 @@ internal static class KeeperServices
         services.AddSingleton(parts).AddSingleton(parts.Settings);
         services.AddSingleton(_ => new Chain(parts.Settings.Chain, parts.Settings.Timeout));
         services.AddSingleton<BookFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowBook>().AddSingleton<KeeperBlobs>();
-        services.AddSingleton<ChainWatch>().AddSingleton<Planner>().AddSingleton<OrderStorer>().AddSingleton<LightClientUpkeep>();
+        services.AddSingleton<ChainWatch>().AddSingleton<Planner>().AddSingleton<LightClientUpkeep>();
         services.AddSingleton<KeeperHealth>().AddSingleton<KeeperMetrics>().AddSingleton<IKeeperDesk, KeeperDesk>();
-        services.AddSingleton<KeeperDriver>().AddHostedService(static provider => provider.GetRequiredService<KeeperDriver>());
+        services.AddSingleton<FailureLog>().AddSingleton<IOutlookSource, KeeperOutlook>();
+        services.AddJob<KeeperDriver>().AddJob<OrderStorer>().AddJob<EndowmentRenewer>();
     }
 }

@@ -38,7 +38,8 @@ internal static class EvmStatusCommand
         .Add("balance", $"{endowment.Balance}")
         .Add("ratePerDay", $"{endowment.RatePerDay}")
         .Add("paidUntil", endowment.PaidUntil == 0 ? null : EvmSession.Date(endowment.PaidUntil))
-        .Add("lastsUntil", EvmSession.Date(endowment.FundedUntil(now)));
+        .Add("lastsUntil", EvmSession.Date(endowment.FundedUntil(now)))
+        .Add("lastsUntilIfUnclaimed", endowment.PaidUntil == 0 ? null : EvmSession.Date(endowment.FundedUntilIfUnclaimed));
 
     private static async Task<FieldReport> DescribeAsync(EvmSession session, Deployment deployment, ulong now)
     {

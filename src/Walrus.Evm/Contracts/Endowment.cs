@@ -24,6 +24,9 @@ internal sealed record Endowment(
     public ulong FundedUntil(ulong now) =>
         ulong.CreateSaturating(Math.Max(PaidUntil, now) + (RatePerDay.IsZero ? 0 : Balance * Day / RatePerDay));
 
+    /// <summary>The same if no claim is made: the keeper counts the days since the paid date against the balance.</summary>
+    public ulong FundedUntilIfUnclaimed => FundedUntil(PaidUntil);
+
     /// <summary>What a claim with this safe date pays now.</summary>
     public BigInteger PayFor(ulong safeDate, ulong now) =>
         BigInteger.Clamp(RatePerDay * ((BigInteger)safeDate - Math.Max(PaidUntil, now)) / Day, 0, Balance);

@@ -20,7 +20,8 @@ internal sealed class KeeperHealth(
     private static readonly Problem NoWal = new("keeper_wal_low");
     private static readonly Problem Expiring = new("light_client_expiring");
     private static readonly Problem Frozen = new("light_client_frozen");
-    private static readonly Problem Failing = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
+
+    public static Problem Failing { get; } = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
 
     public KeeperReport Report { get; private set; } = new(chain.Name, settings.Key.Address, settings.Escrow);
 
@@ -28,9 +29,13 @@ internal sealed class KeeperHealth(
 
     public string? StoreFailure { get; set; }
 
+    /// <summary>The reason for <see cref="Failing"/> as of the last update; null if there is none.</summary>
+    public string? Failure { get; private set; }
+
     public void Update()
     {
-        board.Report(_unreachable, watch.Failure?.Message);
+        string consequence = watch.View is null ? " No endowment is renewed until the chain has been read once." : "";
+        board.Report(_unreachable, watch.Failure is { } failure ? failure.Message + consequence : null);
         if (watch.View is not { } view)
             return;
         Market market = planner.ReadMarket(view);
@@ -55,7 +60,7 @@ internal sealed class KeeperHealth(
             : null);
         JudgeLightClient(view, market);
         bool areClocksOff = watch.Failure is null && !view.Client.IsFrozen && view.Balance >= market.GasCost && market.Obstacle is not null;
-        board.Report(Failing, RoundFailure ?? StoreFailure ?? (areClocksOff ? $"No proof passes, because {market.Obstacle}." : null));
+        Failure = RoundFailure ?? StoreFailure ?? (areClocksOff ? $"No proof passes, because {market.Obstacle}." : null);
     }
 
     /// <summary>The network's time counts too, because the chain may be out of reach.</summary>

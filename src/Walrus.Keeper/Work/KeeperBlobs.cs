@@ -1,22 +1,21 @@
 using Walrus.Core.Encoding;
+using Walrus.Evm.Chains;
 using Walrus.Gateway;
 using Walrus.Gateway.Blobs;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
-using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
-using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Keeper.Work;
 
 /// <summary>The keeper's side of the ledger. Its blobs are permanent and shared, so that any later keeper can extend them.</summary>
 internal sealed class KeeperBlobs(
-    BlobServices services, GatewayOptions gateway, LedgerReplica replica, ILedgerOrderer ledger, AccountSubmitters submitters,
-    KeeperSettings settings)
+    BlobServices services, GatewayOptions gateway, LedgerReplica replica, RenewalService renewals, KeeperSettings settings)
 {
+    public RenewalPayer Payer { get; } = new("endowments", gateway.Account);
+
     private Publisher Publisher => field ??= services.Publishers.For(gateway.Account);
 
     /// <summary>Marks the copies that were stored for an order. A payer cannot forge it, and so claim that work has begun.</summary>
@@ -25,6 +24,10 @@ internal sealed class KeeperBlobs(
     /// <summary>The longest-lived shared permanent copy of each blob that has one.</summary>
     public SharedBlob[] FindCopies(IEnumerable<BlobId> blobs) =>
         replica.Read(machine => blobs.Select(machine.FindSharedCopy).OfType<SharedBlob>().ToArray());
+
+    /// <summary>The copies that end earlier than this.</summary>
+    public DueBlob[] FindDue(IEnumerable<BlobId> blobs, Epoch end) =>
+        [.. FindCopies(blobs).Where(copy => copy.Blob.End < end).Select(copy => new DueBlob(copy.Id, end))];
 
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
@@ -53,26 +56,13 @@ internal sealed class KeeperBlobs(
         await Publisher.StoreAsync(source, request, Publisher.Now(), cancellationToken);
     }
 
-    /// <summary>Extends those that end earlier. The ledger refuses a batch that was planned without knowing an earlier payment.</summary>
-    public async Task ExtendAsync(IEnumerable<BlobId> blobs, Epoch end, CancellationToken cancellationToken)
+    /// <summary>Extends those that end earlier, for a proof that needs this end.</summary>
+    /// <exception cref="ChainException">A blob did not get it.</exception>
+    public async Task ExtendAsync(IReadOnlyList<BlobId> blobs, Epoch end, CancellationToken cancellationToken)
     {
         await replica.RequireCaughtUpAsync(cancellationToken);
-        long position = replica.Position;
-        ulong price = replica.Read(static machine => machine.Prices.Storage);
-        foreach (SharedBlob[] batch in FindCopies(blobs).Where(copy => copy.Blob.End < end).Chunk(TransactionLimits.MaxCommands / 2))
-        {
-            TransactionBuilder commands = new();
-            foreach (SharedBlob copy in batch)
-            {
-                uint epochs = end.Value - copy.Blob.End.Value;
-                if (Pricing.Storage(price, copy.Blob.Storage.Size, epochs) is > 0 and var cost)
-                    commands.Add(new FundSharedBlob(copy.Id, cost));
-                commands.Add(new ExtendSharedBlob(copy.Id, epochs));
-            }
-
-            PaymentFence fence = new(batch[0].Blob.BlobId, position);
-            await submitters.For(gateway.Account)
-                .SubmitOnceAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }));
-        }
+        RenewalResult result = await renewals.RenewAsync(Payer with { CannotWait = true }, FindDue(blobs, end), cancellationToken);
+        if (FindDue(blobs, end).Length > 0)
+            throw new ChainException($"Not all blobs could be extended to epoch {end}. {result.Failure}".TrimEnd());
     }
 }

@@ -30,8 +30,8 @@ internal interface IKeeperGrain : IGrainWithStringKey
 [PreferLocalPlacement]
 internal sealed class KeeperGrain(
     Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, LightClientUpkeep upkeep,
-    StorageProver prover, KeeperMetrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
-    : Grain, IKeeperGrain
+    StorageProver prover, KeeperMetrics metrics, FailureLog failures, LedgerReplica replica, NetworkClock clock,
+    IHostApplicationLifetime lifetime) : Grain, IKeeperGrain
 {
     private const int TransactionsPerRound = 32;
 
@@ -40,6 +40,12 @@ internal sealed class KeeperGrain(
 
     private (ulong ChainId, TransactionSender Sender)? _sending;
     private string? _failure;
+
+    /// <summary>A call, and the most wei that it may cost.</summary>
+    private sealed record PreparedCall(ContractCall Call, BigInteger? Budget);
+
+    /// <summary>Work that ends in a transaction. Preparing it returns null if none is needed after all.</summary>
+    private sealed record WorkItem(string Name, Func<Task<PreparedCall?>> PrepareAsync);
 
     private CancellationToken Stopping => lifetime.ApplicationStopping;
 
@@ -56,7 +62,7 @@ internal sealed class KeeperGrain(
         }
         catch (Exception failure) when (!Stopping.IsCancellationRequested)
         {
-            return failure.Message;
+            return failures.Note("Sending transactions", failure);
         }
     }
 
@@ -67,15 +73,16 @@ internal sealed class KeeperGrain(
         TransactionSender sender = SenderOn(view.Deployment.ChainId);
         if (sender.Delay > settings.Sending.Patience)
             _failure = $"A transaction has waited for {sender.Delay.TotalSeconds:0} s. Compare --evm-max-fee with the price of gas.";
-        if (!await HasWorkAsync(view) && sender.Delay == TimeSpan.Zero || await sender.TakeTurnAsync(Stopping) is not { } turn)
+        bool isIdle = !await HasWorkAsync(view) && sender.Delay == TimeSpan.Zero;
+        if (isIdle || await sender.TakeTurnAsync(Stopping) is not { } turn)
             return false;
 
         // What is read after the turn shows all that earlier turns have done.
         view = await watch.ReadAsync(Stopping);
-        foreach ((string name, Func<Task<(ContractCall Call, BigInteger? Budget)?>> prepare) in ListWork(view))
+        foreach (WorkItem work in ListWork(view))
         {
-            if (await TryAsync(name, async () => await prepare() is ({ } call, var budget) && await SendAsync(sender, turn, call, budget)))
-                return await ConfirmAsync(sender, name);
+            if (await TrySendAsync(sender, turn, work))
+                return await ConfirmAsync(sender, work.Name);
         }
 
         return false;
@@ -92,44 +99,39 @@ internal sealed class KeeperGrain(
         ListWork(view).Skip(1).Any() || await upkeep.FindCallAsync(view, Stopping) is not null;
 
     /// <summary>The light client comes first, because proofs depend on it.</summary>
-    private IEnumerable<(string, Func<Task<(ContractCall, BigInteger?)?>>)> ListWork(ChainView view)
+    private IEnumerable<WorkItem> ListWork(ChainView view)
     {
-        yield return ("The light client", async () => await upkeep.FindCallAsync(view, Stopping) is { } call ? (call, null) : null);
+        yield return new WorkItem("The light client", () => MaintainLightClientAsync(view));
         Market market = planner.ReadMarket(view);
         if (market.Obstacle is not null)
             yield break;
         foreach (OrderEntry order in book.Orders)
         {
             if (planner.Plan(order, market).Job is { Unstored: [] } job)
-                yield return ($"Order {Hex.Of(order.Id)}", () => SettleAsync(order, job, market));
+                yield return new WorkItem($"Order {Hex.Of(order.Id)}", () => SettleAsync(order, job, market));
         }
 
         foreach (EndowmentEntry entry in book.Endowments.Where(entry => planner.Plan(entry, entry.Terms!, market).Job is not null))
-            yield return ($"Endowment {entry.Id}", () => ClaimAsync(entry, market));
-        foreach (EndowmentEntry entry in book.Endowments)
-        {
-            if (planner.FindOwedEnd(entry, market) is { } end)
-                yield return ($"Endowment {entry.Id}", () => ExtendOnlyAsync(entry, end));
-        }
+            yield return new WorkItem($"Endowment {entry.Id}", () => ClaimAsync(entry, market));
     }
 
-    private async Task<(ContractCall, BigInteger?)?> ExtendOnlyAsync(EndowmentEntry entry, Epoch end)
+    private async Task<PreparedCall?> MaintainLightClientAsync(ChainView view) =>
+        await upkeep.FindCallAsync(view, Stopping) is { } call ? new PreparedCall(call, Budget: null) : null;
+
+    private async Task<PreparedCall?> SettleAsync(OrderEntry order, Job job, Market market)
     {
-        await blobs.ExtendAsync(entry.Blobs, end, Stopping);
-        return null;
+        byte[] proof = await ProveAsync(order.Tree!, job, market);
+        return new PreparedCall(market.Chain.Deployment.Escrow.Settle(order.Terms, proof), job.Budget);
     }
-
-    private async Task<(ContractCall, BigInteger?)?> SettleAsync(OrderEntry order, Job job, Market market) =>
-        (market.Chain.Deployment.Escrow.Settle(order.Terms, await ProveAsync(order.Tree!, job, market)), job.Budget);
 
     /// <summary>A claim that is not final yet counts as made, and money that is not final yet does not count.</summary>
-    private async Task<(ContractCall, BigInteger?)?> ClaimAsync(EndowmentEntry entry, Market market)
+    private async Task<PreparedCall?> ClaimAsync(EndowmentEntry entry, Market market)
     {
         EscrowContract escrow = market.Chain.Deployment.Escrow;
         if (entry.Terms is not { } final || await escrow.FindEndowmentAsync(entry.Id, Chain.Latest, Stopping) is not { } latest)
             return null;
         return planner.Plan(entry, latest with { Balance = BigInteger.Min(latest.Balance, final.Balance) }, market).Job is { } job
-            ? (escrow.Claim(entry.Id, await ProveAsync(entry.Tree!, job, market)), job.Budget)
+            ? new PreparedCall(escrow.Claim(entry.Id, await ProveAsync(entry.Tree!, job, market)), job.Budget)
             : null;
     }
 
@@ -141,12 +143,6 @@ internal sealed class KeeperGrain(
             throw new ChainException($"Gas costs {GasBid.InGwei(market.Chain.GasPrice)}, which is above --evm-max-fee.");
         await blobs.ExtendAsync(tree.Blobs, job.End, Stopping);
         return (await prover.ProveAsync(tree, Stopping)).ToBytes();
-    }
-
-    private async Task<bool> SendAsync(TransactionSender sender, Turn turn, ContractCall call, BigInteger? budget)
-    {
-        await sender.SendAsync(turn, call, budget, Stopping);
-        return true;
     }
 
     private async Task<bool> ConfirmAsync(TransactionSender sender, string name)
@@ -161,15 +157,18 @@ internal sealed class KeeperGrain(
     }
 
     /// <summary>One failure does not hold up the other work, unless a transaction may be on its way.</summary>
-    private async Task<bool> TryAsync(string name, Func<Task<bool>> work)
+    private async Task<bool> TrySendAsync(TransactionSender sender, Turn turn, WorkItem work)
     {
         try
         {
-            return await work();
+            if (await work.PrepareAsync() is not { } prepared)
+                return false;
+            await sender.SendAsync(turn, prepared.Call, prepared.Budget, Stopping);
+            return true;
         }
         catch (Exception failure) when (failure is not ChainUnreachableException && !Stopping.IsCancellationRequested)
         {
-            _failure = $"{name}: {failure.Message}";
+            _failure = failures.Note(work.Name, failure);
             return false;
         }
     }

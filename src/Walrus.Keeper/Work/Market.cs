@@ -38,13 +38,15 @@ internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, K
     public string? Obstacle =>
         Chain.Client.IsFrozen ? "the light client is frozen"
         : Chain.Balance < GasCost ? "the keeper cannot pay for gas"
-        : NetworkTime > Chain.Time + LightClientContract.MaxClockLead || Chain.Time > NetworkTime + Chain.Deployment.Terms.MaxProofAge
-            ? $"the clocks of the network and the chain differ by {Now - Earliest} s"
-            : null;
+        : ClocksDiffer ? $"the clocks of the network and the chain differ by {Now - Earliest} s"
+        : null;
+
+    public bool ClocksDiffer =>
+        NetworkTime > Chain.Time + LightClientContract.MaxClockLead || Chain.Time > NetworkTime + Chain.Deployment.Terms.MaxProofAge;
+
+    public ulong EpochMs => Chain.Deployment.Terms.EpochDurationMs;
 
     private ulong Earliest => Math.Min(Chain.Time, NetworkTime);
-
-    private ulong EpochMs => Chain.Deployment.Terms.EpochDurationMs;
 
     public static Market Of(LedgerMachine machine, ChainView chain, ulong networkTime, Address account) =>
         new(chain, machine.Epoch, networkTime, Keeping.Of(machine), machine.State.Rules.Encoding)
@@ -62,6 +64,14 @@ internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, K
 
     /// <summary>A blob's encoded size, rounded up to a MiB.</summary>
     public ulong SizeOf(long length) => Pricing.Units((ulong)Parameters.EncodedLength(length)) * (ulong)RedStuffParameters.StorageUnit;
+
+    public uint EpochsUntil(Epoch end) => end > Epoch ? end.Value - Epoch.Value : 0;
+
+    /// <summary>The latest date on which a blob with this end expires, if epochs change on time.</summary>
+    public ulong DateOf(Epoch end) => Now + SecondsOf(EpochsUntil(end));
+
+    /// <summary>The end that adds the whole epochs up to a date to the current one, as far as the network sells.</summary>
+    public Epoch EndWithin(ulong date) => Epoch.Plus(Math.Min(Keeping.MaxEpochsAhead - 1, EpochsIn(date - Math.Min(date, Now))) + 1);
 
     public ulong SafeDate(Epoch end) => Earliest + (end > Epoch ? SecondsOf(end.Value - Epoch.Value - 1) : 0);
 

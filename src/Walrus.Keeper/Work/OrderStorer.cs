@@ -1,16 +1,18 @@
 using Microsoft.Win32.SafeHandles;
 using Walrus.Client.Collections;
 using Walrus.Core.Encoding;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Keeper.Books;
+using Walrus.Keeper.Watching;
 
 namespace Walrus.Keeper.Work;
 
 /// <summary>The work with bytes, which stays in the process that has them: it reads manifests, and stores complete orders.</summary>
 internal sealed class OrderStorer(
     KeeperSettings settings, EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged,
-    LedgerReplica replica, NetworkClock clock)
+    LedgerReplica replica, NetworkClock clock, KeeperHealth health, FailureLog failures) : IJob
 {
     private const int AtOnce = 4;
 
@@ -20,8 +22,13 @@ internal sealed class OrderStorer(
     // Reads pause during a storage challenge.
     private static readonly TimeSpan ManifestLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns the last failure; null if there was none. One order's failure does not hold up the others.</summary>
-    public async Task<string?> RunAsync(CancellationToken cancellationToken)
+    public JobOptions Options { get; } =
+        new("keeper_stores") { StartsAtOnce = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
+
+    public TimeSpan Period => settings.Period;
+
+    /// <summary>One order's failure does not hold up the others.</summary>
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         string? failure = null;
         foreach (Entry entry in book.Orders.Concat<Entry>(book.Endowments))
@@ -35,11 +42,12 @@ internal sealed class OrderStorer(
             }
             catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
             {
-                failure = $"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored: {failed.Message}";
+                failure = failures.Note($"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored", failed);
             }
         }
 
-        return failure;
+        health.StoreFailure = failure;
+        return StepResult.FailedIf(failure);
     }
 
     private async Task ListAsync(Entry entry, BlobId collection, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Walrus.Evm.Contracts;
 using Walrus.Gateway;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Keeper.Books;
@@ -18,7 +19,8 @@ internal sealed record Job(Epoch End, BlobId[] Unstored, BigInteger Cost, BigInt
 /// Decides what an order or an endowment needs next, from the chain and the ledger alone. So the same decision starts new work and
 /// resumes that of a killed process. What is spent no longer counts, so work that has begun is finished.
 /// </summary>
-internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs)
+internal sealed class Planner(
+    KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs, RenewalService renewals)
 {
     // The encoded bytes that even a slow network stores.
     private const ulong StoredPerSecond = 8 << 20;
@@ -34,8 +36,10 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
             return Without(OrderProgress.Settled);
         if (order.State == OrderState.Refunded || market.Chain.Time > terms.Deadline)
             return Without(OrderProgress.Expired);
-        if (FindFlaw(order, terms.Root, terms.Token, market) is { } flaw)
+        if (FindFlaw(order, terms.Root, terms.Token) is { } flaw)
             return Without(OrderProgress.Declined, flaw);
+        if (market.Chain.Client.IsFrozen)
+            return Without(OrderProgress.Declined, "the light client is frozen");
         if (market.EndFor(terms.Until) is not { } end)
             return Without(OrderProgress.Declined, "its date is further ahead than the network can prove");
 
@@ -68,17 +72,81 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
     /// <summary>There is a job when the paid time runs out within a quarter of the longest lifetime, and more time pays.</summary>
     public (EndowmentReport Report, Job? Job) Plan(EndowmentEntry entry, Endowment terms, Market market)
     {
-        SharedBlob[] copies = blobs.FindCopies(entry.Blobs);
-        Epoch? stored = entry.Tree?.Blobs.Length == copies.Length ? copies.Min(static copy => copy.Blob.End) : null;
-        EndowmentReport report = new(entry.Id, terms, stored, FindFlaw(entry, terms.Root, terms.Token, market) ?? FindRisk(terms, market));
-        if (report.Obstacle is not null || stored is not { } present)
-            return (report with { Obstacle = report.Obstacle ?? "not all of its blobs are stored; an order stores them" }, null);
-        if (terms.PaidUntil > market.Now + market.SecondsOf(market.Keeping.Window))
+        (EndowmentReport report, SharedBlob[] copies) = Inspect(entry, terms, market);
+        if (report is not { Obstacle: null, StoredUntil: { } present })
             return (report, null);
 
-        uint epochs = Math.Min(market.Keeping.MaxEpochsAhead - 1, market.EpochsIn(terms.FundedUntil(market.Now) - market.Now));
+        ulong window = market.SecondsOf(market.Keeping.Window);
+        if (terms.PaidUntil > market.DateOf(present) + window && FindOwedEnd(entry, terms, copies, present, market) is null)
+            return (report with { Obstacle = "its blobs end long before its paid date; an order can close the gap" }, null);
+
+        Credit credit = CreditOf(report, copies.Length, market);
+        if (market.Chain.Client.IsFrozen)
+            return (WithoutClaim(report, credit, market), null);
+
+        bool isDue = terms.PaidUntil <= market.Now + window && !(present > renewals.LatestEndToRenew);
+        Job? job = isDue ? PlanClaim(terms, copies, present, market) : null;
+        if (isDue && (job is null || FindClaimObstacle(market) is not null))
+            return (WithoutClaim(report, credit, market), job);
+
+        ulong funded = credit.CoversStorage ? terms.FundedUntil(market.Now) : 0;
+        return (report with { LastsUntil = Math.Max(report.LastsUntil, funded) }, job);
+    }
+
+    /// <summary>The end that an endowment's blobs should get now, although no claim follows; null if there is none.</summary>
+    public Epoch? FindEndWithoutClaim(EndowmentEntry entry, Market market)
+    {
+        if (entry.Terms is not { } terms)
+            return null;
+        (EndowmentReport report, SharedBlob[] copies) = Inspect(entry, terms, market);
+        if (report is not { Obstacle: null, StoredUntil: { } present })
+            return null;
+        return FindOwedEnd(entry, terms, copies, present, market)
+            ?? FindAdvancedEnd(CreditOf(report, copies.Length, market), present, market);
+    }
+
+    public static string TooSmall(ulong declared, ulong actual) => $"it declares {declared} encoded bytes, but has at least {actual}";
+
+    /// <summary>Reports what is stored, and any obstacle that does not depend on prices.</summary>
+    private (EndowmentReport Report, SharedBlob[] Copies) Inspect(EndowmentEntry entry, Endowment terms, Market market)
+    {
+        SharedBlob[] copies = blobs.FindCopies(entry.Blobs);
+        Epoch? stored = entry.Tree?.Blobs.Length == copies.Length ? copies.Min(static copy => copy.Blob.End) : null;
+        string? obstacle = FindFlaw(entry, terms.Root, terms.Token)
+            ?? FindRisk(terms, market)
+            ?? (stored is null ? "not all of its blobs are stored; an order stores them" : null);
+        EndowmentReport report = new(entry.Id, terms, stored, obstacle)
+        {
+            LastsUntil = market.SafeDate(stored ?? market.Epoch),
+            CostPerEpoch = copies.Aggregate(BigInteger.Zero, (sum, copy) => sum + market.CostOfKeeping(copy.Blob.Storage.Size, 1)),
+        };
+        return (report, copies);
+    }
+
+    /// <summary>Reports how long an endowment lasts on credit alone.</summary>
+    private EndowmentReport WithoutClaim(EndowmentReport report, Credit credit, Market market)
+    {
+        ulong stored = market.DateOf(report.StoredUntil!.Value);
+        ulong end = credit.FindEnd(stored) ?? 0;
+        bool isCutShort = credit.CoversStorage && Math.Max(end, stored) < report.Terms.FundedUntilIfUnclaimed;
+        string? claimObstacle = isCutShort ? FindClaimObstacle(market) : null;
+        return report with
+        {
+            LastsUntil = Math.Max(report.LastsUntil, end),
+            Forfeited = end >= market.Now ? credit.ForfeitedBy(market.Now) : 0,
+            ClaimObstacle = claimObstacle,
+            Obstacle = end > stored ? null : claimObstacle ?? "it does not pay for more storage and the gas",
+        };
+    }
+
+    /// <summary>Why the keeper can send no claim at all, however well it would pay.</summary>
+    private string? FindClaimObstacle(Market market) =>
+        market.Obstacle ?? (market.Chain.GasPrice > settings.Sending.MaxFee ? "gas costs more than --evm-max-fee" : null);
+
+    private Job? PlanClaim(Endowment terms, SharedBlob[] copies, Epoch present, Market market)
+    {
         TokenPrice price = settings.Prices.Find(terms.Token)!;
-        Epoch funded = market.Epoch.Plus(epochs + 1);
+        Epoch funded = market.EndWithin(terms.FundedUntil(market.Now));
         // If more storage does not pay, a claim for what is already there may.
         foreach (Epoch end in (Epoch[])[funded > present ? funded : present, present])
         {
@@ -86,35 +154,58 @@ internal sealed class Planner(KeeperSettings settings, LedgerReplica replica, Ne
             // Without a new epoch to show, claims would follow each other for the seconds in between.
             bool isNew = market.SafeDate(end) >= Math.Max(terms.PaidUntil, market.Now) + market.SecondsOf(1) / 2;
             if (isNew && pay > 0 && pay >= price.Of(cost, market.GasCost))
-                return (report, new Job(end, [], cost, price.ToWei(pay)));
+                return new Job(end, [], cost, price.ToWei(pay));
         }
 
-        return (report with { Obstacle = "it does not pay for more storage and the gas" }, null);
+        return null;
     }
 
     /// <summary>
     /// Anyone can claim for the keeper with a longer copy of their own. The keeper's copies must then follow, or they would end before
     /// the next renewal. Returns the end that is paid for but not bought; null if there is none.
     /// </summary>
-    public Epoch? FindOwedEnd(EndowmentEntry entry, Market market)
+    private Epoch? FindOwedEnd(EndowmentEntry entry, Endowment terms, SharedBlob[] copies, Epoch present, Market market)
     {
-        if (entry.FindPaidFrom() is not { } paidFrom || entry.Terms is not { } terms
-            || Plan(entry, terms, market).Report is not { Obstacle: null, StoredUntil: { } present })
+        if (entry.FindPaidFrom() is not { } paidFrom || market.ClocksDiffer)
             return null;
         ulong from = Math.Max(paidFrom, market.SafeDate(present)), to = Math.Min(terms.PaidUntil, market.Now + market.Lifetime);
         if (to < from + market.SecondsOf(2) || market.EndFor(to) is not { } end)
             return null;
-        BigInteger cost = market.CostOfExtending(blobs.FindCopies(entry.Blobs), end), pay = terms.RatePerDay * (to - from) / Endowment.Day;
+        BigInteger cost = market.CostOfExtending(copies, end), pay = terms.RatePerDay * (to - from) / Endowment.Day;
         return pay >= settings.Prices.Find(terms.Token)!.Of(cost, 0) ? end : null;
     }
 
-    public static string TooSmall(ulong declared, ulong actual) => $"it declares {declared} encoded bytes, but has at least {actual}";
+    /// <summary>Credit starts when a claim is overdue, and buys a few epochs at a time, because the owner may replace the keeper.</summary>
+    private static Epoch? FindAdvancedEnd(Credit credit, Epoch present, Market market)
+    {
+        uint least = Math.Max(market.Keeping.Window * 3 / 4, 1);
+        if (market.EpochsUntil(present) > least || credit.FindEnd(market.DateOf(present)) is not { } date)
+            return null;
+        return market.EndWithin(Math.Min(date, market.Now + market.SecondsOf(market.Keeping.Window)));
+    }
 
-    private string? FindFlaw(Entry entry, Bytes32 root, Evm.Abi.EvmAddress token, Market market) =>
+    /// <summary>
+    /// The limit is the gas of one claim. It grows when gas is expensive, and a stranger pays about as much to create an endowment.
+    /// While no claim can be sent, which no stranger can cause, even the largest endowment gets a quarter of the longest lifetime.
+    /// </summary>
+    private Credit CreditOf(EndowmentReport report, int blobCount, Market market)
+    {
+        TokenPrice price = settings.Prices.Find(report.Terms.Token)!;
+        BigInteger gasPrice = market.Chain.GasPrice, maxFee = settings.Sending.MaxFee;
+        BigInteger gasCost = gasPrice > maxFee ? market.GasCost / gasPrice * maxFee : market.GasCost;
+        return new Credit(
+            report.Terms,
+            market.EpochMs,
+            StorageCost: price.Of(report.CostPerEpoch, wei: 0),
+            FeeCost: price.Of((BigInteger)market.Keeping.RenewalFee * blobCount, wei: 0),
+            Limit: price.Of(frost: 0, gasCost),
+            MinEpochs: FindClaimObstacle(market) is null ? 0 : market.Keeping.Window);
+    }
+
+    private string? FindFlaw(Entry entry, Bytes32 root, Evm.Abi.EvmAddress token) =>
         entry.Flaw
         ?? (settings.Prices.Find(token) is null ? $"the keeper does not accept the token {token.ToTokenName()}"
         : entry.Tree is { } tree && tree.Root != root ? "its root is not that of its contents"
-        : market.Chain.Client.IsFrozen ? "the light client is frozen"
         : blobs.FindRefused(entry.Blobs) is { } refused ? $"the blob {refused} is blocked or invalid"
         : null);
 

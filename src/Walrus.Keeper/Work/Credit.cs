@@ -1,0 +1,38 @@
+using Walrus.Evm.Contracts;
+
+namespace Walrus.Keeper.Work;
+
+/// <summary>
+/// How far the keeper renews an endowment without a claim. An extension costs WAL and only the claim costs gas, so expensive gas need
+/// not end a blob. But the escrow never pays for days that have passed, so the keeper limits what it advances. Times are Unix seconds.
+/// </summary>
+/// <param name="Terms">The endowment.</param>
+/// <param name="EpochMs">The length of an epoch.</param>
+/// <param name="StorageCost">What its blobs cost for one epoch, in its token.</param>
+/// <param name="FeeCost">What the ledger's fees for one renewal cost, in its token.</param>
+/// <param name="Limit">The most that the keeper advances between two claims, in its token.</param>
+/// <param name="MinEpochs">The epochs that it advances even if they cost more than that.</param>
+internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger StorageCost, BigInteger FeeCost, BigInteger Limit, uint MinEpochs)
+{
+    // Dates fall between epochs, so the storage that is advanced may start two epochs early and end an epoch late.
+    private const int RoundingEpochs = 3;
+
+    /// <summary>Whether the endowment would pay for its storage if gas were free.</summary>
+    public bool CoversStorage => Terms.RatePerDay * EpochMs >= StorageCost * Endowment.Day * 1000;
+
+    /// <summary>The date up to which the keeper renews blobs that are stored until the given one; null if it advances nothing.</summary>
+    public ulong? FindEnd(ulong storedUntil)
+    {
+        // The owner chooses the first paid date, so time before it may never have been paid for.
+        if (!CoversStorage || Terms.PaidUntil == 0 || Terms.PaidUntil > storedUntil + EpochMs / 1000)
+            return null;
+
+        BigInteger epochs = BigInteger.Max(Limit / BigInteger.Max(StorageCost + FeeCost, 1) - RoundingEpochs, MinEpochs);
+        if (epochs <= 0 || Terms.Balance.IsZero)
+            return null;
+        return (ulong)BigInteger.Min(Terms.FundedUntilIfUnclaimed, Terms.PaidUntil + epochs * EpochMs / 1000);
+    }
+
+    /// <summary>The pay for the days from the paid date to this one, which can no longer be claimed.</summary>
+    public BigInteger ForfeitedBy(ulong date) => Terms.PayFor(date, now: Terms.PaidUntil);
+}

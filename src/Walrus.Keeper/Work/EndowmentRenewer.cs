@@ -1,0 +1,39 @@
+using Walrus.Gateway.Blobs.Renewing;
+using Walrus.Grains.Jobs;
+using Walrus.Keeper.Books;
+
+namespace Walrus.Keeper.Work;
+
+/// <summary>
+/// Renews the endowments that no claim is about to renew. It never calls the chain, so neither gas nor a stuck transaction delays it.
+/// </summary>
+internal sealed class EndowmentRenewer(
+    KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, RenewalService renewals) : IJob
+{
+    public JobOptions Options { get; } = new("keeper_renewals") { RunsBeforeClockMoves = true, RunsAfterClockStep = true };
+
+    public TimeSpan Period => settings.Period;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (watch.View is not { } view)
+            return StepResult.Done;
+
+        List<DueBlob> due = FindDue(planner.ReadMarket(view));
+        RenewalResult result = await renewals.RenewAsync(blobs.Payer, due, cancellationToken);
+        renewals.ReportBacklog(blobs.Payer.Name, result.StillDue, result.EarliestEnd);
+        return result.Renewed > 0 ? StepResult.More : StepResult.FailedIf(result.Failure);
+    }
+
+    private List<DueBlob> FindDue(Market market)
+    {
+        List<DueBlob> due = [];
+        foreach (EndowmentEntry entry in book.Endowments)
+        {
+            if (planner.FindEndWithoutClaim(entry, market) is { } end)
+                due.AddRange(blobs.FindDue(entry.Blobs, end));
+        }
+
+        return due;
+    }
+}
