@@ -34,6 +34,10 @@ public sealed class LedgerPropertyTests
     public void They_hold_under_the_rules_for_an_open_network() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).With(Feature.OpenNetwork)), operations), iter: 25);
 
+    [Fact]
+    public void They_hold_with_assured_renewals() => Operations.Array[1, 120].ForAll(
+        operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).WithNewRules()), operations), iter: 25);
+
     private static void Run(TestLedger ledger, RandomOperation[] operations)
     {
         SoldSpace sold = new();

@@ -16,4 +16,11 @@ internal readonly record struct Occupancy(StorageReservation Storage, ulong Live
         new(blob.Storage, (ulong)state.Rules.Encoding.EncodedLength((long)blob.Size));
 
     public static Occupancy Of(StoragePool pool) => new(pool.Storage, pool.UsedBytes);
+
+    /// <summary>Counts only the blobs that nodes really hold. It visits all blobs of the pool.</summary>
+    public static Occupancy OfCertified(LedgerState state, StoragePool pool)
+    {
+        IEnumerable<PooledBlob> certified = pool.Blobs.Values.Where(static blob => blob.CertifiedEpoch is not null);
+        return new Occupancy(pool.Storage, (ulong)certified.Sum(blob => state.Rules.Encoding.EncodedLength((long)blob.Size)));
+    }
 }

@@ -21,14 +21,18 @@ internal static class RenewalBatches
     /// <summary>The fees of all renewals in a batch; null if it cannot use the lane.</summary>
     public static ulong? FindFee(LedgerState state, Tariff tariff, Transaction transaction)
     {
-        if (!IsBatch(transaction))
+        // If one command could enable another, the count below would not be what happens.
+        if (!IsBatch(transaction) || transaction.Commands.DistinctBy(TargetOf).Count() < transaction.Commands.Length)
             return null;
         RenewalTerms terms = new(transaction.Sender, Bidding.BalanceOf(state, transaction), tariff.RenewalFee);
-        HashSet<ObjectId> renewed = [];
+        int renewed = 0;
         foreach (Command command in transaction.Commands)
         {
-            if (RenewalRules.Plan(state, command, terms) is not { } purchase || !renewed.Add(purchase.Target.Id))
+            if (RenewalRules.Plan(state, command, terms with { PendingBytes = 0 }) is not { } purchase)
                 continue;
+            if (RenewalRules.Plan(state, command, terms) is null)
+                return null;
+            renewed++;
             terms = terms with
             {
                 Balance = terms.Balance - purchase.SenderCost,
@@ -36,7 +40,9 @@ internal static class RenewalBatches
             };
         }
 
-        bool renewsEnough = renewed.Count * MaxCommandsPerRenewal >= transaction.Commands.Length;
-        return renewsEnough ? tariff.RenewalFee * (ulong)renewed.Count : null;
+        bool renewsEnough = renewed * MaxCommandsPerRenewal >= transaction.Commands.Length;
+        return renewsEnough ? tariff.RenewalFee * (ulong)renewed : null;
     }
+
+    private static ObjectId TargetOf(Command command) => command is RenewBlob paid ? paid.Blob : ((RenewSharedBlob)command).SharedBlob;
 }

@@ -37,7 +37,7 @@ internal static class StoragePoolRules
     {
         StoragePool pool = PoolAccess.Require(context, command.Pool);
         PoolAccess.RequireUnexpired(context, pool);
-        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(pool), command.Epochs);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.OfCertified(context.State, pool), command.Epochs);
         context.Pay(cost, CostKind.Storage);
         StoragePool extended = pool with { Storage = pool.Storage with { End = pool.End.Plus(command.Epochs) } };
         context.Put(extended);

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Objects;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
@@ -11,6 +13,7 @@ internal static class PriceSpikes
     private const uint Factor = 2;
     private const uint MarginEpochs = 10;
     private const uint FewEpochs = 3;
+    private const uint CatchUpPerEpoch = 2;
 
     public static bool IsOn(LedgerState state) => state.System.Value.Prices.Storage > (UInt128)state.Renewals.Prices.Value.Median * Factor;
 
@@ -28,10 +31,12 @@ internal static class PriceSpikes
         if (state.Renewals.SpikeMarks.Find(id) is not { } first)
             return FewEpochs;
 
-        // A short spike costs a blob only a few epochs in all. In a longer one, the blob gets its margin back.
-        bool isShort = state.Now < first.At.Plus(FewEpochs);
-        Epoch limit = (isShort ? first.FormerEnd : UrgentUntil(state)).Plus(FewEpochs);
-        return limit > end ? limit.Value - end.Value : 0;
+        // A short spike costs a blob only a few epochs in all. In a longer one, the blob slowly gets its margin back.
+        long beyondShort = Math.Max(0, (long)state.Now.Value - first.At.Value - FewEpochs);
+        long earned = (long)first.FormerEnd.Value + FewEpochs + CatchUpPerEpoch * beyondShort;
+        long throughNextEpoch = state.Now.Plus(2).Value;
+        long limit = Math.Clamp(earned, throughNextEpoch, UrgentUntil(state).Plus(FewEpochs).Value);
+        return (uint)Math.Max(0, limit - end.Value);
     }
 
     /// <summary>Call it before a blob that has this end is extended.</summary>
@@ -39,6 +44,26 @@ internal static class PriceSpikes
     {
         if (state.IsActive(Feature.AssuredRenewals) && IsOn(state) && state.Renewals.SpikeMarks.Find(id) is null)
             state.Renewals.SpikeMarks.Set(id, new SpikeMark(state.Now, end));
+    }
+
+    /// <summary>
+    /// Starts the history where the state has none. Today's price may be a spike, so the average price at which the next epoch was sold
+    /// counts if it is lower. It visits all objects.
+    /// </summary>
+    public static void EstimateHistory(LedgerState state)
+    {
+        SystemState system = state.System.Value;
+        RingEntry next = system.Ring.Entries.ElementAtOrDefault(1);
+        ulong units = 0, unexplained = next.UsedCapacity;
+        foreach ((StorageReservation storage, _) in LiveSpace.ListOccupancies(state).Where(space => space.Storage.Covers(next.Epoch)))
+        {
+            units += Pricing.Units(storage.Size);
+            unexplained -= Math.Min(unexplained, storage.Size);
+        }
+
+        units += Pricing.Units(unexplained);
+        ulong paid = units == 0 ? ulong.MaxValue : next.Rewards / units;
+        state.Renewals.Prices.Value = PriceHistory.Steady(Math.Min(paid, system.Prices.Storage));
     }
 
     public static void BeginEpoch(LedgerState state)

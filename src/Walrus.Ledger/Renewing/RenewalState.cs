@@ -1,6 +1,5 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 
@@ -20,7 +19,7 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
     /// <summary>Fills the state at the end of block 0, and again when the feature is adopted.</summary>
     public static void Start(LedgerState state, ulong votedCapacity)
     {
-        state.Renewals.Prices.Value = PriceHistory.Steady(state.System.Value.Prices.Storage);
+        PriceSpikes.EstimateHistory(state);
         if (state.IsActive(Feature.AssuredRenewals))
             state.Renewals.Space.Value = LiveSpace.Count(state, votedCapacity);
     }
@@ -76,14 +75,6 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
         Prices.Value = new PriceHistory([.. prices]);
         foreach ((ObjectId id, SpikeMark mark) in source.Table(ReadMark))
             SpikeMarks.Set(id, mark);
-    }
-
-    /// <summary>A snapshot without the feature has no past prices. What was paid for the next epoch shows roughly what they were.</summary>
-    public void EstimatePrices(SystemState system)
-    {
-        RingEntry next = system.Ring.Entries.ElementAtOrDefault(1);
-        ulong paid = next.UsedCapacity == 0 ? ulong.MaxValue : next.Rewards / Pricing.Units(next.UsedCapacity);
-        Prices.Value = PriceHistory.Steady(Math.Min(paid, system.Prices.Storage));
     }
 
     private static KeyValuePair<ObjectId, SpikeMark> ReadMark(ref BcsReader reader) =>

@@ -9,6 +9,7 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.State;
@@ -75,7 +76,7 @@ internal static class StateFormat
         if (state.IsActive(Feature.AssuredRenewals))
             state.Renewals.Read(source);
         else
-            state.Renewals.EstimatePrices(state.System.Value);
+            PriceSpikes.EstimateHistory(state);
         state.Certified.Value = CertifiedBlobs.Of(state);
         return state;
     }

@@ -115,11 +115,11 @@ public sealed class StorageAccountingTests
         {
             Assert.Equal(
                 expected.Text("abort"),
-                Assert.Throws<LedgerException>(() => SpaceMarket.SellExtension(layer, reservation.End, epochs, reservation.Size)).Reason);
+                Assert.Throws<LedgerException>(() => SpaceMarket.SellExtension(layer, new Occupancy(reservation, 0), epochs)).Reason);
             return;
         }
 
-        Assert.Equal(expected.U64("cost"), SpaceMarket.SellExtension(layer, reservation.End, epochs, reservation.Size));
+        Assert.Equal(expected.U64("cost"), SpaceMarket.SellExtension(layer, new Occupancy(reservation, 0), epochs));
         Assert.Equal(expected.U64("end"), reservation.End.Plus(epochs).Value);
         layer.Commit();
     }

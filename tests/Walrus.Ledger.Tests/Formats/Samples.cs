@@ -76,6 +76,8 @@ internal static class Samples
         new ShareBlob(First),
         new FundSharedBlob(First, OneWal),
         new ExtendSharedBlob(First, 3),
+        new RenewSharedBlob(First, new Epoch(9)),
+        new RenewBlob(First, new Epoch(9), 3, 100),
         new InvalidateBlobId(Certificate),
         new RegisterNode(Profile, Key, Proof, 1000, Votes),
         new ChangeNodeProfile(First, Profile),
