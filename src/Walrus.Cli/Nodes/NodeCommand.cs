@@ -18,6 +18,7 @@ internal static class NodeCommand
         NodeChanges.CreateSetVotes(console),
         SetParameterCommand.Create(console),
         SetParameterCommand.CreateEnableFeature(console),
+        AdoptRulesCommand.Create(console),
         SetParameterCommand.CreateVote(console),
         RehearseCommand.Create(console),
     };

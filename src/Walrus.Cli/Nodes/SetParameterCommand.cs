@@ -72,14 +72,43 @@ internal static class SetParameterCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
-            RegisteredNodeBody[] voters = VotersOf(owner, await owner.ReadMarketAsync(cancellationToken));
-            if (voters.Length == 0)
-                throw NoVoters();
+            RegisteredNodeBody[] voters = RequireVoters(owner, await owner.ReadMarketAsync(cancellationToken));
             ObjectId id = ObjectId.Parse(parsed.GetRequiredValue(proposal));
-            foreach (RegisteredNodeBody node in voters)
-                await owner.Require(node).SubmitAsync([new VoteOnChange(node.Id, id, Support: !parsed.Has(against))], cancellationToken);
+            await VoteAsync(owner, voters, id, support: !parsed.Has(against), cancellationToken);
             return (IReport)new FieldReport().Add("proposal", id.ToString()).Add("shardsVoted", voters.Sum(static node => node.Shards));
         });
+    }
+
+    public static RegisteredNodeBody[] RequireVoters(NodeOperator owner, ShardMarket market) =>
+        VotersOf(owner, market) is { Length: > 0 } voters
+            ? voters
+            : throw new CommandFailedException("These keys belong to no node with shards.", "Name your key folder with --keys.");
+
+    /// <summary>The ledger would abort the proposal as unknown, without saying who holds it back.</summary>
+    public static void RequireAgreement(StakingBody network, GovernedChange change)
+    {
+        string[]? names = FindLagging(network, change);
+        if (names is [])
+            return;
+        string lagging = names is null ? "this gateway" : string.Join(", ", names.Order(StringComparer.Ordinal));
+        throw new CommandFailedException(
+            $"This change needs release {ReleaseAgreement.RequiredFor(change)} on every member, and still waits for {lagging.Visible()}.",
+            "Nothing was changed. A node states its release by itself, once every process of its cluster has been upgraded.");
+    }
+
+    public static async Task<ObjectId> OpenProposalAsync(
+        NodeOperator owner, RegisteredNodeBody node, GovernedChange change, CancellationToken cancellationToken)
+    {
+        // The ledger applies a change as early as its time lock allows.
+        ProposeChange propose = new(node.Id, change, Earliest: new Epoch(0));
+        return (await owner.Require(node).SubmitAsync([propose], cancellationToken)).Event<ChangeProposed>().ProposalId;
+    }
+
+    public static async Task VoteAsync(
+        NodeOperator owner, RegisteredNodeBody[] voters, ObjectId proposal, bool support, CancellationToken cancellationToken)
+    {
+        foreach (RegisteredNodeBody node in voters)
+            await owner.Require(node).SubmitAsync([new VoteOnChange(node.Id, proposal, support)], cancellationToken);
     }
 
     private static Option<string> ProposeOption() =>
@@ -88,18 +117,14 @@ internal static class SetParameterCommand
     private static RegisteredNodeBody[] VotersOf(NodeOperator owner, ShardMarket market) =>
         [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
 
-    private static CommandFailedException NoVoters() =>
-        new("These keys belong to no node with shards.", "Name your key folder with --keys.");
-
-    /// <summary>The ledger would abort the proposal as unknown, without saying who holds it back.</summary>
-    private static void RequireAgreement(StakingBody network, GovernedChange change)
+    /// <summary>Null if the gateway's own release does not know the change.</summary>
+    private static string[]? FindLagging(StakingBody network, GovernedChange change)
     {
-        if (ReleaseAgreement.IsKnownToFirstRelease(change) || network.LaggingNodes is [])
-            return;
-        string lagging = network.LaggingNodes is { } names ? string.Join(", ", names.Order(StringComparer.Ordinal)) : "this gateway";
-        throw new CommandFailedException(
-            $"This change needs release {Release.OfOpenNetwork} on every member, and still waits for {lagging.Visible()}.",
-            "Nothing was changed. A node states its release by itself, once every process of its cluster has been upgraded.");
+        if (ReleaseAgreement.IsKnownToFirstRelease(change))
+            return [];
+        if (change is not GovernedChange.Activate activation || !Features.NewRules.Contains(activation.Feature))
+            return network.LaggingNodes;
+        return network.MissingRules is null ? null : network.FindMissing(activation.Feature.ToString())?.LaggingNodes ?? [];
     }
 
     private static async Task<IReport> ProposeAsync(
@@ -107,10 +132,8 @@ internal static class SetParameterCommand
     {
         ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
         RequireAgreement(market.Body, change);
-        RegisteredNodeBody[] voters = VotersOf(owner, market);
+        RegisteredNodeBody[] voters = needsQuorum ? VotersOf(owner, market) : RequireVoters(owner, market);
         (int shards, int all) = (voters.Sum(static node => node.Shards), market.Body.Shards);
-        if (!needsQuorum && shards == 0)
-            throw NoVoters();
         if (needsQuorum && 3 * shards <= 2 * all)
         {
             throw new CommandFailedException(
@@ -118,11 +141,8 @@ internal static class SetParameterCommand
                 "Nothing was changed. Add the account keys of more nodes.");
         }
 
-        // The ledger applies a change as early as its time lock allows.
-        ProposeChange propose = new(voters[0].Id, change, Earliest: new Epoch(0));
-        ChangeProposed proposed = (await owner.Require(voters[0]).SubmitAsync([propose], cancellationToken)).Event<ChangeProposed>();
-        foreach (RegisteredNodeBody node in voters)
-            await owner.Require(node).SubmitAsync([new VoteOnChange(node.Id, proposed.ProposalId, Support: true)], cancellationToken);
-        return new FieldReport().Add("proposal", proposed.ProposalId.ToString()).Add("shardsInFavor", shards).Add("shards", all);
+        ObjectId proposal = await OpenProposalAsync(owner, voters[0], change, cancellationToken);
+        await VoteAsync(owner, voters, proposal, support: true, cancellationToken);
+        return new FieldReport().Add("proposal", proposal.ToString()).Add("shardsInFavor", shards).Add("shards", all);
     }
 }

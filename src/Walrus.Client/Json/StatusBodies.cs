@@ -154,7 +154,19 @@ internal sealed record StakingBody(
     [Description("Candidates first, in the order that breaks ties.")] RegisteredNodeBody[] Nodes,
     [AlwaysSent, Description("Whether the feature OpenNetwork is on, so that no cap limits a node's shards.")] bool? IsOpenNetwork = null,
     [AlwaysSent, Description("The members that have to upgrade before release 1.1's features and parameters can be proposed.")]
-    string[]? LaggingNodes = null);
+    string[]? LaggingNodes = null,
+    [AlwaysSent, Description("The features that every new network has, and that this one has not adopted.")]
+    MissingRuleBody[]? MissingRules = null)
+{
+    public MissingRuleBody? FindMissing(string feature) => MissingRules?.FirstOrDefault(rule => rule.Feature == feature);
+}
+
+internal sealed record MissingRuleBody(
+    string Feature,
+    [Description("The members that have to upgrade before it can be proposed.")] string[] LaggingNodes,
+    [Description("The open proposal for it with the most nodes in favor.")] ObjectId? Proposal,
+    [Description("The nodes that have voted on that proposal.")] ObjectId[] Voters,
+    int ShardsInFavor);
 
 internal sealed record RegisteredNodeBody(
     ObjectId Id, string Name, string Url, Address Account, bool IsRetired, int Shards, Amount CapacityBytes,

@@ -8,7 +8,9 @@ using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.LedgerApi;
@@ -50,8 +52,20 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
                 node.Id, node.Name, node.Url, node.Account, node.IsRetired, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0,
                 node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
                 machine.IsAbsent(node.Id)))],
-            machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)]);
+            machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
+            [.. Features.NewRules.Where(feature => !machine.HasAdopted(feature)).Select(feature => DescribeMissing(machine, feature))]);
 
         ulong Until(ulong time) => time - Math.Min(time, now);
+    }
+
+    private static MissingRuleBody DescribeMissing(LedgerMachine machine, Feature feature)
+    {
+        Proposal? open = machine.FindProposal(feature);
+        return new MissingRuleBody(
+            feature.ToString(),
+            [.. machine.LaggingMembers(Release.OfNewRules).Select(static node => node.Name)],
+            open?.Id,
+            [.. open?.NodeVotes.Keys ?? []],
+            open is null ? 0 : ProposalTally.Of(machine.State, machine.CurrentCommittee, open).NodesFor);
     }
 }

@@ -1,26 +1,44 @@
+using Walrus.Core.Parameters;
 using Walrus.Ledger;
-using Walrus.Ledger.Governance;
+using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Says what the operators of an older network have to do next to get <see cref="Feature.OpenNetwork"/>.</summary>
+/// <summary>Says what the operators of an older network have to do next to get the rules of a new one.</summary>
 internal static class OutdatedRules
 {
     private const string Risk = "This network still has the rules of release 1.0, under which anybody with a few WAL can stop it.";
     private const string Propose = $"`walrus node enable-feature {nameof(Feature.OpenNetwork)} --propose --keys DIR`";
 
-    private static readonly GovernedChange Opening = new GovernedChange.Activate(Feature.OpenNetwork);
+    /// <summary>Null if there is nothing to do. The message names only what is on the ledger, so anybody may see it.</summary>
+    public static string? Explain(LedgerMachine machine) => ExplainOpenNetwork(machine) ?? ExplainNewRules(machine);
 
-    /// <summary>Null once the feature has been adopted. The text names only what the ledger has, so anybody may see it.</summary>
-    public static string? Explain(LedgerMachine machine)
+    /// <summary>Silent until enough members have upgraded to win the vote.</summary>
+    private static string? ExplainNewRules(LedgerMachine machine)
     {
-        if (machine.IsActive(Feature.OpenNetwork) || machine.ScheduledChanges.Any(static adopted => adopted.Change == Opening))
+        if (Features.NewRules.All(machine.HasAdopted))
             return null;
-        if (machine.Proposals().FirstOrDefault(static open => open.Change == Opening) is { } proposal)
+        IReadOnlyList<StorageNode> lagging = machine.LaggingMembers(Release.OfNewRules);
+        int laggingShards = lagging.Sum(node => machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0);
+        if (!ShardWeights.IsQuorum(machine.Genesis.Shards - laggingShards, machine.Genesis.Shards))
+            return null;
+        return $"This network lacks the rules of release {Release.OfNewRules}, so anybody who buys up an epoch can block renewals. "
+            + (lagging.Count > 0 ? $"Upgrade {NamesOf(lagging)} first. " : "")
+            + "All operators should run `walrus node adopt-rules --keys DIR` in the same epoch.";
+    }
+
+    private static string NamesOf(IEnumerable<StorageNode> nodes) =>
+        string.Join(", ", nodes.Select(static node => node.Name).Order(StringComparer.Ordinal));
+
+    private static string? ExplainOpenNetwork(LedgerMachine machine)
+    {
+        if (machine.HasAdopted(Feature.OpenNetwork))
+            return null;
+        if (machine.FindProposal(Feature.OpenNetwork) is { } proposal)
             return $"{Risk} Each operator should vote for the new ones in this epoch: `walrus node vote {proposal.Id} --keys DIR`.";
-        string lagging = string.Join(", ", machine.LaggingMembers().Select(static node => node.Name).Order(StringComparer.Ordinal));
+        string lagging = NamesOf(machine.LaggingMembers());
         return lagging.Length > 0
             ? $"{Risk} Upgrade {lagging} to release {Release.OfOpenNetwork}, then run {Propose}."
             : $"{Risk} Run {Propose}, and have the other operators vote.";

@@ -18,18 +18,42 @@ public sealed class OpenNetworkTests
     [Fact]
     public async Task The_feature_is_refused_with_the_names_of_the_members_that_lag_and_then_voted_in()
     {
-        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40 });
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, WithoutNewRules = true });
         WalrusNetwork network = await live.GetAsync();
         string[] enable = ["node", "enable-feature", "OpenNetwork", "--keys", live.WriteKeys()];
-        await StateAsync(network, 0, 2);
+        await StateAsync(network, "1.1", 0, 2);
         (await live.RunAsync(enable)).AssertFails(1, "needs release 1.1 on every member, and still waits for node-1, node-3.");
         string status = (await live.RunAsync("status")).Out;
         Assert.Matches(@"node-0 .* 1\.1\r?\nnode-1 .* 1\.0\r?\n", status);
 
-        await StateAsync(network, 1, 3);
+        await StateAsync(network, "1.1", 1, 3);
         (await live.RunAsync(enable)).AssertDone();
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.OpenNetwork)));
+    }
+
+    [Fact]
+    public async Task Operators_adopt_the_new_rules_with_one_command_that_is_safe_to_repeat()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, OpenNetwork = true, WithoutNewRules = true });
+        WalrusNetwork network = await live.GetAsync();
+        using TemporaryFolder first = new();
+        string all = live.WriteKeys();
+        File.Copy(Path.Combine(all, "node-0.account.key"), first.Of("node-0.account.key"));
+        await StateAsync(network, "1.2", 0, 1, 2);
+        (await AdoptAsync(all)).AssertFails(1, "needs release 1.2 on every member, and still waits for node-3.");
+
+        await StateAsync(network, "1.2", 3);
+        Assert.Matches(@"AssuredRenewals: 10 of 40 shards.*\s+More than two thirds", (await AdoptAsync(first.Of("."))).Out);
+        Assert.Matches(@"40 of 40 shards.*\s+That is enough", (await AdoptAsync(all)).Out);
+        Assert.Equal(40, JsonElement.Parse((await AdoptAsync(all, "--json")).Out)[0].GetProperty("shardsInFavor").GetInt32());
+        Assert.Single(network.Ledger.Read(static machine => machine.Proposals()));
+
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.AssuredRenewals)));
+        Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
+
+        Task<CliRun> AdoptAsync(string keys, params string[] more) => live.RunAsync(["node", "adopt-rules", "--keys", keys, .. more]);
     }
 
     [Fact]
@@ -74,13 +98,14 @@ public sealed class OpenNetworkTests
         string[] arguments = ["genesis", "--out", folder.Of("genesis"), "--keys", folder.Of("keys"), "--nodes", "4", "--n-shards", shards];
         CliRun run = CliRun.Of([.. arguments, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
         Genesis genesis = BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(folder.Of("genesis")));
-        Assert.Equal(isOpen, new LedgerMachine(genesis, new Core.Messages.CertificateVerifier()).IsActive(Feature.OpenNetwork));
+        LedgerMachine machine = new(genesis, new Core.Messages.CertificateVerifier());
+        Assert.Equal((isOpen, true), (machine.IsActive(Feature.OpenNetwork), machine.IsActive(Feature.AssuredRenewals)));
         Assert.Equal(warns, run.Error.Contains("4 nodes share 35 shards", StringComparison.Ordinal));
     }
 
-    private static async Task StateAsync(WalrusNetwork network, params int[] nodes)
+    private static async Task StateAsync(WalrusNetwork network, string release, params int[] nodes)
     {
-        NodeMetadata metadata = NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("walrus.release", "1.1") };
+        NodeMetadata metadata = NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("walrus.release", release) };
         foreach (WalrusTestNode node in nodes.Select(index => network.Nodes[index]))
         {
             NodeProfile profile = network.Ledger.Read(machine => machine.FindNode(node.Id)!.Profile);

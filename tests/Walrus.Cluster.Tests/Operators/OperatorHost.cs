@@ -16,8 +16,10 @@ internal sealed record Release(string[] Server, string Command)
     public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
 
     /// <summary>Release 1.0.0, which is built from the history the first time.</summary>
-    public static async Task<Release> BuildFirstAsync() =>
-        new(["dotnet", await ReleasedServer.BuildAsync("cdbf60f0")], await ReleasedServer.BuildCommandAsync("cdbf60f0"));
+    public static Task<Release> BuildFirstAsync() => BuildAsync("cdbf60f0");
+
+    public static async Task<Release> BuildAsync(string commit) =>
+        new(["dotnet", await ReleasedServer.BuildAsync(commit)], await ReleasedServer.BuildCommandAsync(commit));
 }
 
 /// <summary>An operator as <c>docs/run/operators.md</c> sets it up: one process, with its files in its host's folder.</summary>

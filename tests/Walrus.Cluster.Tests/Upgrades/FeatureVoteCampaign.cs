@@ -3,11 +3,13 @@ using Walrus.Cluster.Tests.Operators;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Four operators of release 1.0.0 upgrade one at a time under load, and vote for the rules of an open network.</summary>
+/// <summary>Four operators of an earlier release upgrade one at a time under load, and vote for the rules that they lack.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Hosts)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
+    private const string Release10 = "cdbf60f0", Release11 = "1116cca4";
+    private const string Adopt = "walrus node adopt-rules --keys keys";
     private const string Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
 
     private OperatorNetwork _network = null!;
@@ -15,17 +17,16 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     private IReadOnlyList<OperatorHost> Operators => _network.Operators;
 
-    public async ValueTask InitializeAsync()
-    {
-        _old = await Release.BuildFirstAsync();
-        _network = await OperatorNetwork.CreateAsync(output);
-    }
+    public async ValueTask InitializeAsync() => _network = await OperatorNetwork.CreateAsync(output);
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    [Fact]
-    public async Task The_feature_waits_for_the_last_operator_and_old_clients_keep_working()
+    [Theory]
+    [InlineData(Release10)]
+    [InlineData(Release11)]
+    public async Task The_features_wait_for_the_last_operator_and_old_clients_keep_working(string release)
     {
+        _old = await Release.BuildAsync(release);
         await _network.FoundAsync(operators: 4, epoch: "40s", _old);
         BlobLoad load = new(_network);
         string early = await StoreWithOldClientAsync(Operators[0], "early");
@@ -36,11 +37,11 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
             foreach (OperatorHost each in Operators.Take(3))
                 await UpgradeAsync(each);
             await AssertOldReleaseTakesPartAsync(Operators[3]);
-            string refusal = await Operators[0].RunAsync($"! {Propose} 2>&1");
-            Assert.Contains(Operators[3].Name, refusal, StringComparison.Ordinal);
+            foreach (string command in release == Release10 ? [Propose, Adopt] : new[] { Adopt })
+                Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
 
             await UpgradeAsync(Operators[3]);
-            await VoteAsync();
+            await VoteAsync(opensNetwork: release == Release10);
         }
         finally
         {
@@ -52,12 +53,17 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await load.ReadAllAsync(Operators[2]);
         await ReadWithOldClientAsync(Operators[0], early, "early");
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "late"), "late");
+        if (release == Release11)
+            await KeepWithOldClientAsync(Operators[0]);
         _network.Note($"{load}. {await Operators[1].RunAsync("walrus verify ledger $WALRUS_URL --genesis genesis.bin")}");
     }
 
-    [Fact]
-    public async Task Old_clients_work_on_a_new_network()
+    [Theory]
+    [InlineData(Release10)]
+    [InlineData(Release11)]
+    public async Task Old_clients_work_on_a_new_network(string release)
     {
+        _old = await Release.BuildAsync(release);
         await _network.FoundAsync(operators: 4, epoch: "1h");
         await UntilFeesAsync();
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "new"), "new");
@@ -88,14 +94,24 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         });
     }
 
-    private async Task VoteAsync()
+    private async Task VoteAsync(bool opensNetwork)
     {
         // A proposal closes with its epoch.
         var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
         await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
+        if (opensNetwork)
+            await VoteForOpenNetworkAsync();
+        await Operators[0].RunAsync(Adopt);
+        await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
+        await _network.UntilAsync("the features are on", async () =>
+            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == (opensNetwork ? 2 : 1));
+        await UntilFeesAsync();
+    }
+
+    private async Task VoteForOpenNetworkAsync()
+    {
         JsonElement proposal = JsonElement.Parse(await Operators[0].RunAsync(Propose)).GetProperty("proposal");
         await Task.WhenAll(Operators.Skip(1).Take(2).Select(each => each.RunAsync($"walrus node vote {proposal} --keys keys")));
-        await UntilFeesAsync();
     }
 
     private Task UntilFeesAsync() =>
@@ -111,6 +127,12 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         JsonElement result = JsonElement.Parse(stored)[0].GetProperty("blobStoreResult");
         return result.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!;
     }
+
+    private Task<string> KeepWithOldClientAsync(OperatorHost at) => at.RunAsync($"""
+        set -e
+        mkdir site && echo kept >site/index.html
+        dotnet {_old.Command} publish site --keep 1d --yes --wallet keys/gateway.account.key
+        """);
 
     private Task<string> ReadWithOldClientAsync(OperatorHost at, string blob, string file) => at.RunAsync($"""
         set -e

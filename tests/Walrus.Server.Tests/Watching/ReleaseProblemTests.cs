@@ -40,7 +40,7 @@ public sealed class ReleaseProblemTests
     [Fact]
     public async Task Independent_operators_are_told_each_step_towards_the_new_rules()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4, WithoutNewRules = true });
         Assert.Null(await FindOutdatedAsync(network, isDevelopment: true));
         await StateAsync(network, "1.1", network.Nodes.Take(2));
         Assert.Contains("Upgrade node-2, node-3 to release 1.1, then run", await FindOutdatedAsync(network), StringComparison.Ordinal);
@@ -56,6 +56,9 @@ public sealed class ReleaseProblemTests
             await node.SubmitAsync(new VoteOnChange(node.Id, proposal, Support: true));
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Null(await FindOutdatedAsync(network));
+
+        await StateAsync(network, "1.2", network.Nodes.Take(3));
+        Assert.Matches("Upgrade node-3 first.*`walrus node adopt-rules --keys DIR`", await FindOutdatedAsync(network));
     }
 
     [Fact]

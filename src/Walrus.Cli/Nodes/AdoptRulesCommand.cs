@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Text.Json;
+using Walrus.Cli.Network;
+using Walrus.Cli.Output;
+using Walrus.Cli.Staking;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
+using Command = System.CommandLine.Command;
+
+namespace Walrus.Cli.Nodes;
+
+/// <summary>
+/// <c>walrus node adopt-rules</c>: votes for every feature that a new network has and this one lacks. The first operator to run it
+/// makes the proposals, and the others join them.
+/// </summary>
+internal static class AdoptRulesCommand
+{
+    private sealed record Tally(Feature Feature, ObjectId Proposal, int ShardsInFavor, int Shards);
+
+    public static Command Create(CommandConsole console)
+    {
+        Option<string> keys = NodeOperator.KeysOption();
+        Command command = new("adopt-rules", "Votes with all your nodes for the ledger rules of this release.") { keys };
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+            ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
+            List<Tally> tallies = [];
+            foreach (Feature feature in Features.NewRules)
+            {
+                SetParameterCommand.RequireAgreement(market.Body, new GovernedChange.Activate(feature));
+                if (market.Body.FindMissing(feature.ToString()) is { } missing)
+                    tallies.Add(await VoteAsync(owner, market, missing, cancellationToken));
+            }
+
+            return (IReport)new Report(output => WriteText(output, tallies), json => WriteJson(json, tallies));
+        });
+    }
+
+    private static async Task<Tally> VoteAsync(
+        NodeOperator owner, ShardMarket market, MissingRuleBody rule, CancellationToken cancellationToken)
+    {
+        RegisteredNodeBody[] own = SetParameterCommand.RequireVoters(owner, market);
+        GovernedChange.Activate change = new(Enum.Parse<Feature>(rule.Feature));
+        ObjectId proposal = rule.Proposal ?? await SetParameterCommand.OpenProposalAsync(owner, own[0], change, cancellationToken);
+        RegisteredNodeBody[] voters = [.. own.Where(node => !rule.Voters.Contains(node.Id))];
+        await SetParameterCommand.VoteAsync(owner, voters, proposal, support: true, cancellationToken);
+        return new Tally(change.Feature, proposal, rule.ShardsInFavor + voters.Sum(static node => node.Shards), market.Body.Shards);
+    }
+
+    private static void WriteText(TextWriter output, List<Tally> tallies)
+    {
+        if (tallies.Count == 0)
+        {
+            output.WriteLine("The network has adopted these rules already.");
+            return;
+        }
+
+        foreach (Tally tally in tallies)
+            output.WriteLine($"{tally.Feature}: {tally.ShardsInFavor} of {tally.Shards} shards are in favor of proposal {tally.Proposal}.");
+        output.WriteLine(tallies.TrueForAll(static tally => ShardWeights.IsQuorum(tally.ShardsInFavor, tally.Shards))
+            ? "That is enough. The votes are counted when this epoch ends, and the rules apply after the time lock, by default one epoch."
+            : "More than two thirds are needed. Ask the other operators to run this command before this epoch ends.");
+    }
+
+    private static void WriteJson(Utf8JsonWriter json, List<Tally> tallies)
+    {
+        json.WriteStartArray();
+        foreach (Tally tally in tallies)
+        {
+            new FieldReport()
+                .Add("feature", tally.Feature.ToString())
+                .Add("proposal", tally.Proposal.ToString())
+                .Add("shardsInFavor", tally.ShardsInFavor)
+                .Add("shards", tally.Shards)
+                .WriteJson(json);
+        }
+
+        json.WriteEndArray();
+    }
+}
