@@ -57,6 +57,8 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
+        if (parts is { TakesDevelopmentControls: true, StatesRelease: true })
+            builder.Services.AddJob<RuleAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
             builder.Services
                 .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying))
@@ -154,7 +156,7 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(
             services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
         builder.Services.AddHostedService(static services => services.GetRequiredService<TranscriptKeeper>());
-        builder.Services.AddHostedService<KeptBlobRenewer>();
+        builder.Services.AddJob<KeptBlobRenewer>();
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();
         builder.Services.AddHostedService(static services => services.GetRequiredService<GatewayHost>());

@@ -39,7 +39,8 @@ internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperato
         return kept.ToArray();
     }
 
-    private async Task InterfereAsync(HttpRequestMessage request)
+    /// <summary>Returns the delay of the link in each direction.</summary>
+    private async Task<TimeSpan> InterfereAsync(HttpRequestMessage request)
     {
         Uri url = request.RequestUri!;
         int node = Enumerable.Range(0, network.Nodes.Count).FirstOrDefault(index => WalrusNetwork.UrlOf(index).Host == url.Host);
@@ -50,6 +51,7 @@ internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperato
             request.Content = new ByteArrayContent(Without(censored, await request.Content!.ReadAsByteArrayAsync()));
         if (url.AbsolutePath == "/v1/consensus/messages" && sender.Faults != OperatorFaults.None)
             Forge(request, await request.Content!.ReadAsByteArrayAsync(), NetworkFounder.NodeName(node));
+        return receiver == sender ? TimeSpan.Zero : sender.RoundTrip / 2;
     }
 
     private void Forge(HttpRequestMessage request, byte[] honest, string receiver)
@@ -81,9 +83,12 @@ internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperato
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            await transport.InterfereAsync(request);
+            TimeSpan delay = await transport.InterfereAsync(request);
+            await Task.Delay(delay, cancellationToken);
             using HttpMessageInvoker invoker = new(inner, disposeHandler: false);
-            return await invoker.SendAsync(request, cancellationToken);
+            HttpResponseMessage response = await invoker.SendAsync(request, cancellationToken);
+            await Task.Delay(delay, CancellationToken.None);
+            return response;
         }
     }
 

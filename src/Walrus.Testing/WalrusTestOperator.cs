@@ -48,6 +48,9 @@ public sealed class WalrusTestOperator
     /// <summary>Whether it is cut off from all other operators, in both directions.</summary>
     public bool IsCutOff { get; set; }
 
+    /// <summary>The time that the network adds to each of its requests to another operator, half in each direction.</summary>
+    internal TimeSpan RoundTrip { get; set; }
+
     internal OperatorFaults Faults { get; private set; }
 
     internal Address? Censored { get; private set; }

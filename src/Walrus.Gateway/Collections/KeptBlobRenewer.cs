@@ -1,148 +1,103 @@
-using System.Security.Cryptography;
-using Microsoft.Extensions.Hosting;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Grains.Jobs;
 using Walrus.Ledger;
-using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Errors;
-using Walrus.Ledger.Fees;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Renews the kept blobs that are due, from their own funds (collections 3). Every gateway runs one, so no single operator is needed.
-/// They need not agree on who does what: a renewal that comes second fails, and costs nothing.
+/// Finds the kept blobs that are due, and has them renewed from their own funds (collections 3). Every gateway runs one, so no single
+/// operator is needed. A pass goes through the queue a page at a time, earliest end first, and starts over with each epoch.
 /// </summary>
-internal sealed class KeptBlobRenewer(
-    LedgerReplica replica, AccountSubmitters submitters, GatewayOptions options, HealthBoard health, ClockDriver driver, NetworkClock clock)
-    : BackgroundService
+internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService renewals, GatewayOptions options) : IJob
 {
-    private const int AtOnceWithoutFees = 16;
+    // Blobs that wait or have no funds stay in the queue. After so many pages of them, the pass pauses for a period.
+    private const int IdlePagesPerPeriod = 16;
+    private const double ShortestPeriodMs = 100, LongestPeriodMs = 5000;
 
-    private static readonly Problem Failing = new("renewals_failing") { Grace = TimeSpan.FromMinutes(1) };
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+    private readonly RenewalPayer _payer = new("kept blobs", options.Account) { UsesBlobFunds = true };
+    private Pass? _pass;
 
-    private readonly SemaphoreSlim _turn = new(1, 1);
-
-    /// <summary>
-    /// Signs where fees are charged. A sender needs a balance, but with 1 FROST it cannot pay for a transaction that is no renewal.
-    /// </summary>
-    private Ed25519Account Renewer =>
-        field ??= Ed25519Account.FromSeed(SHA256.HashData(options.Account.SignBytes("walrus-cloud/renewer-account/1"u8)));
-
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public JobOptions Options { get; } = new("kept_renewals")
     {
-        health.Report(Failing, reason: null);
-        driver.AfterStep.Enqueue(RenewDueAsync);
-        return base.StartAsync(cancellationToken);
+        Problem = new Problem("renewals_failing") { Grace = TimeSpan.FromMinutes(1) },
+        RunsAfterClockStep = true,
+    };
+
+    public TimeSpan Period => TimeSpan.FromMilliseconds(
+        Math.Clamp(ledger.Read(static machine => machine.Genesis.EpochDurationMs) / 4.0, ShortestPeriodMs, LongestPeriodMs));
+
+    public string? Progress => _pass is { } pass ? $"{pass.Result.Renewed} blobs renewed" : null;
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken) => RenewAsync(IdlePagesPerPeriod, cancellationToken);
+
+    public Task<StepResult> SettleAsync(CancellationToken cancellationToken) => RenewAsync(int.MaxValue, cancellationToken);
+
+    private async Task<StepResult> RenewAsync(int idlePages, CancellationToken cancellationToken)
+    {
+        if (ledger.IsBehind)
+            return StepResult.Done;
+        if (ledger.Read(static machine => !machine.Published.Renewals.IsEmpty))
+            await renewals.PrepareAsync(_payer, cancellationToken);
+
+        while (true)
+        {
+            Pass pass = _pass = ledger.Read(machine => _pass?.Epoch == machine.Epoch ? _pass : new Pass(machine));
+            (Epoch End, ObjectId Id)[] page = ledger.Read(pass.ReadPage);
+            if (page.Length == 0)
+                return Finish(pass.Result);
+
+            RenewalResult result = await RenewPageAsync(pass, page, cancellationToken);
+            pass.Advance(page[^1], result);
+            if (result.Renewed == 0 && --idlePages == 0)
+                return StepResult.FailedIf(pass.Result.Failure);
+        }
     }
 
-    public override void Dispose()
+    private async Task<RenewalResult> RenewPageAsync(Pass pass, (Epoch End, ObjectId Id)[] page, CancellationToken cancellationToken)
     {
-        _turn.Dispose();
-        base.Dispose();
+        (Epoch End, ObjectId Id)[] funded = ledger.Read(machine => FindFunded(machine, page));
+        if (funded.Length == 0)
+            return RenewalResult.None;
+
+        // If this page takes long or throws, the outlook must show about how much is left.
+        long queued = ledger.Read(machine => machine.Published.Renewals.Count(funded[0].End, pass.LastEnd));
+        long left = page.Length < RenewalService.PageSize ? pass.Result.StillDue + funded.Length : queued;
+        renewals.ReportBacklog(_payer.Name, left, pass.Result.EarliestEnd ?? funded[0].End);
+        DueBlob[] due = Array.ConvertAll(funded, static blob => new DueBlob(blob.Id, Until: new Epoch(uint.MaxValue)));
+        return await renewals.RenewAsync(_payer, due, cancellationToken);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        using PeriodicTimer timer = new(Shorter(Period, replica.Read(static machine => machine.Genesis.EpochDurationMs)), clock.Underlying);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-            await RenewDueAsync(stoppingToken);
-
-        static TimeSpan Shorter(TimeSpan period, ulong epochMs) =>
-            TimeSpan.FromMilliseconds(Math.Clamp(epochMs / 4.0, 100, period.TotalMilliseconds));
-    }
-
-    /// <summary>The epochs by which a blob should be renewed now; 0 if it is not due, or its funds are spent.</summary>
-    private static uint EpochsDue(LedgerMachine machine, ObjectId id)
+    private static (Epoch End, ObjectId Id)[] FindFunded(LedgerMachine machine, (Epoch End, ObjectId Id)[] page)
     {
         var keeping = Keeping.Of(machine);
-        if (machine.FindObject(id) is not SharedBlob { Blob: var blob } shared || blob.End > machine.Epoch.Plus(keeping.Window))
-            return 0;
-        bool isDue = !machine.Fees.IsCharged || Renewals.IsDue(machine.State, id, blob.RegisteredEpoch, blob.End);
-        return isDue && machine.IsCertified(blob.BlobId) ? keeping.EpochsToAdd(shared, machine.Epoch) : 0;
+        return Array.FindAll(page, blob => keeping.EpochsToAdd((SharedBlob)machine.FindObject(blob.Id)!, machine.Epoch) > 0);
     }
 
-    private async Task RenewDueAsync(CancellationToken cancellationToken)
+    private StepResult Finish(RenewalResult result)
     {
-        await _turn.WaitAsync(cancellationToken);
-        try
-        {
-            health.Report(Failing, await RenewAllAsync(cancellationToken));
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            health.Report(Failing, $"Kept blobs cannot be renewed: {failure.Message}");
-        }
-        finally
-        {
-            _turn.Release();
-        }
+        _pass = null;
+        renewals.ReportBacklog(_payer.Name, result.StillDue, result.EarliestEnd);
+        return StepResult.FailedIf(result.Failure);
     }
 
-    /// <summary>Returns why a blob that is still due was not renewed; null if there is none.</summary>
-    private async Task<string?> RenewAllAsync(CancellationToken cancellationToken)
+    private sealed class Pass(LedgerMachine start)
     {
-        if (replica.IsBehind || FindDue() is not { Length: > 0 } due)
-            return null;
+        private (Epoch End, ObjectId Id) _place = (start.Epoch.Plus(1), default);
 
-        await replica.RequireCaughtUpAsync(cancellationToken);
-        bool hasFees = replica.Read(static machine => machine.Fees.IsCharged);
-        AccountSubmitter sender = hasFees ? await OpenRenewerAsync(cancellationToken) : submitters.For(options.Account);
-        string? failure = null;
-        // With fees, a refused transaction leaves a gap in the nonces, and those behind it would wait.
-        ParallelOptions turns = new() { MaxDegreeOfParallelism = hasFees ? 1 : AtOnceWithoutFees, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(due, turns, async (id, stop) =>
-        {
-            if (await RenewAsync(sender, id, stop) is { } reason)
-                failure = $"The ledger refuses to renew the kept blob {id}: {reason}.";
-        });
-        return failure;
-    }
+        public Epoch Epoch { get; } = start.Epoch;
 
-    /// <summary>The most urgent come first. Among equals each process has its own order, so that gateways rarely race.</summary>
-    private ObjectId[] FindDue() => replica.Read(static machine => machine.Published
-        .Renewals.List((machine.Epoch.Plus(1), default), machine.Epoch.Plus(Keeping.Of(machine).Window))
-        .Select(static blob => blob.Id)
-        .Where(id => EpochsDue(machine, id) > 0)
-        .OrderBy(id => (machine.FindBlobObject(id)!.End, id.GetHashCode()))
-        .ToArray());
+        /// <summary>Blobs that end later are not due.</summary>
+        public Epoch LastEnd { get; } = start.Epoch.Plus(Keeping.Of(start).Window);
 
-    private async Task<AccountSubmitter> OpenRenewerAsync(CancellationToken cancellationToken)
-    {
-        if (replica.Read(machine => machine.FindAccount(Renewer.Address)?.Balance ?? 0) == 0)
-            await submitters.For(options.Account)
-                .SubmitAsync(new TransactionBuilder().Add(new TransferWal(Renewer.Address, 1)), cancellationToken);
-        return submitters.For(Renewer);
-    }
+        public RenewalResult Result { get; private set; } = RenewalResult.None;
 
-    private async Task<string?> RenewAsync(AccountSubmitter sender, ObjectId id, CancellationToken cancellationToken)
-    {
-        for (uint epochs = replica.Read(machine => EpochsDue(machine, id)); epochs > 0; epochs /= 2)
-        {
-            try
-            {
-                await sender.SubmitAsync(new TransactionBuilder().Add(new ExtendSharedBlob(id, epochs)), cancellationToken);
-                return null;
-            }
-            catch (LedgerRefusedException refused)
-            {
-                await replica.RequireCaughtUpAsync(cancellationToken);
-                if (replica.Read(machine => EpochsDue(machine, id)) == 0)
-                    return null;
-                // Later epochs may be sold out. With fees, that makes the transaction one that its sender cannot pay for.
-                if (epochs == 1 || refused.Reason is not (Reason.EStorageExceeded or Reason.EInsufficientBalance))
-                    return refused.Reason;
-            }
-        }
+        public (Epoch End, ObjectId Id)[] ReadPage(LedgerMachine machine) =>
+            [.. machine.Published.Renewals.List(_place, LastEnd).Take(RenewalService.PageSize)];
 
-        return null;
+        public void Advance((Epoch End, ObjectId Id) last, RenewalResult result) => (_place, Result) = (last, Result.Plus(result));
     }
 }

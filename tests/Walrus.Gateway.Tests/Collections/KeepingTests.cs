@@ -80,8 +80,8 @@ public sealed class KeepingTests
         ulong[] balances = BalancesOfGateways(network);
         await network.Clock.AdvanceEpochsAsync(200);
 
-        // A gateway pays for one transfer, which opens the account that signs its renewals.
-        Assert.All(balances.Zip(BalancesOfGateways(network)), static pair => Assert.InRange(pair.First - pair.Second, 0ul, 18ul));
+        // A gateway pays for one transaction, which opens the accounts that sign its renewals.
+        Assert.All(balances.Zip(BalancesOfGateways(network)), static pair => Assert.InRange(pair.First - pair.Second, 0ul, 170ul));
         CollectionStatus status = await network.Walrus.Collections.GetStatusAsync(published.Id);
         Assert.InRange(status.EndEpoch.Value, published.Status.Kept!.EndEpoch.Value, published.Status.Kept.EndEpoch.Value + 20);
         Assert.Equal([1], await (await network.Walrus.Collections.OpenAsync(published.Id)).ReadAllBytesAsync("index.html"));

@@ -8,6 +8,7 @@ using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
 using Walrus.Node.Lifecycle;
 using Walrus.Testing;
@@ -17,7 +18,7 @@ namespace Walrus.Grains.Tests.Ledger;
 /// <summary>Nodes keep the ledger's record of their release and their presence true.</summary>
 public sealed class NodeStatementTests
 {
-    private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12 };
+    private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12, WithoutNewRules = true };
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -36,6 +37,15 @@ public sealed class NodeStatementTests
         await network.RestartSiloAsync(1);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Equal(4 + 2, CountProfileChanges(network));
+    }
+
+    [Fact]
+    public async Task An_older_development_network_adopts_the_new_rules_by_itself()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { StatesReleases = true });
+        await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers().Count == 0));
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
     }
 
     [Fact]
@@ -71,7 +81,8 @@ public sealed class NodeStatementTests
     [Fact]
     public async Task A_node_that_was_dropped_returns_by_itself_once_it_runs_again()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { OpenNetwork = true, StatesReleases = true });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(Options with { WithoutNewRules = false, OpenNetwork = true, StatesReleases = true });
         WalrusTestNode node = network.Nodes[3];
         await node.StopAsync();
         await network.Clock.AdvanceEpochsAsync(6, Cancel);

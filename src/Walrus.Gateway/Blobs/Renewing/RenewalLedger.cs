@@ -1,5 +1,6 @@
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Transactions;
@@ -27,8 +28,11 @@ internal interface IRenewalLedger
 }
 
 /// <summary>The ledger as this process reaches it.</summary>
-internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters submitters, ILedgerOrderer orderer) : IRenewalLedger
+internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters submitters, ILedgerOrderer orderer, NetworkClock clock)
+    : IRenewalLedger
 {
+    private static readonly TimeSpan PauseAfterStalePlan = TimeSpan.FromMilliseconds(200);
+
     public long Position => replica.Position;
 
     public bool IsBehind => replica.IsBehind;
@@ -39,6 +43,19 @@ internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters sub
 
     public Task NextMove() => replica.NextMove();
 
-    public Task SubmitAsync(Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken) =>
-        submitters.For(sender).SubmitAsync(commands, signed => orderer.SubmitAsync(signed with { Fence = fence }), cancellationToken);
+    public async Task SubmitAsync(
+        Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await submitters.For(sender)
+                .SubmitAsync(commands, signed => orderer.SubmitAsync(signed with { Fence = fence }), cancellationToken);
+        }
+        catch (LedgerRefusedException stale) when (stale.Reason == SubmissionRefusals.StalePlan)
+        {
+            // The payment that came first may be in no block yet.
+            await Task.Delay(PauseAfterStalePlan, clock.Underlying, cancellationToken);
+            throw;
+        }
+    }
 }

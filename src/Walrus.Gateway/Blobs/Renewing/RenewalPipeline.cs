@@ -26,7 +26,9 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
     /// <summary>Sends the batches in their order. Returns the reason of a refusal; null if there was none.</summary>
     public async Task<string?> SendAsync(RenewalPayer payer, RenewalBatch[] batches, long plannedAt, CancellationToken cancellationToken)
     {
-        Ed25519Account[] signers = await OpenSignersAsync(payer, needsOne: true, cancellationToken);
+        // Outside the lane, the payer's account signs and pays the fee, even for blobs that have funds.
+        bool usesLane = batches[0].LaneMaxFee is not null;
+        Ed25519Account[] signers = usesLane ? await OpenSignersAsync(payer, needsOne: true, cancellationToken) : [];
         ConcurrentQueue<RenewalBatch> queue = new(batches);
         string? refusal = null;
         await Task.WhenAll((signers.Length > 0 ? signers : Enumerable.Repeat(payer.Account, Depth)).Select(DrainAsync));
@@ -36,8 +38,10 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
         {
             while (queue.TryDequeue(out RenewalBatch? batch))
             {
-                TransactionBuilder commands = Build(batch.Commands, batch.MaxFee);
-                PaymentFence? fence = batch.FencedBlob is { } blob ? new PaymentFence(blob, plannedAt) : null;
+                TransactionBuilder commands = Build(batch.Commands, batch.LaneMaxFee);
+
+                // All renewals of an account share one fence, because two plans may overlap in any blob.
+                PaymentFence? fence = batch.NeedsFence ? new PaymentFence(Blob: default, plannedAt) : null;
                 try
                 {
                     if (signers.Length > 0)

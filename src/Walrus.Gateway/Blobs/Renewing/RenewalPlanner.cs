@@ -14,9 +14,12 @@ namespace Walrus.Gateway.Blobs.Renewing;
 
 /// <summary>One transaction of renewals.</summary>
 /// <param name="Commands">Its commands.</param>
-/// <param name="MaxFee">Its highest fee; null to leave that to the sender's fee budget.</param>
-/// <param name="FencedBlob">Set if the commands could apply twice, so that the orderer must refuse a stale plan.</param>
-internal sealed record RenewalBatch(Command[] Commands, ulong? MaxFee, BlobId? FencedBlob);
+/// <param name="LaneMaxFee">Its highest fee if it uses the renewal lane. Otherwise the payer's fee budget decides.</param>
+/// <param name="NeedsFence">Whether the commands could apply twice, so that the orderer must refuse a stale plan.</param>
+internal sealed record RenewalBatch(Command[] Commands, ulong? LaneMaxFee, bool NeedsFence);
+
+/// <summary>What the storage for some renewals costs, in FROST.</summary>
+internal readonly record struct RenewalCost(int Blobs, UInt128 PerEpoch, UInt128 Total);
 
 /// <summary>What to send now, earliest end first, and why the rest is not sent.</summary>
 /// <param name="Batches">The transactions.</param>
@@ -43,13 +46,32 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
     private sealed record Extension(LedgerObject Target, BlobObject Blob, uint Epochs);
 
-    public RenewalPlan Plan(IEnumerable<DueBlob> blobs)
+    private bool NeedsFence => !_isAssured && !payer.UsesBlobFunds;
+
+    /// <summary>Adds the cost of renewing these blobs in full.</summary>
+    public RenewalCost AddCost(RenewalCost sum, IEnumerable<DueBlob> blobs)
     {
-        Extension[] due = [.. blobs.Select(FindWanted).OfType<Extension>().OrderBy(static wanted => wanted.Blob.End)];
-        Extension[] timely = [.. due.Select(LimitByPrice).OfType<Extension>()];
-        uint fairShare = FindFairShare(timely);
+        foreach (Extension extension in FindTimely(FindDue(blobs)))
+        {
+            UInt128 perEpoch = PricePerEpoch(extension);
+            sum = new RenewalCost(sum.Blobs + 1, sum.PerEpoch + perEpoch, sum.Total + perEpoch * extension.Epochs);
+        }
+
+        return sum;
+    }
+
+    /// <summary>When the balance is short, all blobs get a few epochs instead of a few blobs getting all.</summary>
+    public uint FindFairShare(RenewalCost cost)
+    {
+        ulong spendable = _balance - (ulong)UInt128.Min(_balance, (UInt128)_keeping.RenewalFee * (uint)cost.Blobs);
+        return cost.Total <= spendable ? uint.MaxValue : Math.Max(1, uint.CreateSaturating(spendable / cost.PerEpoch));
+    }
+
+    public RenewalPlan Plan(IEnumerable<DueBlob> blobs, uint fairShare)
+    {
+        Extension[] due = FindDue(blobs);
         List<Extension> inLane = [], outside = [];
-        foreach (Extension wanted in timely)
+        foreach (Extension wanted in FindTimely(due))
         {
             if (Buy(wanted, fairShare) is { } extension)
                 (UsesLane(extension) ? inLane : outside).Add(extension);
@@ -57,9 +79,16 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
         // A transaction that can be outbid would hold up the nonces behind it, so those come with the next plan.
         List<Extension> sent = inLane.Count > 0 ? inLane : outside;
-        RenewalBatch[] batches = [.. sent.Chunk(BatchSize(sent)).Select(ToBatch)];
+
+        // An account's fence lets only one plan pass at a time.
+        RenewalBatch[] batches = [.. sent.Chunk(BatchSize(sent)).Take(NeedsFence ? 1 : int.MaxValue).Select(ToBatch)];
         return new RenewalPlan(batches, [.. due.Select(static wanted => wanted.Blob.End)], _waiting, _obstacle);
     }
+
+    private Extension[] FindDue(IEnumerable<DueBlob> blobs) =>
+        [.. blobs.Select(FindWanted).OfType<Extension>().OrderBy(static wanted => wanted.Blob.End)];
+
+    private IEnumerable<Extension> FindTimely(Extension[] due) => due.Select(LimitByPrice).OfType<Extension>();
 
     /// <summary>Returns null if the blob has ended, lasts long enough, or has spent its funds.</summary>
     private Extension? FindWanted(DueBlob due)
@@ -76,6 +105,10 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
     private uint EpochsFromFunds(SharedBlob shared)
     {
+        // Another gateway may have renewed it since it was listed.
+        if (shared.Blob.End > machine.Epoch.Plus(_keeping.Window))
+            return 0;
+
         // Only in the lane do the funds pay the fee.
         if (!_isAssured && _fees.IsCharged && !IsInLastQuarter(shared.Id, shared.Blob))
             return 0;
@@ -111,20 +144,6 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         return hasLaneNextEpoch || wanted.Blob.End > PriceSpikes.UrgentUntil(_state);
     }
 
-    /// <summary>When the balance is short, all blobs get a few epochs instead of a few blobs getting all.</summary>
-    private uint FindFairShare(Extension[] wanted)
-    {
-        UInt128 perEpoch = 0, total = 0;
-        foreach (Extension extension in wanted)
-        {
-            perEpoch += PricePerEpoch(extension);
-            total += PricePerEpoch(extension) * extension.Epochs;
-        }
-
-        ulong spendable = _balance - Math.Min(_balance, _keeping.RenewalFee * (ulong)wanted.Length);
-        return total <= spendable ? uint.MaxValue : Math.Max(1, uint.CreateSaturating(spendable / perEpoch));
-    }
-
     /// <summary>Shortens an extension to what is for sale and affordable, and sets that aside. Returns null if nothing is.</summary>
     private Extension? Buy(Extension wanted, uint fairShare)
     {
@@ -137,11 +156,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
         Extension extension = wanted with { Epochs = Math.Min(wanted.Epochs, forSale) };
         _plannedBytes += wanted.Blob.Storage.Size;
-        if (!payer.UsesBlobFunds)
-            return PayFromBalance(extension with { Epochs = Math.Min(extension.Epochs, fairShare) });
-        return _fees.IsCharged && !_isLaneOpen
-            ? Block($"The renewal lane is full. Vote for a higher {nameof(GovernedParameter.TargetUnitsPerDay)}.")
-            : extension;
+        return payer.UsesBlobFunds ? extension : PayFromBalance(extension with { Epochs = Math.Min(extension.Epochs, fairShare) });
     }
 
     private Extension? PayFromBalance(Extension extension)
@@ -184,8 +199,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
     private RenewalBatch ToBatch(Extension[] extensions)
     {
         ulong? maxFee = UsesLane(extensions[0]) ? StaleFeeFactor * _keeping.RenewalFee * (ulong)extensions.Length : null;
-        BlobId? fenced = _isAssured || payer.UsesBlobFunds ? null : extensions[0].Blob.BlobId;
-        return new RenewalBatch([.. extensions.SelectMany(ToCommands)], maxFee, fenced);
+        return new RenewalBatch([.. extensions.SelectMany(ToCommands)], maxFee, NeedsFence);
     }
 
     private Command[] ToCommands(Extension extension)

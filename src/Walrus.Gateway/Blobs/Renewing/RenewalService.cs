@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Transactions;
@@ -18,6 +19,9 @@ internal sealed class RenewalService(IRenewalLedger ledger)
     public const int PageSize = RenewalPipeline.Depth * TransactionLimits.MaxCommands;
 
     private const int MaxFruitlessAttempts = 3;
+
+    // A stale plan only means that another renewal of the account came first.
+    private const int MaxStalePlans = 100;
 
     private readonly RenewalPipeline _pipeline = new(ledger);
     private readonly ConcurrentDictionary<string, BacklogWatch> _watches = new(StringComparer.Ordinal);
@@ -45,7 +49,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
         _pipeline.OpenSignersAsync(payer, needsOne: false, cancellationToken);
 
     /// <summary>Extends each blob at most once, and returns when this process's replica shows the result.</summary>
-    /// <exception cref="Grains.Ledger.LedgerSilentException">The ledger does not answer.</exception>
+    /// <exception cref="LedgerSilentException">The ledger does not answer.</exception>
     public async Task<RenewalResult> RenewAsync(RenewalPayer payer, IReadOnlyCollection<DueBlob> due, CancellationToken cancellationToken)
     {
         RenewalResult result = RenewalResult.None;
@@ -55,8 +59,10 @@ internal sealed class RenewalService(IRenewalLedger ledger)
         // An account must not pay, or be told that a blob is gone, on the word of an old replica.
         if (!payer.UsesBlobFunds)
             await ledger.CatchUpAsync(cancellationToken);
-        foreach (DueBlob[] page in SortByEnd(due).Chunk(PageSize))
-            result = result.Plus(await RenewPageAsync(payer, [.. page], cancellationToken));
+        DueBlob[][] pages = [.. SortByEnd(due).Chunk(PageSize)];
+        uint fairShare = payer.UsesBlobFunds ? uint.MaxValue : FindFairShare(payer, pages);
+        foreach (DueBlob[] page in pages)
+            result = result.Plus(await RenewPageAsync(payer, [.. page], fairShare, cancellationToken));
         if (!payer.CannotWait && result != RenewalResult.None)
             WatchOf(payer.Name).NoteResult(result);
         return result;
@@ -67,7 +73,16 @@ internal sealed class RenewalService(IRenewalLedger ledger)
     private IEnumerable<DueBlob> SortByEnd(IEnumerable<DueBlob> due) =>
         due.DistinctBy(static blob => blob.Id).OrderBy(blob => ledger.Read(machine => EndOf(machine, blob)));
 
-    private async Task<RenewalResult> RenewPageAsync(RenewalPayer payer, List<DueBlob> open, CancellationToken cancellationToken)
+    private uint FindFairShare(RenewalPayer payer, DueBlob[][] pages)
+    {
+        RenewalCost cost = default;
+        foreach (DueBlob[] page in pages)
+            cost = ledger.Read(machine => new RenewalPlanner(machine, payer).AddCost(cost, page));
+        return ledger.Read(machine => new RenewalPlanner(machine, payer).FindFairShare(cost));
+    }
+
+    private async Task<RenewalResult> RenewPageAsync(
+        RenewalPayer payer, List<DueBlob> open, uint fairShare, CancellationToken cancellationToken)
     {
         Dictionary<DueBlob, Epoch?> formerEnds = ledger.Read(machine => open.ToDictionary(blob => blob, blob => EndOf(machine, blob)));
         string? refusal = null;
@@ -76,10 +91,10 @@ internal sealed class RenewalService(IRenewalLedger ledger)
             long position = ledger.Position;
             if (ledger.Read(machine => open.RemoveAll(blob => EndOf(machine, blob) > formerEnds[blob])) > 0)
                 fruitless = 0;
-            RenewalPlan plan = ledger.Read(machine => new RenewalPlanner(machine, payer).Plan(open));
+            RenewalPlan plan = ledger.Read(machine => new RenewalPlanner(machine, payer).Plan(open, fairShare));
             if (plan.Batches.Length == 0)
                 return ToResult(plan, plan.Obstacle);
-            if (fruitless == MaxFruitlessAttempts)
+            if (fruitless >= (refusal == SubmissionRefusals.StalePlan ? MaxStalePlans : MaxFruitlessAttempts))
                 return ToResult(plan, $"The ledger refuses the renewals for {payer.Name}: {refusal ?? "it skips them"}.");
 
             refusal = await _pipeline.SendAsync(payer, plan.Batches, position, cancellationToken);

@@ -1,0 +1,24 @@
+namespace Walrus.Gateway.Tests.Blobs.Renewing;
+
+/// <summary>Nothing funded expires, nothing is paid twice, a spike costs little, and what runs out was announced.</summary>
+public sealed class RenewalSimulationTests(ITestOutputHelper output)
+{
+    public static TheoryData<int> MoreSeeds => [.. Enumerable.Range(4, 12)];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void What_is_funded_lasts_for_ten_years(int seed) => Simulate(seed);
+
+    [Theory, MemberData(nameof(MoreSeeds)), Suite(Suite.Simulations)]
+    public void It_lasts_with_more_seeds(int seed) => Simulate(seed);
+
+    private void Simulate(int seed)
+    {
+        IReadOnlyDictionary<string, int> seen = new RenewalSimulation(seed).Run();
+        output.WriteLine(string.Join(", ", seen));
+        Assert.Equal(9, seen.Count);
+        Assert.All(seen, static situation => Assert.NotEqual(0, situation.Value));
+    }
+}

@@ -1,0 +1,107 @@
+using Walrus.Gateway.Blobs.Renewing;
+using Walrus.Gateway.Collections;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Execution;
+using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
+
+namespace Walrus.Gateway.Tests.Blobs.Renewing;
+
+/// <summary>
+/// A real ledger whose transactions arrive in random order, all on one thread. Each gets its nonce as it arrives, so no nonce prevents
+/// a second payment.
+/// </summary>
+internal sealed class SimulatedLedger(TestLedger ledger, Random random) : SynchronizationContext, IRenewalLedger
+{
+    private readonly Queue<Action> _continuations = new();
+    private readonly List<Submission> _pending = [];
+    private readonly PaymentFences _fences = new();
+    private TaskCompletionSource _moved = new();
+
+    private sealed record Submission(Ed25519Account Sender, TransactionBuilder Commands, PaymentFence? Fence, TaskCompletionSource Reply);
+
+    public long Position => (long)ledger.Machine.Head.Height;
+
+    public bool IsBehind => false;
+
+    public int Submitted { get; private set; }
+
+    public int MostAtOnce { get; private set; }
+
+    public int LostRaces { get; private set; }
+
+    /// <summary>A gateway's renewer, which signs with accounts that it derives from this one.</summary>
+    public KeptBlobRenewer CreateRenewer(RenewalService service, Ed25519Account account) =>
+        new(this, service, new GatewayOptions { Account = account, SpoolFolder = "", Development = null });
+
+    public T Read<T>(Func<LedgerMachine, T> read) => read(ledger.Machine);
+
+    public Task CatchUpAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task NextMove() => _moved.Task;
+
+    public Task SubmitAsync(Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken)
+    {
+        _fences.StartBlock(Position);
+        Submission submission = new(sender, commands, fence, new TaskCompletionSource());
+        _pending.Add(submission);
+        Submitted++;
+        MostAtOnce = Math.Max(MostAtOnce, _pending.Count);
+        return submission.Reply.Task.WaitAsync(cancellationToken);
+    }
+
+    public override void Post(SendOrPostCallback d, object? state) => _continuations.Enqueue(() => d(state));
+
+    /// <summary>Orders transactions until the work is done. Those that it has given up on stay pending, and arrive later.</summary>
+    public T Run<T>(Func<Task<T>> start)
+    {
+        SynchronizationContext? outer = Current;
+        SetSynchronizationContext(this);
+        try
+        {
+            Task<T> work = start();
+            while (!work.IsCompleted)
+            {
+                if (_continuations.TryDequeue(out Action? next))
+                    next();
+                else
+                    OrderOne();
+            }
+
+            return work.GetAwaiter().GetResult();
+        }
+        finally
+        {
+            SetSynchronizationContext(outer);
+        }
+    }
+
+    private void OrderOne()
+    {
+        Assert.True(_pending.Count > 0, "A gateway waits for a transaction that has lost its race.");
+        Submission next = _pending[random.Next(_pending.Count)];
+        _pending.Remove(next);
+        if (next.Fence is { } fence && !_fences.TryPass(next.Sender.Address, fence.Blob, fence.PlannedAt))
+        {
+            next.Reply.SetException(new LedgerRefusedException(SubmissionRefusals.StalePlan));
+            return;
+        }
+
+        LedgerMachine machine = ledger.Machine;
+        Account sender = machine.FindAccount(next.Sender.Address)!;
+        TransactionOutcome outcome = ledger.Outcome(next.Commands.Sign(machine.Network, next.Sender, sender.Nonce, machine.Epoch));
+        _fences.StartBlock(Position);
+
+        // As in a real pool, a signer whose renewal was overtaken gets no reply.
+        if (outcome.Effects is null && sender.Balance == 1)
+            LostRaces++;
+        else if ((outcome.RefusalReason ?? outcome.Effects!.Status.AbortReason) is { } reason)
+            next.Reply.SetException(new LedgerRefusedException(reason));
+        else
+            next.Reply.SetResult();
+        Interlocked.Exchange(ref _moved, new TaskCompletionSource()).SetResult();
+    }
+}
