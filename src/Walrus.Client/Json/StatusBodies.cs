@@ -55,8 +55,8 @@ internal sealed record ToleranceBody(int Writes, int Reads)
 {
     public string Describe() => (Writes, Reads) switch
     {
-        (_, < 0) => "Too few nodes answer: nothing can be stored or read.",
-        ( < 0, _) => $"Too few nodes answer: nothing can be stored. Reads survive {Failures(Reads)}.",
+        (_, < 0) => "Too few nodes respond: nothing can be stored or read.",
+        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads)}.",
         _ => $"Writes survive {Failures(Writes)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
     };
 
@@ -85,7 +85,7 @@ internal sealed record LedgerStatusBody(
 
     public string DescribeOrderer() => Orderer ?? (Database == "remote" ? "in another cluster" : "none found");
 
-    public string DescribeDatabase() => $"{Database}, {(DatabaseAnswers ? "answers" : "does not answer")}";
+    public string DescribeDatabase() => $"{Database}, {(DatabaseAnswers ? "responds" : "does not respond")}";
 }
 
 internal sealed record NodeStatusBody(
@@ -96,8 +96,8 @@ internal sealed record NodeStatusBody(
     int Shards,
     [Description("Its shards once all changes of stake count.")] int PlannedShards,
     Amount CapacityBytes,
-    [Description("Blobs that it is rebuilding; null if it does not answer.")] ulong? Repairs,
-    [Description("null if it does not answer.")] ulong? BlocksBehind,
+    [Description("Blobs that it is rebuilding; null if it does not respond.")] ulong? Repairs,
+    [Description("null if it does not respond.")] ulong? BlocksBehind,
     [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
     [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null)
 {
@@ -124,7 +124,7 @@ internal sealed record ProcessStatusBody(
     ulong Height,
     FundsBody[] Funds,
     ActiveProblemBody[] Problems,
-    [OmitNull, Description("Absent if it does not answer, or runs a release before 1.2.")] JobBody[]? Jobs = null,
+    [OmitNull, Description("Absent if it does not respond, or runs a release before 1.2.")] JobBody[]? Jobs = null,
     [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
