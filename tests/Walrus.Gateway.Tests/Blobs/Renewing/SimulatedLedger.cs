@@ -4,6 +4,7 @@ using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
@@ -92,11 +93,13 @@ internal sealed class SimulatedLedger(TestLedger ledger, Random random) : Synchr
 
         LedgerMachine machine = ledger.Machine;
         Account sender = machine.FindAccount(next.Sender.Address)!;
-        TransactionOutcome outcome = ledger.Outcome(next.Commands.Sign(machine.Network, next.Sender, sender.Nonce, machine.Epoch));
+        SignedTransaction signed = next.Commands.Sign(machine.Network, next.Sender, sender.Nonce, machine.Epoch);
+        TransactionOutcome outcome = ledger.Outcome(signed);
         _fences.StartBlock(Position);
 
         // As in a real pool, a signer whose renewal was overtaken gets no reply.
-        if (outcome.Effects is null && sender.Balance == 1)
+        bool isSigner = sender.Balance == 1 && signed.Transaction.Commands[0] is RenewSharedBlob or ExtendSharedBlob;
+        if (outcome.Effects is null && isSigner)
             LostRaces++;
         else if ((outcome.RefusalReason ?? outcome.Effects!.Status.AbortReason) is { } reason)
             next.Reply.SetException(new LedgerRefusedException(reason));
