@@ -34,7 +34,8 @@ internal sealed partial class ClockVoter(
             bool[] succeeded = await Task.WhenAll(steps.Select(step => TrySubmitAsync(step.Node, step.Command, stoppingToken)));
             if (succeeded.Contains(false))
                 await Task.Delay(PauseAfterFailure, clock.Underlying, stoppingToken);
-            await moved.WaitAsync(stoppingToken);
+            else
+                await moved.WaitAsync(stoppingToken);
         }
     }
 

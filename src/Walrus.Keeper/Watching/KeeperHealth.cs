@@ -21,7 +21,7 @@ internal sealed class KeeperHealth(
     private static readonly Problem Expiring = new("light_client_expiring");
     private static readonly Problem Frozen = new("light_client_frozen");
 
-    public static Problem Failing { get; } = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
+    public static readonly Problem Failing = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
 
     public KeeperReport Report { get; private set; } = new(chain.Name, settings.Key.Address, settings.Escrow);
 

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
@@ -17,10 +18,17 @@ internal readonly record struct Occupancy(StorageReservation Storage, ulong Live
 
     public static Occupancy Of(StoragePool pool) => new(pool.Storage, pool.UsedBytes);
 
+    /// <summary>Counts a certified blob unless it is invalid or denied, since nodes delete those.</summary>
+    public static Occupancy OfCertified(LedgerState state, BlobObject blob) =>
+        IsClosed(state, blob.BlobId) ? new Occupancy(blob.Storage, LiveBytes: 0) : Of(state, blob);
+
     /// <summary>Counts only the blobs that nodes really hold. It visits all blobs of the pool.</summary>
     public static Occupancy OfCertified(LedgerState state, StoragePool pool)
     {
-        IEnumerable<PooledBlob> certified = pool.Blobs.Values.Where(static blob => blob.CertifiedEpoch is not null);
+        IEnumerable<PooledBlob> certified =
+            pool.Blobs.Values.Where(blob => blob.CertifiedEpoch is not null && !IsClosed(state, blob.BlobId));
         return new Occupancy(pool.Storage, (ulong)certified.Sum(blob => state.Rules.Encoding.EncodedLength((long)blob.Size)));
     }
+
+    private static bool IsClosed(LedgerState state, BlobId blob) => state.Blobs.Find(blob) is { IsClosed: true };
 }

@@ -59,7 +59,7 @@ internal static class BlobRules
     {
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
         RequireExtensible(context, blob);
-        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(context.State, blob), command.Epochs);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.OfCertified(context.State, blob), command.Epochs);
         context.Pay(cost, CostKind.Storage);
         context.Put(ExtendBought(context, blob, command.Epochs, cost));
     }

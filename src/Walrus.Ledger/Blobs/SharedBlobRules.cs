@@ -36,7 +36,7 @@ internal static class SharedBlobRules
         SharedBlob shared = context.Shared<SharedBlob>(command.SharedBlob);
         BlobObject blob = shared.Blob;
         BlobRules.RequireExtensible(context, blob);
-        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.Of(context.State, blob), command.Epochs);
+        ulong cost = SpaceMarket.SellExtension(context.State, Occupancy.OfCertified(context.State, blob), command.Epochs);
         LedgerException.Require(shared.Funds >= cost, Reason.EInsufficientBalance);
         if (context.State.IsActive(Feature.AssuredRenewals) && SpendsEarlierFunds(context, shared, cost))
         {

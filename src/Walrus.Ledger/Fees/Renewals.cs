@@ -83,9 +83,9 @@ internal static class Renewals
         return command switch
         {
             ExtendBlob own when Resolve(own.Blob) is BlobObject { CertifiedEpoch: not null } blob && blob.Owner == transaction.Sender =>
-                new Extension(blob.Id, blob.RegisteredEpoch, Occupancy.Of(state, blob), own.Epochs),
+                new Extension(blob.Id, blob.RegisteredEpoch, Occupancy.OfCertified(state, blob), own.Epochs),
             ExtendSharedBlob any when FindSharedPayer(state, transaction) is { Blob.CertifiedEpoch: not null } shared =>
-                new Extension(shared.Id, shared.Blob.RegisteredEpoch, Occupancy.Of(state, shared.Blob), any.Epochs),
+                new Extension(shared.Id, shared.Blob.RegisteredEpoch, Occupancy.OfCertified(state, shared.Blob), any.Epochs),
             // Bidding is free, so it does not go through a pool to count what is certified.
             ExtendPool own when WorkUnits.FindPool(state, transaction.Digest, own.Pool) is { } pool && Controls(own.Pool, pool) =>
                 new Extension(pool.Id, pool.Storage.Start, new Occupancy(pool.Storage, LiveBytes: 0), own.Epochs),

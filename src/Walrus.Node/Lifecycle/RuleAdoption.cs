@@ -43,18 +43,21 @@ internal sealed partial class RuleAdoption(
         if (machine.EpochStatus.StartMs is null || machine.LaggingMembers(Release.OfNewRules).Count > 0)
             return null;
         ObjectId[] members = [.. machine.CurrentCommittee.Members.Select(static member => member.Node)];
-        if (members.Any(member => FindLocal(member) is null))
+        ObjectId[] voters = [.. members.Where(HasOwnVote)];
+        if (voters is [] || members.Any(member => FindLocal(member) is null))
             return null;
 
         foreach (Feature feature in Features.NewRules.Where(feature => !machine.HasAdopted(feature)))
         {
             if (machine.FindProposal(feature) is not { } proposal)
-                return new Ballot(FindLocal(members[0])!, new ProposeChange(members[0], new GovernedChange.Activate(feature), default));
-            if (members.Except(proposal.NodeVotes.Keys).ToArray() is [var next, ..])
+                return new Ballot(FindLocal(voters[0])!, new ProposeChange(voters[0], new GovernedChange.Activate(feature), default));
+            if (voters.Except(proposal.NodeVotes.Keys).ToArray() is [var next, ..])
                 return new Ballot(FindLocal(next)!, new VoteOnChange(next, proposal.Id, Support: true));
         }
 
         return null;
+
+        bool HasOwnVote(ObjectId id) => machine.FindNode(id) is { } node && node.GovernanceAuthority.Account == node.Account;
 
         LocalNode? FindLocal(ObjectId id) => nodes.All.FirstOrDefault(node => node.Account.Address == machine.FindNode(id)!.Account);
     }

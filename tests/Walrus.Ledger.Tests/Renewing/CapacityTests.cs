@@ -1,5 +1,6 @@
 using CsCheck;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Fees;
@@ -45,6 +46,18 @@ public sealed class CapacityTests
 
         ledger.Aborts(Reason.EStorageExceeded, ledger.Developer, new ExtendBlob(blob.Id, 1));
         Assert.Empty(ledger.Ok(ledger.Developer, new RenewBlob(blob.Id, blob.End, 1, MaxPrice: 100)).Events);
+    }
+
+    [Fact]
+    public void An_invalid_blob_loses_its_exemption()
+    {
+        var ledger = TestLedger.WithFees();
+        BlobObject blob = ledger.Store(ledger.Developer, root: 2, epochs: 1);
+        byte[] message = Make.Message(ledger.Machine.Epoch.Value, new InvalidBlobIdMessage(blob.BlobId));
+        ledger.Ok(ledger.Treasury, new InvalidateBlobId(Make.Certificate(ledger.Machine.CurrentCommittee, message, 0, 1, 2)));
+        ledger.BuyUp(ahead: 1);
+
+        ledger.Aborts(Reason.EStorageExceeded, ledger.Developer, new ExtendBlob(blob.Id, 1));
     }
 
     [Fact]
