@@ -49,7 +49,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
         (await network.RunAsync("send-wal", "--to", address, "--amount", "1", "--wallet", other)).AssertDone();
         (await RunRegisterAsync("node-0", taken)).AssertFails(1, "another storage node has this name (ENameTaken)");
         CliRun.Of("node", "set-votes", "--node-id", node)
-            .AssertFails(2, "Say what to vote for: --storage-price, --write-price, --read-price or --node-capacity.");
+            .AssertFails(2, "Specify what to vote for: --storage-price, --write-price, --read-price or --node-capacity.");
         CliRun.Of("node", "set-url", "--node-id", node, "--public-url", "here").AssertFails(2, "Invalid value 'here' for --public-url");
     }
 

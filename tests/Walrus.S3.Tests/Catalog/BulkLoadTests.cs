@@ -4,6 +4,7 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Tests.Catalog;
 
 /// <summary>A catalog of many small files, loaded over itself as a backup and as a snapshot.</summary>
+[Needs(Tool.Postgres)]
 public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
 {
     private const string Owner = "account a of network n";
