@@ -237,9 +237,9 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Development = true,
             },
             new KeyRing(KeysFolder, seed: null));
-        // An earlier release knows fewer parameters than this one founds networks with.
+        // An earlier release knows fewer parameters and features. A genesis marks a feature with an empty account.
         if (_plan.Server != ClusterPlan.PresentServer)
-            genesis = genesis with { Parameters = [] };
+            genesis = genesis with { Parameters = [], Accounts = genesis.Accounts.RemoveAll(static account => account.Balance == 0) };
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));
         if (_plan.Blocks == 0)
             return;
