@@ -129,3 +129,9 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         public void Dispose() { }
     }
 }
+
+/// <summary>The clock of a machine whose date is wrong.</summary>
+internal sealed class ShiftedClock(TimeSpan by) : TimeProvider
+{
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
+}

@@ -142,9 +142,4 @@ public sealed class DishonestOrdererCampaign : IDisposable
 
         return served == Shards / 4;
     }
-
-    private sealed class ShiftedClock(TimeSpan by) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
-    }
 }

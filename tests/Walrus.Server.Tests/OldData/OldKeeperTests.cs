@@ -17,9 +17,7 @@ public sealed class OldKeeperTests
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Keeper);
         await using AnvilChain chain = await AnvilChain.StartAsync();
-        await chain.CallAsync("anvil_loadState", await File.ReadAllTextAsync(In(network, ChainFile)));
-        await chain.MoveToAsync(DateTimeOffset.UtcNow);
-        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data, ServerOptions(network, chain));
+        await using HostedServer server = await ResumeAsync(network, chain);
         await UntilServedAsync(server.Gateway, "/v1/evm/quote?sizes=1");
 
         var order = JsonElement.Parse(await File.ReadAllTextAsync(In(network, OrderFile)));
@@ -61,6 +59,16 @@ public sealed class OldKeeperTests
         JsonElement state = await chain.CallAsync("anvil_dumpState");
         await File.WriteAllTextAsync(In(network, ChainFile), state.GetString());
         await network.PackAsync(output);
+    }
+
+    /// <summary>Both clocks continue where the recording ended. A server would wait a minute before it believed today's date.</summary>
+    private static async Task<HostedServer> ResumeAsync(OldNetwork network, AnvilChain chain)
+    {
+        DateTimeOffset recorded = File.GetLastWriteTimeUtc(In(network, ChainFile)).AddSeconds(5);
+        await chain.CallAsync("anvil_loadState", await File.ReadAllTextAsync(In(network, ChainFile)));
+        await chain.MoveToAsync(recorded);
+        IEnumerable<string> arguments = ServerProcessHandle.Arguments(ServerPorts.Find(), network.Data, ServerOptions(network, chain));
+        return await HostedServer.StartAsync(arguments, environment: null, time: new ShiftedClock(recorded - DateTimeOffset.UtcNow));
     }
 
     private static string In(OldNetwork network, string name) => Path.Combine(network.Root, name);
