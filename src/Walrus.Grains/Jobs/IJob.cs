@@ -10,7 +10,7 @@ internal interface IJob
 {
     JobOptions Options { get; }
 
-    /// <summary>The time from the start of one step to the start of the next. It is read anew for each pause.</summary>
+    /// <summary>The time from the start of one step to the start of the next. It is read again for each pause.</summary>
     TimeSpan Period { get; }
 
     /// <summary>A few words for the list of jobs, such as "120 blobs due". It is read from any thread, also during a step.</summary>
