@@ -12,6 +12,9 @@ internal sealed class PublishedObjects
 
     public const string TypeAttribute = "content-type";
 
+    /// <summary>Marks the blobs in which S3 saves its names.</summary>
+    public const string SnapshotAttribute = "s3-snapshot";
+
     private readonly SortedSet<(Address Account, ObjectId Id)> _keptRoots = [];
 
     /// <summary>The roots of collections, shared ones included.</summary>
@@ -21,6 +24,8 @@ internal sealed class PublishedObjects
 
     /// <summary>What is meant to last: sites, and the roots of kept collections.</summary>
     public ObjectIndex SitesAndKept { get; } = new(static item => IsSite(item) || IsKeptRoot(item));
+
+    public ObjectIndex Snapshots { get; } = new(IsSnapshot);
 
     public RenewalQueue Renewals { get; } = new();
 
@@ -41,6 +46,7 @@ internal sealed class PublishedObjects
         Collections.Follow(before, after);
         Sites.Follow(before, after);
         SitesAndKept.Follow(before, after);
+        Snapshots.Follow(before, after);
         if (FindKeptRoot(before) is { } formerRoot)
             _keptRoots.Remove(formerRoot);
         if (FindKeptRoot(after) is { } root)
@@ -53,6 +59,8 @@ internal sealed class PublishedObjects
         && blob.Attributes?.Find(TypeAttribute) == RootType;
 
     private static bool IsSite(LedgerObject? item) => item is BlobObject blob && SitePointer.Of(blob.Attributes) is not null;
+
+    private static bool IsSnapshot(LedgerObject? item) => (item as BlobObject)?.Attributes?.Find(SnapshotAttribute) is not null;
 
     private static bool IsKeptRoot(LedgerObject? item) => item is SharedBlob shared && Keeping.IsKept(shared) && IsRoot(shared);
 
