@@ -1,0 +1,70 @@
+using System.Text.RegularExpressions;
+
+namespace Walrus.Storage.Devices;
+
+/// <summary>The file system that holds a folder.</summary>
+/// <param name="Point">Where it is mounted.</param>
+/// <param name="FileSystem">Equal for folders of this machine that share their free space.</param>
+/// <param name="Disk">Equal for folders of this machine that are known to share a disk. Only Linux tells that for partitions.</param>
+internal sealed partial record Mount(string Point, string FileSystem, string Disk)
+{
+    private const string LinuxTable = "/proc/self/mountinfo";
+
+    /// <summary>Reads the system's table of mounts, so keep the result. The folder need not exist.</summary>
+    public static Mount Of(string folder)
+    {
+        string path = ResolveLinks(folder);
+        IEnumerable<Mount> mounts = File.Exists(LinuxTable)
+            ? File.ReadAllLines(LinuxTable).Select(Parse)
+            : Directory.GetLogicalDrives().Select(At);
+        Mount mount = Find(path, mounts) ?? At(Path.GetPathRoot(path)!);
+        return mount with { Disk = FindWholeDisk(mount.FileSystem) };
+    }
+
+    /// <summary>The full path without symbolic links, as far as it exists.</summary>
+    public static string ResolveLinks(string folder)
+    {
+        DirectoryInfo info = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)));
+        if (info.Parent is not { } parent)
+            return info.FullName;
+        string path = Path.Combine(ResolveLinks(parent.FullName), info.Name);
+        FileSystemInfo? target = info.Exists ? Directory.ResolveLinkTarget(path, returnFinalTarget: true) : null;
+        return target is null ? path : ResolveLinks(target.FullName);
+    }
+
+    /// <summary>The innermost mount around a path. Of several at one point, the last hides the others.</summary>
+    internal static Mount? Find(string path, IEnumerable<Mount> mounts) =>
+        mounts.Where(mount => mount.Contains(path)).Reverse().MaxBy(static mount => mount.Point.Length);
+
+    /// <summary>Parses a line of Linux's table. The datasets of a ZFS pool have their own device numbers, but share everything.</summary>
+    internal static Mount Parse(string line)
+    {
+        string[] fields = line.Split(' ');
+        int separator = Array.IndexOf(fields, "-");
+        (string type, string source) = (fields[separator + 1], fields[separator + 2]);
+        string fileSystem = type == "zfs" ? source.Split('/')[0] : fields[2];
+        string point = OctalEscape().Replace(fields[4], static escape => $"{(char)Convert.ToInt32(escape.Value[1..], 8)}");
+        return new Mount(point, fileSystem, fileSystem);
+    }
+
+    private static Mount At(string point) => new(point, point, point);
+
+    private static string FindWholeDisk(string device)
+    {
+        string folder = $"/sys/dev/block/{device}";
+        if (!OperatingSystem.IsLinux() || !File.Exists($"{folder}/partition"))
+            return device;
+        return Path.GetDirectoryName(ResolveLinks(folder))!;
+    }
+
+    private bool Contains(string path)
+    {
+        StringComparison comparison = OperatingSystem.IsLinux() ? StringComparison.Ordinal : StringComparison.OrdinalIgnoreCase;
+        return WithSeparator(path).StartsWith(WithSeparator(Point), comparison);
+    }
+
+    private static string WithSeparator(string path) => Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+
+    [GeneratedRegex(@"\\[0-7]{3}")]
+    private static partial Regex OctalEscape();
+}
