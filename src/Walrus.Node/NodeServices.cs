@@ -1,12 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Recovery;
-using Walrus.Client.StorageNodes;
-using Walrus.Client.Transfer;
-using Walrus.Client.Work;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Reading;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Nodes.Shards;
+using Walrus.Grains.Time;
+using Walrus.Node.Healing;
 
 namespace Walrus.Node;
 
@@ -22,17 +24,26 @@ internal static class NodeServices
         services.AddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, provider.GetRequiredService<ActorParts>().SpoolFolder));
         services.AddSingleton<InconsistencyReporter>();
-        services.AddSingleton<BlobRebuilder>();
+        services.AddSingleton(CreateRebuilder);
         services.AddSingleton<NodeHealers>();
-
-        services.AddSingleton(static provider => new ShardTransfer(
-            provider.GetRequiredService<StorageNodeClients>(),
-            provider.GetRequiredService<BoundedWork>(),
-            provider.GetRequiredService<RecoveryTally>(),
-            provider.GetRequiredService<PeerObservations>()));
-        services.AddSingleton<ShardIntakes>();
+        services.AddSingleton<FormerOwners>();
+        services.AddSingleton<BundleTransfer>();
 
         services.AddSingleton<ChallengeMembers>();
         services.AddHostedService<NodeDriver>();
+    }
+
+    private static BlobRebuilder CreateRebuilder(IServiceProvider services)
+    {
+        ReadPause challenge = Get<ReadPause>();
+        return new BlobRebuilder(
+            Get<BlobReader>(), Get<SymbolRecovery>(), Get<WholeBlobRebuild>(), Get<InconsistencyReporter>(), Get<CommitteeDirectory>(),
+            Get<ReadingCommittees>(), Get<LedgerReplica>(), Get<ILogger<BlobRebuilder>>())
+        {
+            Budget = new RepairBudget(isPaused: () => challenge.IsOn, Get<NetworkClock>().Underlying),
+            Transfer = Get<BundleTransfer>(),
+        };
+
+        T Get<T>() where T : notnull => services.GetRequiredService<T>();
     }
 }

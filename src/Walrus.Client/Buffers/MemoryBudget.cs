@@ -234,11 +234,14 @@ public sealed class MemoryLease : IDisposable
 {
     private MemoryBudget? _budget;
 
-    internal MemoryLease(MemoryBudget budget, long bytes)
+    internal MemoryLease(MemoryBudget? budget, long bytes)
     {
         _budget = budget;
         Bytes = bytes;
     }
+
+    /// <summary>For memory that is accounted for elsewhere.</summary>
+    internal static MemoryLease None => new(budget: null, bytes: 0);
 
     /// <summary>How many bytes.</summary>
     public long Bytes { get; }

@@ -133,6 +133,12 @@ public sealed class BlobRead : IAsyncDisposable
             await OpenWindowAsync(checkPadding, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Starts a read that decodes the blob from whole slivers if a row is missing. That takes the fewest requests.</summary>
+    internal Task StartWholeAsync(CancellationToken cancellationToken) =>
+        SliverIndices.Between(0, RowsOfData()).Any(row => _fetcher.IsSuspect(row, Axis.Primary))
+            ? RebuildAsync(cancellationToken)
+            : StartAsync(cancellationToken);
+
     private int RowsOfData() => (int)((Metadata.UnencodedLength + _rowBytes - 1) / _rowBytes);
 
     private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellationToken)

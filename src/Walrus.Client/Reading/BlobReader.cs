@@ -94,6 +94,14 @@ public sealed class BlobReader
         CancellationToken cancellation) =>
         OpenAsync(metadata, committee, range, check, skipsRoots: false, cancellation);
 
+    /// <summary>A read for a node that heals, which the caller starts. The bytes may be wrong: it verifies what it encodes.</summary>
+    internal BlobRead CreateUnverified(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work)
+    {
+        SliverFetcher fetcher = new(metadata, committee, _clients, work, Reputation) { SkipsRoots = true, Healing = healing };
+        ByteRange whole = new(0, metadata.UnencodedLength);
+        return new BlobRead(metadata, fetcher, _rebuilds, work, _options, _time, whole, ConsistencyCheck.Skip);
+    }
+
     /// <summary>With <paramref name="skipsRoots"/>, the bytes may be wrong: the caller must authenticate them.</summary>
     internal async Task<BlobRead> OpenAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, bool skipsRoots,

@@ -40,6 +40,9 @@ internal sealed class SliverFetcher(
     /// </summary>
     public bool SkipsRoots { get; init; }
 
+    /// <summary>The node that reads the blob in order to heal. It is asked last.</summary>
+    public ObjectId? Healing { get; init; }
+
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served { get; } = new();
 
@@ -51,7 +54,7 @@ internal sealed class SliverFetcher(
 
     /// <summary>Whether this sliver could not be had before, or the node that holds it failed a moment ago.</summary>
     public bool IsSuspect(SliverIndex index, Axis axis) =>
-        _failed.ContainsKey((index, axis)) || reputation.IsSuspect(HolderOf(index, axis));
+        _failed.ContainsKey((index, axis)) || reputation.IsSuspect(HolderOf(index, axis)) || HolderOf(index, axis).NodeId == Healing;
 
     /// <summary>Whether <see cref="FetchGroup"/> would skip this sliver, because its node is down.</summary>
     public bool Skips(SliverIndex index, Axis axis) => committee.Fallback is null && reputation.IsDown(HolderOf(index, axis));
@@ -83,7 +86,7 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver>[] FetchGroup(SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         CommitteeMember holder = HolderOf(group[0], axis);
-        if (committee.Fallback is null && !reputation.IsWorthTrying(holder))
+        if (holder.NodeId == Healing || (committee.Fallback is null && !reputation.IsWorthTrying(holder)))
         {
             NodeUnreachableException skipped = new(holder.Url, UnreachableKind.Refused, "It could not be reached a moment ago.");
             return [.. Enumerable.Repeat(Task.FromException<FetchedSliver>(skipped), group.Length)];

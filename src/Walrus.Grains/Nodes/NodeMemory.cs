@@ -11,7 +11,7 @@ internal sealed class NodeMemory
     /// <summary>The store it knows; another one means that the disk was wiped or exchanged (interfaces 8.2).</summary>
     [Id(0)] public Guid StoreId { get; set; }
 
-    /// <summary>Since when it holds shards that it does not own any more (control plane 5.3).</summary>
+    /// <summary>Used only by releases before 1.2, which delete a lost shard after a fixed time.</summary>
     [Id(1)] public Dictionary<ShardIndex, Epoch> LostSince { get; set; } = [];
 
     /// <summary>Name of its status (control plane 5.5).</summary>
@@ -22,4 +22,7 @@ internal sealed class NodeMemory
 
     /// <summary>The epoch in which it continued with a restored ledger; zero when it never did.</summary>
     [Id(4)] public Epoch Restored { get; set; }
+
+    /// <summary>How far it has checked its shards: a serialized repair cursor. Null if it has to check every blob.</summary>
+    [Id(5)] public byte[]? Repair { get; set; }
 }

@@ -8,15 +8,18 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The state of one node's shards, in memory. Each shard's grain writes its own row, and everything else only reads. A shard without a row
-/// is settled and lacks nothing, so a node starts without activating any of them.
+/// The state of one node's shards, in memory. Each shard's grain writes its own row, and the node's repair writes its counters. Everything
+/// else only reads. A shard without a row is settled, so a node starts without activating any of them.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
     private readonly ConcurrentDictionary<ShardIndex, ShardRow> _rows = new();
 
-    /// <summary>Whether any shard is being fetched from its previous owner.</summary>
-    public bool HasTransfers => _rows.Any(static row => row.Value.Phase == ShardPhase.InTransfer);
+    public ShardRepair Repair
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = new([], [], 0);
 
     /// <summary>Whether the committee assigns the shard to this node, and a sliver written now would be kept.</summary>
     public bool TakesWrites(ShardIndex shard, CommitteeSnapshot committee) =>
@@ -32,14 +35,17 @@ internal sealed class ShardTable(LocalNode node)
     public ShardRow Open(ShardIndex shard) => _rows.GetOrAdd(shard, static _ => new ShardRow());
 }
 
+/// <summary>The repair that fills a node's shards.</summary>
+/// <param name="Incoming">The shards that come from former owners.</param>
+/// <param name="Lacking">The shards that are rebuilt from other shards.</param>
+/// <param name="BlobsLeft">An estimate of the blobs that are still to be checked or healed.</param>
+internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, ImmutableSortedSet<ShardIndex> Lacking, long BlobsLeft);
+
 /// <summary>The work in progress on a shard as a whole.</summary>
 internal enum ShardPhase
 {
     /// <summary>None.</summary>
     Settled,
-
-    /// <summary>It is being fetched from its previous owner, and takes writes.</summary>
-    InTransfer,
 
     /// <summary>Its slivers are being deleted. It takes no writes, even if a new epoch has given it back to the node.</summary>
     Deleting,
@@ -56,15 +62,18 @@ internal sealed class ShardRow
     public ShardPhase Phase
     {
         get => _phase;
-        // A full fence: the writer looks at the committee, or at other rows, right afterwards.
+        // A full fence: the writer looks at the committee right afterwards.
         set => Interlocked.Exchange(ref _phase, value);
     }
 
-    /// <summary>The certified blobs that wait for recovery.</summary>
-    public BlobId[] ListMissing()
+    /// <summary>How many blobs in the healer's bounded queue this shard lacks.</summary>
+    public int MissingCount
     {
-        lock (_lock)
-            return [.. _missing];
+        get
+        {
+            lock (_lock)
+                return _missing.Count;
+        }
     }
 
     public bool Lacks(BlobId blob)

@@ -3,6 +3,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
+using Walrus.Client.Work;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -12,25 +13,28 @@ using Walrus.Core.Slivers;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
+using Walrus.Node.Healing;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Gets a storage node's part of a blob back: metadata, then the lost slivers, by symbols or by way of the whole blob, whichever costs
-/// less. At most two blobs at a time in a process. A blob that turns out to be inconsistent is reported.
+/// Completes a node's part of a blob: first the metadata, then the slivers that former owners of its shards have, and then the rest, from
+/// symbols or from the whole blob, whichever costs less. A blob that turns out to be inconsistent is reported.
 /// </summary>
 public sealed partial class BlobRebuilder(
     BlobReader reader, SymbolRecovery bySymbols, WholeBlobRebuild byBlob, InconsistencyReporter reporter,
     CommitteeDirectory committees, ReadingCommittees reading, LedgerReplica replica, ILogger<BlobRebuilder> logger) : IDisposable
 {
-    private const int ConcurrentBlobs = 2;
     private const int Rounds = 3;
 
     // Within one process bytes are free, but for each proof a node reads and hashes a whole sliver. Symbols pay only if few are lost.
     private const int LocalProofFactor = 16;
 
-    private readonly SemaphoreSlim _slots = new(ConcurrentBlobs, ConcurrentBlobs);
+    internal RepairBudget Budget { get; init; } = new(isPaused: static () => false, TimeProvider.System);
+
+    /// <summary>Without it, the slivers of gained shards are recovered like lost ones.</summary>
+    internal BundleTransfer? Transfer { get; init; }
 
     /// <summary>
     /// Stores durably what the node lacks of the blob. Returns the shards that were rebuilt; none also when the blob turned out to be
@@ -41,17 +45,20 @@ public sealed partial class BlobRebuilder(
     public async Task<IReadOnlyList<ShardIndex>> RebuildAsync(LocalNode node, BlobId blob, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        await _slots.WaitAsync(cancellation);
+        IReadOnlyList<ShardIndex> rebuilt = await CompleteAsync(node, blob, cancellation);
+        await node.Store.FlushAsync(cancellation);
+        return rebuilt;
+    }
+
+    /// <summary>As <see cref="RebuildAsync"/>, but the caller flushes the store.</summary>
+    internal async Task<IReadOnlyList<ShardIndex>> CompleteAsync(LocalNode node, BlobId blob, CancellationToken cancellation)
+    {
         try
         {
-            if (node.Store.ContainsMetadata(blob) && Lost(node, blob).Length == 0)
-            {
-                await node.Store.FlushAsync(cancellation);
+            if (node.Store.HoldsAll(blob, committees.ShardsOf(node.Name)))
                 return [];
-            }
-
-            VerifiedBlobMetadata metadata = await reader.ReadMetadataAsync(blob, reading.For(blob), cancellation);
-            await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellation);
+            VerifiedBlobMetadata metadata = await FetchMetadataAsync(node, blob, cancellation);
+            await TransferAsync(node, metadata);
             HashSet<ShardIndex> rebuilt = [];
             // Own slivers that recovery works with may turn out to be damaged: they are lost then as well.
             for (int round = 0; round < Rounds && Lost(node, blob) is { Length: > 0 } lost; round++)
@@ -60,7 +67,6 @@ public sealed partial class BlobRebuilder(
                 rebuilt.UnionWith(lost.Select(static key => key.Shard));
             }
 
-            await node.Store.FlushAsync(cancellation);
             return [.. rebuilt];
         }
         catch (InconsistentSliverException inconsistent)
@@ -71,25 +77,45 @@ public sealed partial class BlobRebuilder(
         }
         finally
         {
-            _slots.Release();
-            await node.DropIfEndedAsync(replica, blob);
+            if (!Budget.IsStopped)
+                await node.DropIfEndedAsync(replica, blob);
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _slots.Dispose();
+    public void Dispose() => Budget.Dispose();
 
-    /// <summary>The missing slivers, except those that a running transfer will bring.</summary>
-    private SliverKey[] Lost(LocalNode node, BlobId blob)
+    private static ShardIndex[] ShardsOf(SliverKey[] keys) => [.. keys.Select(static key => key.Shard).Distinct()];
+
+    private SliverKey[] Lost(LocalNode node, BlobId blob) =>
+    [
+        .. committees.ShardsOf(node.Name)
+            .SelectMany(shard => new[] { new SliverKey(blob, shard, Axis.Primary), new SliverKey(blob, shard, Axis.Secondary) })
+            .Except(node.Store.ListSlivers(blob)),
+    ];
+
+    private Task RunStepAsync(LocalNode node, long bytes, Func<BoundedWork, Task> step) => Budget.RunAsync(bytes, work =>
     {
-        bool moves = replica.Read(machine => machine.MovesWithShards(blob));
-        return
-        [
-            .. committees.ShardsOf(node.Name)
-                .Where(shard => !moves || !node.Incoming.Contains(shard))
-                .SelectMany(shard => new[] { new SliverKey(blob, shard, Axis.Primary), new SliverKey(blob, shard, Axis.Secondary) })
-                .Where(key => !node.Store.ContainsSliver(key)),
-        ];
+        node.ThrowIfStopped();
+        return step(work);
+    });
+
+    private async Task<VerifiedBlobMetadata> FetchMetadataAsync(LocalNode node, BlobId blob, CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = null!;
+        await RunStepAsync(node, bytes: 0, async _ =>
+            metadata = await reader.ReadMetadataAsync(blob, reading.For(blob), cancellationToken));
+        await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellationToken);
+        return node.DiskFailure is { } cause ? throw new IOException($"The node cannot store slivers: {cause}") : metadata;
+    }
+
+    private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata)
+    {
+        SliverKey[] incoming = Array.FindAll(Lost(node, metadata.BlobId), key => node.Incoming.Contains(key.Shard));
+        if (Transfer is null || incoming.Length == 0 || !replica.Read(machine => machine.MovesWithShards(metadata.BlobId)))
+            return Task.CompletedTask;
+        long bytes = BundleTransfer.MemoryOf(metadata, ShardsOf(incoming).Length);
+        return RunStepAsync(node, bytes, work => Transfer.FetchAsync(node, metadata, incoming, work));
     }
 
     private async Task RecoverAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
@@ -101,7 +127,8 @@ public sealed partial class BlobRebuilder(
             return;
         try
         {
-            await bySymbols.RecoverAsync(node, metadata, lost, committee, cancellationToken);
+            long cost = SymbolRecovery.CostOf(metadata, ShardsOf(lost).Length);
+            await RunStepAsync(node, cost, _ => bySymbols.RecoverAsync(node, metadata, lost, committee, cancellationToken));
         }
         catch (BlobUnavailableException few) when (!isWholeCheaper)
         {
@@ -118,7 +145,9 @@ public sealed partial class BlobRebuilder(
     {
         try
         {
-            await byBlob.RebuildAsync(node, metadata, [.. lost.Select(static key => key.Shard).Distinct()], cancellationToken);
+            ShardIndex[] shards = ShardsOf(lost);
+            long bytes = WholeBlobRebuild.MemoryOf(metadata, shards.Length);
+            await RunStepAsync(node, bytes, work => byBlob.RebuildAsync(node, metadata, shards, work, cancellationToken));
             return true;
         }
         catch (Exception wrong) when (wrong is InconsistentBlobException or InvalidSliverException)

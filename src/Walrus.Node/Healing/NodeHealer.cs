@@ -6,6 +6,7 @@ using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
+using Walrus.Node.Healing;
 
 namespace Walrus.Grains.Nodes;
 
@@ -22,21 +23,22 @@ public sealed class NodeHealers(
 }
 
 /// <summary>
-/// Schedules the recoveries that a node's shards ask for. It works blob by blob, outside the actors' turns, because one read of a blob can
-/// serve all of the node's shards. A blob that cannot be rebuilt while too many peers are down is retried with growing pauses.
+/// A bounded queue of single blobs that a node lacks, after a missed upload or damage. They are healed outside the actors' turns, and
+/// retried with growing pauses. Whatever does not fit is left to the passes of the node's <see cref="NodeRepair"/>.
 /// </summary>
 public sealed partial class NodeHealer(
     LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
     BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
+    internal const int Capacity = 1024;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
     // A blob is usually certified before the publisher is done with this node: its own slivers are on their way.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
-    // One blob is encoded while the other waits for a disk or a peer.
-    private static readonly ParallelOptions TwoAtATime = new() { MaxDegreeOfParallelism = 2 };
+    private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = RepairBudget.MaxBlobs };
 
     private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
@@ -48,53 +50,91 @@ public sealed partial class NodeHealer(
     // Each blob with the timestamp at which it is due.
     private readonly Dictionary<BlobId, long> _backlog = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private NodeRepair? _repair;
     private bool _running;
 
-    /// <summary>How many blobs are lacking.</summary>
+    /// <summary>How many blobs are still to be healed. During a repair, this includes those that it has yet to check.</summary>
     public int Backlog
     {
         get
         {
             lock (_lock)
-                return _backlog.Count;
+                return int.CreateSaturating(_backlog.Count + node.Shards.Repair.BlobsLeft);
         }
     }
+
+    internal NodeRepair Repair =>
+        LazyInitializer.EnsureInitialized(ref _repair, () => new(node, this, rebuilder, replica, grains, clock.Underlying, logger));
 
     /// <summary>Takes on a blob that was certified just now.</summary>
     public void AddFresh(BlobId blob) => Add(blob, GracePeriod);
 
-    /// <summary>Takes on a blob of a shard that the node was given, or that it has lacked for long.</summary>
+    /// <summary>Takes on a blob at once.</summary>
     public void Add(BlobId blob) => Add(blob, TimeSpan.Zero);
 
     /// <summary>Takes on a blob at once if it is from an earlier epoch, and after the grace period otherwise.</summary>
     internal void AddByAge(BlobId blob) => Add(blob, replica.Read(machine => machine.MovesWithShards(blob)) ? TimeSpan.Zero : GracePeriod);
 
-    /// <summary>Ends the grace period of a blob that has arrived in full.</summary>
+    /// <summary>Takes on a blob at once. Returns false if the queue is full, so that it is left to a later pass.</summary>
+    internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
+
+    /// <summary>Records that a user has uploaded a blob in full, which ends its grace period.</summary>
     internal void NoteHeld(BlobId blob)
     {
+        rebuilder.Budget.NoteUser();
         lock (_lock)
         {
-            if (_backlog.TryGetValue(blob, out long due) && due != InProgress
-                && due > clock.GetTimestamp() && node.Shards.Lacking(blob).Length == 0)
+            if (!_backlog.TryGetValue(blob, out long due) || due == InProgress)
+                return;
+            if (due > clock.GetTimestamp() && node.Shards.Lacking(blob).Length == 0)
                 _backlog.Remove(blob);
+            else
+                _added.TrySetResult();
         }
     }
 
-    private void Add(BlobId blob, TimeSpan delay)
+    /// <summary>Records that somebody reads from this node. Reads from the process's other nodes may be the repair's own.</summary>
+    internal void NoteRead()
     {
-        long due = clock.GetTimestamp() + (long)(delay.TotalSeconds * clock.TimestampFrequency);
+        if (node.Shards.Repair.BlobsLeft > 0)
+            rebuilder.Budget.NoteUser();
+    }
+
+    /// <summary>A range that contains the certified blobs of the queue; null if there are none.</summary>
+    internal RepairRange? FindQueuedRange()
+    {
+        BlobId[] queued;
+        lock (_lock)
+            queued = [.. _backlog.Keys];
+        ulong[] positions = [.. queued.Select(FindPosition).OfType<ulong>()];
+        return positions is [] ? null : new RepairRange(positions.Min(), positions.Max() + 1, positions.Length, IsSparse: true);
+    }
+
+    private ulong? FindPosition(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.CertifiedPosition);
+
+    private bool Add(BlobId blob, TimeSpan delay)
+    {
+        if (TryEnqueue(blob, due: clock.GetTimestamp() + (long)(delay.TotalSeconds * clock.TimestampFrequency)))
+            return true;
+        if (FindPosition(blob) is { } position)
+            Repair.Postpone(position);
+        return false;
+    }
+
+    private bool TryEnqueue(BlobId blob, long due)
+    {
         lock (_lock)
         {
-            if (_backlog.TryGetValue(blob, out long known) && known <= due)
-                return;
+            bool isQueued = _backlog.TryGetValue(blob, out long known);
+            if (isQueued ? known <= due : _backlog.Count >= Capacity)
+                return isQueued;
             _backlog[blob] = due;
             _added.TrySetResult();
-            if (_running)
-                return;
+            if (!_running)
+                Task.Run(RunAsync).Ignore();
             _running = true;
+            return true;
         }
-
-        Task.Run(RunAsync).Ignore();
     }
 
     private async Task RunAsync()
@@ -103,14 +143,14 @@ public sealed partial class NodeHealer(
         while (NextTurn() is { } turn)
         {
             int healed = 0;
-            await Parallel.ForEachAsync(turn.Due, TwoAtATime, async (blob, _) =>
+            await Parallel.ForEachAsync(turn.Due, Concurrency, async (blob, _) =>
             {
                 if (await TryHealAsync(blob))
                     Interlocked.Increment(ref healed);
             });
             if (healed > 0)
             {
-                // The node may now hold enough to attest its epoch.
+                // The node saves its cursor.
                 await NodeDriver.TryWakeAsync(grains, node, logger);
                 backoff.Reset();
                 continue;
@@ -126,7 +166,7 @@ public sealed partial class NodeHealer(
     {
         lock (_lock)
         {
-            _running = _backlog.Count > 0;
+            _running = _backlog.Count > 0 && !rebuilder.Budget.IsStopped;
             if (!_running)
                 return null;
             _added = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,12 +1,15 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Walrus.Client.Committees;
 using Walrus.Client.Recovery;
 using Walrus.Client.Work;
+using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Node.Healing;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
@@ -37,14 +40,30 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
                 continue;
             OwnSymbols own = await OwnSymbols.OfAsync(node.Store, metadata, axis, work, cancellation);
             ParallelOptions options = new() { MaxDegreeOfParallelism = ConcurrentSlivers, CancellationToken = cancellation };
-            await Parallel.ForEachAsync(keys, options, async (key, token) =>
+            foreach (SliverKey[] bundle in keys.Chunk(RepairedSlivers.PairsPerBundle(metadata)))
             {
-                SliverIndex index = metadata.Parameters.SliverOf(metadata.Parameters.PairOf(key.Shard, metadata.BlobId), axis);
-                LostSliver sliver = new(metadata, axis, index, own.Of(index));
-                Sliver recovered = await recoverer.RecoverAsync(sliver, committee, self, token);
-                await node.Store.PutSliverAsync(key, recovered.ToBytes(), token);
-            });
+                using RepairedSlivers slivers = new(metadata, bundle.Select(static key => key.Shard));
+                ConcurrentQueue<SliverSlot> recovered = [];
+                await Parallel.ForEachAsync(slivers.Pairs, options, async (pair, token) =>
+                {
+                    SliverIndex index = metadata.Parameters.SliverOf(pair, axis);
+                    LostSliver sliver = new(metadata, axis, index, own.Of(index));
+                    recovered.Enqueue(slivers.Add(await recoverer.RecoverAsync(sliver, committee, self, token)));
+                });
+                await slivers.StoreAsync(node.Store, recovered, cancellation);
+            }
         }
+    }
+
+    /// <summary>
+    /// What a recovery counts against the <see cref="RepairBudget"/>. That is more than its memory, because the other nodes limit it too:
+    /// each serves 64 requests at a time, and caches a quarter of that budget in expanded slivers.
+    /// </summary>
+    internal static long CostOf(VerifiedBlobMetadata metadata, int shards)
+    {
+        long expansions = 4 * shards * OwnSymbols.BytesPerExpansion(metadata);
+        long requests = Math.Min(shards, ConcurrentSlivers) * RepairBudget.MaxBytes / 64;
+        return Math.Min(Math.Max(expansions, requests), RepairBudget.MaxBytes / 2);
     }
 }
 
@@ -59,12 +78,14 @@ internal sealed class OwnSymbols
 
     private OwnSymbols(IReadOnlyList<SliverExpansion> sources) => _sources = sources;
 
+    public static long BytesPerExpansion(VerifiedBlobMetadata metadata) =>
+        (long)metadata.Parameters.Shards * (metadata.SymbolSize + 2 * Bytes32.Length);
+
     /// <summary>Expands what is held, as far as memory for it goes.</summary>
     public static async Task<OwnSymbols> OfAsync(
         ISliverStore store, VerifiedBlobMetadata metadata, Axis lostAxis, BoundedWork work, CancellationToken cancellationToken)
     {
-        long each = (long)metadata.Parameters.Shards * (metadata.SymbolSize + 2 * Bytes32.Length);
-        int maxSources = (int)Math.Min(metadata.Parameters.SymbolsPerSliver(lostAxis), ExpansionBytes / each);
+        int maxSources = (int)Math.Min(metadata.Parameters.SymbolsPerSliver(lostAxis), ExpansionBytes / BytesPerExpansion(metadata));
         List<SliverExpansion> sources = [];
         foreach (SliverKey key in store.ListSlivers(metadata.BlobId).Where(key => key.Axis == lostAxis.Orthogonal()).Take(maxSources))
         {

@@ -1,66 +1,93 @@
+using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Work;
+using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
-using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Epochs;
-using Walrus.Storage.Slivers;
+using Walrus.Node.Healing;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Gets lost slivers back by way of the whole blob: reads it from the other nodes, verified, and encodes the lost pairs again. Cheaper than
-/// symbols when many slivers of one blob are lost. Never more expanded bytes than a group of pairs in memory.
+/// Rebuilds lost slivers from the whole blob: reads it from the other nodes, encodes the lost pairs again, and verifies them. That is
+/// cheaper than symbols when many slivers of one blob are lost.
 /// </summary>
 public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, ReadingCommittees reading, string spoolFolder)
 {
     private const long GroupBytes = 64 << 20;
-    private const long WriteBytes = 4 << 20;
+
+    // A larger blob is streamed into a file.
+    private const int MaxBlobInMemory = 64 << 20;
 
     /// <summary>Stores the pairs of these shards.</summary>
     /// <exception cref="BlobUnavailableException">Too few other nodes answer.</exception>
     /// <exception cref="InconsistentBlobException">The blob was written incorrectly.</exception>
     /// <exception cref="InvalidSliverException">The same, but it only shows in a sliver of this node.</exception>
-    public async Task RebuildAsync(
+    public Task RebuildAsync(
         LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<ShardIndex> lacking, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(metadata);
-        await using BlobSpool spool = new(spoolFolder);
-        await using SpoolStream writing = new(spool);
-        await using (BlobRead read =
-            await reader.OpenAsync(metadata, reading.For(metadata.BlobId), null, ConsistencyCheck.Default, cancellation))
-            await read.CopyToAsync(writing, cancellation);
-        foreach (ShardIndex[] group in lacking.Chunk(PairsIn(GroupBytes, metadata)))
-            await EncodeAsync(node, metadata, group, spool, cancellation);
+        return RebuildAsync(node, metadata, lacking, work, cancellation);
     }
 
-    private async Task EncodeAsync(
-        LocalNode node, VerifiedBlobMetadata metadata, ShardIndex[] shards, BlobSpool spool, CancellationToken cancellationToken)
+    /// <summary>The slivers that are read, the blob, and one group of the pairs that are encoded.</summary>
+    internal static long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
+        Math.Min(BlobRebuild.MemoryOf(metadata), 2L * MaxBlobInMemory)
+        + RepairedSlivers.BytesPerPair(metadata) * Math.Min(shards, RepairedSlivers.PairsIn(GroupBytes, metadata));
+
+    internal async Task RebuildAsync(
+        LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<ShardIndex> lacking, BoundedWork pool,
+        CancellationToken cancellationToken)
     {
-        RedStuffParameters parameters = metadata.Parameters;
-        BlobId blob = metadata.BlobId;
-        SliverPairIndex[] pairs = [.. shards.Select(shard => parameters.PairOf(shard, blob))];
-        MemorySliverSink slivers = new(parameters, metadata.UnencodedLength, pairs);
-        await work.RunAsync(
-            () =>
-            {
-                EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
-                new BlobEncoder(parameters).EncodeSlivers(spool, pairs, slivers, options);
-                RequireValid([.. from axis in Enum.GetValues<Axis>() from pair in pairs select slivers[pair, axis]], metadata, options);
-            },
-            cancellationToken);
-        foreach (SliverPairIndex[] batch in pairs.Chunk(PairsIn(WriteBytes, metadata)))
+        CommitteeSnapshot committee = reading.For(metadata.BlobId);
+        ObjectId? self = committee.Members.FirstOrDefault(member => member.Name == node.Name)?.NodeId;
+        bool fitsInMemory = metadata.UnencodedLength <= MaxBlobInMemory;
+        try
         {
-            IEnumerable<SliverPayload> payloads =
-                from axis in Enum.GetValues<Axis>()
-                from pair in batch
-                select new SliverPayload(parameters.ShardOf(pair, blob), axis, slivers[pair, axis].ToBytes());
-            await node.Store.PutSliversAsync(blob, metadata: default, [.. payloads], cancellationToken);
+            // The slivers that come out are verified, so those that go in need not be.
+            await using BlobRead read = reader.CreateUnverified(metadata, committee, self, pool);
+            await (fitsInMemory ? read.StartWholeAsync(cancellationToken) : read.StartAsync(cancellationToken));
+            await EncodeAsync(read);
         }
+        catch (Exception wrong) when (wrong is InvalidSliverException or InconsistentBlobException)
+        {
+            // A node has lied, or the blob is inconsistent. A verified read tells which.
+            await using BlobRead read = await reader.OpenAsync(metadata, committee, null, ConsistencyCheck.Default, cancellationToken);
+            await EncodeAsync(read);
+        }
+
+        async Task EncodeAsync(BlobRead read)
+        {
+            await using BlobSpool spool = new(spoolFolder, fitsInMemory ? MaxBlobInMemory : 0);
+            IBlobSource blob = (IBlobSource?)read.Rebuilt ?? await FillAsync(spool, read, cancellationToken);
+            foreach (ShardIndex[] group in lacking.Chunk(RepairedSlivers.PairsIn(GroupBytes, metadata)))
+            {
+                using RepairedSlivers slivers = new(metadata, group);
+                await pool.RunAsync(() => Encode(blob, metadata, slivers, pool.AvailableThreads, cancellationToken), cancellationToken);
+                await slivers.StoreAsync(node.Store, slivers.Pairs.SelectMany(SliverSlot.Of), cancellationToken);
+            }
+        }
+    }
+
+    private static async Task<BlobSpool> FillAsync(BlobSpool spool, BlobRead read, CancellationToken cancellationToken)
+    {
+        await using SpoolStream writing = new(spool);
+        await read.CopyToAsync(writing, cancellationToken);
+        return spool;
+    }
+
+    private static void Encode(
+        IBlobSource blob, VerifiedBlobMetadata metadata, RepairedSlivers slivers, int threads, CancellationToken cancellationToken)
+    {
+        EncodingOptions options = new() { MaxDegreeOfParallelism = threads, CancellationToken = cancellationToken };
+        new BlobEncoder(metadata.Parameters).EncodeSlivers(blob, slivers.Pairs, slivers.Memory, options);
+        Sliver[] encoded = [.. from axis in Enum.GetValues<Axis>() from pair in slivers.Pairs select slivers.Read(new(pair, axis))];
+        RequireValid(encoded, metadata, options);
     }
 
     private static void RequireValid(Sliver[] slivers, VerifiedBlobMetadata metadata, EncodingOptions options)
@@ -71,7 +98,4 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
                 throw new InvalidSliverException(fault, sliver.Axis, sliver.Index, metadata.BlobId);
         }
     }
-
-    private static int PairsIn(long bytes, VerifiedBlobMetadata metadata) =>
-        (int)Math.Max(1, bytes / (metadata.SliverLength(Axis.Primary) + (long)metadata.SliverLength(Axis.Secondary)));
 }

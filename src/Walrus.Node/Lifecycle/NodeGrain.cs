@@ -9,7 +9,6 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
@@ -40,7 +39,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        ShardIntakes intakes, CheckpointSigner checkpoints, ChallengeMembers challenges,
+        CheckpointSigner checkpoints, ChallengeMembers challenges,
         LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
@@ -49,10 +48,14 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
         _follower =
-            new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, intakes.For(_node), submitters, _ledger, logger);
+            new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, submitters, _ledger, clock.Underlying, logger);
     }
 
-    public override Task OnActivateAsync(CancellationToken cancellationToken) => _follower.RecognizeStoreAsync();
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        _follower.Resume();
+        return Task.CompletedTask;
+    }
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _ledger.KeepAsync(now: true);
 

@@ -46,6 +46,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellationToken)
     {
+        healer.NoteRead();
         if (node.Store.FindSliverLength(key) is not { } length)
             return null;
         MemoryLease lease = await LeaseAsync(length, cancellationToken);
@@ -98,6 +99,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     /// <summary>Those of the slivers that are held, in the store's own buffers. The borrower accounts for the memory.</summary>
     public async ValueTask<LentSlivers> LendAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken)
     {
+        healer.NoteRead();
         StoredSlivers stored = await node.Store.ReadSliversAsync(keys, cancellationToken);
         try
         {

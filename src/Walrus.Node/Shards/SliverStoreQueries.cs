@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Storage.Slivers;
@@ -13,25 +12,32 @@ public static class SliverStoreQueries
         store.ContainsSliver(new SliverKey(blob, shard, Axis.Primary)) && store.ContainsSliver(new SliverKey(blob, shard, Axis.Secondary));
 
     /// <summary>Those of the shards that lack a sliver of the blob, found with one lookup.</summary>
-    internal static ShardIndex[] WithoutPair(this ISliverStore store, BlobId blob, ImmutableArray<ShardIndex> shards)
+    internal static ShardIndex[] WithoutPair(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards)
     {
-        Dictionary<ShardIndex, int> held = new(shards.Length);
+        Dictionary<ShardIndex, int> held = new(shards.Count);
         foreach (SliverKey key in store.ListSlivers(blob))
             held[key.Shard] = held.GetValueOrDefault(key.Shard) + 1;
         return [.. shards.Where(shard => held.GetValueOrDefault(shard) < 2)];
     }
 
+    /// <summary>Whether the store has everything of the blob that the owner of these shards needs.</summary>
+    internal static bool HoldsAll(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
+        shards.Count == 0 || (store.ContainsMetadata(blob) && store.WithoutPair(blob, shards).Length == 0);
+
     /// <summary>Whether any sliver of the shard is held.</summary>
     internal static bool HoldsAnyOf(this ISliverStore store, ShardIndex shard) =>
         store.ListSlivers(shard, Axis.Primary, null, 1).Count > 0 || store.ListSlivers(shard, Axis.Secondary, null, 1).Count > 0;
 
-    /// <summary>The state of a shard, read from the table.</summary>
+    /// <summary>The state of a shard, from the table's counters.</summary>
     internal static ShardReport ReportOf(this LocalNode node, ShardIndex shard)
     {
-        // A write can bring a missing sliver, and writes do not call the grain.
-        int missing = node.Shards.Find(shard)?.ListMissing().Count(blob => !node.Store.HoldsPair(blob, shard)) ?? 0;
-        ShardStatus status = node.Incoming.Contains(shard) ? ShardStatus.InTransfer
-            : missing == 0 ? ShardStatus.Ready : ShardStatus.InRecovery;
-        return new ShardReport(shard, status, missing);
+        ShardRepair repair = node.Shards.Repair;
+        int queued = node.Shards.Find(shard)?.MissingCount ?? 0;
+        int missing = int.CreateSaturating(Math.Max(queued, repair.BlobsLeft));
+        if (repair.Lacking.Contains(shard))
+            return new ShardReport(shard, ShardStatus.InRecovery, missing);
+        if (repair.Incoming.Contains(shard))
+            return new ShardReport(shard, ShardStatus.InTransfer, missing);
+        return new ShardReport(shard, queued == 0 ? ShardStatus.Ready : ShardStatus.InRecovery, queued);
     }
 }

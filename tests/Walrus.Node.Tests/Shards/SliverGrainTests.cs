@@ -89,7 +89,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
     [Fact]
     public async Task A_shard_that_the_node_owns_refuses_to_be_deleted()
     {
-        Assert.False(await Shard.AsReference<IOwnShard>().ReleaseAsync(lostSince: default, restored: default));
+        Assert.False(await Shard.AsReference<IOwnShard>().ReleaseAsync(restored: default));
 
         Assert.True(_node.Store.ContainsSliver(_sliver));
         Assert.Equal(SliverAdmission.Admitted, await Shard.AdmitAsync());

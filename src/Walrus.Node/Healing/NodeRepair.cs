@@ -1,0 +1,270 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Work;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger;
+using Walrus.Ledger.Queries;
+using Walrus.Node.Lifecycle;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>
+/// Keeps a node's <see cref="RepairCursor"/>. It checks newly certified blobs as they come, and runs passes in the background over the
+/// ranges that may lack something: after a lost disk, an absence or the gain of a shard. Safe for concurrent use, but only the node's
+/// follower calls <see cref="Enter"/>, <see cref="StartOver"/> and <see cref="FollowAsync"/>.
+/// </summary>
+internal sealed partial class NodeRepair(
+    LocalNode node, NodeHealer healer, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time,
+    ILogger logger)
+{
+    private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1);
+
+    // Two blobs that keep failing may have millions of complete ones between them.
+    private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
+
+    private readonly Lock _lock = new();
+    private volatile RepairCursor _cursor = new();
+    private volatile bool _isKnown;
+    // The outcomes of any other pass come too late, and are ignored.
+    private RepairPass? _pass;
+    private TaskCompletionSource _newWork = new();
+    private bool _isRunning;
+    private bool _wasAbsent = true;
+    private long _wokenAt;
+    private (long Timestamp, long Done) _measuredFrom;
+
+    public RepairCursor Cursor => _cursor;
+
+    /// <summary>Whether the node holds everything that an attestation speaks for. Single missed uploads do not count.</summary>
+    public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
+
+    /// <summary>The time that the repair still needs at its speed so far; null until that is known.</summary>
+    public TimeSpan? TimeLeft
+    {
+        get
+        {
+            lock (_lock)
+            {
+                long done = _cursor.Done - _measuredFrom.Done;
+                if (!_isRunning || done <= 0)
+                    return null;
+                double seconds = time.GetElapsedTime(_measuredFrom.Timestamp).TotalSeconds * _cursor.Left / done;
+                return TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue));
+            }
+        }
+    }
+
+    /// <summary>Continues from what <see cref="Save"/> returned. Without that, the next epoch entered checks every blob.</summary>
+    public void Resume(byte[]? saved)
+    {
+        RepairCursor? cursor = RepairCursor.FromBytes(saved);
+        Replace(_ => cursor ?? new RepairCursor());
+        (_isKnown, _wasAbsent) = (cursor is not null, true);
+    }
+
+    /// <summary>The cursor, with the healer's queue. Flush the store after this call, and only then persist the result.</summary>
+    public byte[]? Save()
+    {
+        // The cursor is read first: it passes a blob only after that blob is in the queue.
+        RepairCursor cursor = _cursor;
+        return _isKnown ? cursor.Postpone(healer.FindQueuedRange()).ToBytes() : null;
+    }
+
+    /// <summary>Takes on the shards of an epoch.</summary>
+    /// <param name="epoch">The epoch.</param>
+    /// <param name="isFilling">Whether the node's status says so. It matters only without a cursor.</param>
+    public void Enter(NodeEpoch epoch, bool isFilling)
+    {
+        ImmutableSortedSet<ShardIndex> owned = epoch.Plan.Owned;
+        (ulong head, Epoch attested) = replica.Read(machine => (machine.NextEventPosition, LastAttested(machine)));
+        RepairCursor before = _cursor;
+        bool isTrusted = _isKnown && before.Followed <= head && before.Epoch <= epoch.Epoch;
+        ImmutableSortedSet<ShardIndex> gained = isTrusted ? owned.Except(before.Shards) : attested < epoch.Epoch ? epoch.Plan.Gained : [];
+        bool missedEpochs = (isTrusted ? before.Epoch : attested).Plus(1) < epoch.Epoch;
+        bool owes = !gained.IsEmpty || missedEpochs || (!isTrusted && isFilling);
+
+        if (!isTrusted || !gained.IsEmpty || owned.IsEmpty)
+        {
+            Restart(cursor => Assign(cursor) with { Incoming = cursor.Incoming.Intersect(owned).Union(gained) }, owes);
+        }
+        else
+        {
+            Update(Assign);
+            if (missedEpochs)
+                CoverAbsence(owes: true);
+        }
+
+        _isKnown = true;
+
+        RepairCursor Assign(RepairCursor cursor) => cursor with { Epoch = epoch.Epoch, Shards = owned };
+    }
+
+    /// <summary>Data was lost: checks every blob, and heals those that the store lacks. The node does not attest until then.</summary>
+    public void StartOver() => Restart(static cursor => cursor with { Lacking = cursor.Shards }, owes: true);
+
+    /// <summary>Checks every blob, because some may be missing unnoticed. That does not hold up an attestation.</summary>
+    public void Recheck() => Restart(static cursor => cursor, owes: false);
+
+    /// <summary>Records that the node is stopped, and misses the writes of this time.</summary>
+    public void NoteAbsence() => _wasAbsent = true;
+
+    /// <summary>Leaves a blob to a later pass.</summary>
+    public void Postpone(ulong position)
+    {
+        Update(cursor => cursor.Postpone(RepairRange.Of(position)));
+        EnsureRunning();
+    }
+
+    /// <summary>Deals with the blobs that were certified since the last call.</summary>
+    public async Task FollowAsync()
+    {
+        if (node.Stopped)
+            return;
+        if (Interlocked.Exchange(ref _wasAbsent, false))
+            await Task.Run(() => CoverAbsence(owes: false));
+        foreach (CertifiedBlob blob in replica.ListCertified(_cursor.Followed, ulong.MaxValue))
+        {
+            // A quorum certifies a blob while the other nodes are still receiving it. The healer checks later that it has arrived.
+            if (!node.Store.HoldsAll(blob.BlobId, _cursor.Shards))
+                healer.AddByAge(blob.BlobId);
+            Update(cursor => cursor with { Followed = blob.Position + 1 });
+        }
+
+        EnsureRunning();
+    }
+
+    private Epoch LastAttested(LedgerMachine machine) =>
+        machine.Nodes().FirstOrDefault(known => known.Name == node.Name)?.LastSyncDone ?? default;
+
+    private void Restart(Func<RepairCursor, RepairCursor> change, bool owes)
+    {
+        (ulong head, long blobs) = replica.Read(static machine => (machine.NextEventPosition, machine.CertifiedCount));
+        Replace(before =>
+        {
+            RepairCursor cursor = change(before);
+            return cursor with
+            {
+                Followed = head,
+                Current = blobs == 0 || cursor.Shards.IsEmpty ? null : new RepairRange(0, head, blobs),
+                Later = null,
+                OwedUntil = owes ? head : cursor.OwedUntil,
+                Done = 0,
+            };
+        });
+    }
+
+    /// <summary>Leaves the blobs that the node has not seen to a pass.</summary>
+    private void CoverAbsence(bool owes)
+    {
+        ulong from = _cursor.Followed, head = replica.Read(static machine => machine.NextEventPosition);
+        long blobs = replica.ListCertified(from, head).LongCount();
+        if (blobs == 0)
+            return;
+        RepairRange missed = new(from, head, blobs);
+        Update(cursor => cursor.Postpone(missed) with { Followed = head, OwedUntil = owes ? head : cursor.OwedUntil });
+        Volatile.Read(ref _newWork).TrySetResult();
+    }
+
+    /// <summary>Changes the cursor in a way that ends the running pass.</summary>
+    private void Replace(Func<RepairCursor, RepairCursor> change)
+    {
+        lock (_lock)
+        {
+            _pass?.Abandon();
+            _pass = null;
+            Update(change);
+            _measuredFrom = (time.GetTimestamp(), _cursor.Done);
+            _newWork.TrySetResult();
+        }
+    }
+
+    private void Update(Func<RepairCursor, RepairCursor> change)
+    {
+        lock (_lock)
+        {
+            RepairCursor next = change(_cursor).Settle();
+            node.Shards.Repair = new ShardRepair(next.Incoming, next.Lacking, next.Left);
+            _cursor = next;
+        }
+    }
+
+    private void EnsureRunning()
+    {
+        lock (_lock)
+        {
+            // Until the follower has looked at the ledger, the replica may lack blobs of the saved ranges.
+            if (_isRunning || _wasAbsent || _cursor.Left == 0)
+                return;
+            _isRunning = true;
+            _measuredFrom = (time.GetTimestamp(), _cursor.Done);
+        }
+
+        Task.Run(RunAsync).Ignore();
+    }
+
+    private async Task RunAsync()
+    {
+        Backoff backoff = RepairPass.CreateBackoff(time);
+        while (BeginPass() is ({ } pass, { } newWork))
+        {
+            Exception? failure = await RunAsync(pass);
+            if (!rebuilder.Budget.IsStopped)
+                await NodeDriver.TryWakeAsync(grains, node, logger);
+            if (failure is null || pass.IsInterrupted)
+                continue;
+            Log.Incomplete(logger, node.Name, _cursor.Left, failure);
+            Task rest = Task.Delay(pass.CompleteInSparseRange * RestPerCompleteBlob, time);
+            await Task.WhenAny(newWork, Task.WhenAll(rest, backoff.PauseAsync(CancellationToken.None)));
+        }
+    }
+
+    /// <summary>Null, once, when nothing is left or the node is stopped.</summary>
+    private (RepairPass Pass, Task NewWork)? BeginPass()
+    {
+        lock (_lock)
+        {
+            _isRunning = _cursor.Left > 0 && !node.Stopped && !rebuilder.Budget.IsStopped;
+            if (!_isRunning)
+                return null;
+            Update(static cursor => cursor.BeginPass());
+            _newWork = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _pass = new RepairPass(node, _cursor.Current!, () => _cursor.Shards, rebuilder, replica, time, logger);
+            return (_pass, _newWork.Task);
+        }
+    }
+
+    /// <summary>Returns the last failure, if any.</summary>
+    private async Task<Exception?> RunAsync(RepairPass pass)
+    {
+        try
+        {
+            if (await pass.RunAsync(outcome => Record(pass, cursor => cursor.Advance(outcome))))
+                Record(pass, static cursor => cursor with { Current = null });
+            return pass.Failure;
+        }
+        catch (Exception unreadable)
+        {
+            // The ledger could not be read. The next pass continues where this one was.
+            return unreadable;
+        }
+    }
+
+    private void Record(RepairPass pass, Func<RepairCursor, RepairCursor> change)
+    {
+        Update(cursor => _pass == pass ? change(cursor) : cursor);
+        if (time.GetElapsedTime(_wokenAt) < WakeInterval)
+            return;
+
+        // The follower saves the cursor.
+        _wokenAt = time.GetTimestamp();
+        NodeDriver.TryWakeAsync(grains, node, logger).Ignore();
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(2, LogLevel.Information, "Node {Node} cannot repair everything yet, and will try again (blobs: {Count}).")]
+        public static partial void Incomplete(ILogger logger, string node, long count, Exception failure);
+    }
+}

@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>
+/// What a node knows about the completeness of its shards, in a size that does not depend on the number of blobs. Blobs are identified
+/// by the position of the event that certified them. Every blob before <see cref="Followed"/> is complete, unless it lies in a range.
+/// </summary>
+internal sealed record RepairCursor
+{
+    private const byte Version = 1;
+
+    /// <summary>The last epoch that the node entered.</summary>
+    public Epoch Epoch { get; init; }
+
+    /// <summary>The shards that the cursor speaks for.</summary>
+    public ImmutableSortedSet<ShardIndex> Shards { get; init; } = [];
+
+    /// <summary>The shards that were gained, and are still being filled.</summary>
+    public ImmutableSortedSet<ShardIndex> Incoming { get; init; } = [];
+
+    /// <summary>The shards that had to be rebuilt from other shards during this repair.</summary>
+    public ImmutableSortedSet<ShardIndex> Lacking { get; init; } = [];
+
+    /// <summary>The first position that the node has not seen.</summary>
+    public ulong Followed { get; init; }
+
+    /// <summary>What is left of the running pass.</summary>
+    public RepairRange? Current { get; init; }
+
+    /// <summary>The next pass: blobs that failed, were missed, or did not fit into the healer's queue.</summary>
+    public RepairRange? Later { get; init; }
+
+    /// <summary>The node attests only when it holds all blobs before this position. Zero once it does.</summary>
+    public ulong OwedUntil { get; init; }
+
+    /// <summary>The blobs that this repair has dealt with.</summary>
+    public long Done { get; init; }
+
+    /// <summary>An estimate of the blobs that are left. Zero only if none are.</summary>
+    public long Left => (Current?.Blobs ?? 0) + (Later?.Blobs ?? 0);
+
+    public RepairCursor Postpone(RepairRange? range) => range is null ? this : this with { Later = range.Join(Later) };
+
+    public RepairCursor BeginPass() => Current is null ? this with { Current = Later, Later = null } : this;
+
+    /// <summary>Moves past a blob of the running pass.</summary>
+    public RepairCursor Advance(BlobOutcome blob)
+    {
+        RepairRange range = Current!;
+        int counted = range.IsSparse && blob.WasComplete ? 0 : 1;
+        RepairCursor next = this with
+        {
+            Current = range with { From = blob.Position + 1, Blobs = Math.Max(1, range.Blobs - counted) },
+            Lacking = Lacking.Union(blob.Lacking),
+        };
+        return blob.Failure is null ? next with { Done = Done + counted } : next.Postpone(RepairRange.Of(blob.Position));
+    }
+
+    /// <summary>Forgets what the ranges no longer hold up.</summary>
+    public RepairCursor Settle()
+    {
+        bool owes = Current?.From < OwedUntil || Later?.From < OwedUntil;
+        RepairCursor next = owes ? this : this with { OwedUntil = 0, Incoming = [] };
+        return Left > 0 ? next : next with { Lacking = [], Done = 0 };
+    }
+
+    public byte[] ToBytes()
+    {
+        BcsWriter writer = new();
+        writer.U8(Version);
+        writer.U32(Epoch.Value);
+        foreach (ImmutableSortedSet<ShardIndex> shards in new[] { Shards, Incoming, Lacking })
+            writer.Vector(shards, static (target, shard) => target.U16(shard.Value));
+        writer.U64(Followed);
+        RepairRange.Write(writer, Current);
+        RepairRange.Write(writer, Later);
+        writer.U64(OwedUntil);
+        writer.U64((ulong)Done);
+        return writer.ToArray();
+    }
+
+    /// <summary>Null if another release has written it.</summary>
+    public static RepairCursor? FromBytes(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is not [Version, ..])
+            return null;
+        BcsReader reader = new(bytes[1..]);
+        return new RepairCursor
+        {
+            Epoch = new Epoch(reader.U32()),
+            Shards = ReadShards(ref reader),
+            Incoming = ReadShards(ref reader),
+            Lacking = ReadShards(ref reader),
+            Followed = reader.U64(),
+            Current = RepairRange.Read(ref reader),
+            Later = RepairRange.Read(ref reader),
+            OwedUntil = reader.U64(),
+            Done = (long)reader.U64(),
+        };
+    }
+
+    private static ImmutableSortedSet<ShardIndex> ReadShards(ref BcsReader reader) =>
+        [.. reader.Vector(static (ref BcsReader source) => new ShardIndex(source.U16()))];
+}
+
+/// <summary>The blobs that were certified between two event positions.</summary>
+/// <param name="From">The first position.</param>
+/// <param name="Until">The position after the last.</param>
+/// <param name="Blobs">An estimate of their number, at least one.</param>
+/// <param name="IsSparse">Whether that number leaves out the blobs that are complete.</param>
+internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsSparse = false)
+{
+    public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
+
+    /// <summary>The smallest range that contains both.</summary>
+    public RepairRange Join(RepairRange? other) =>
+        other is null ? this : new(Math.Min(From, other.From), Math.Max(Until, other.Until), Blobs + other.Blobs, IsSparse: true);
+
+    public static void Write(BcsWriter writer, RepairRange? range)
+    {
+        writer.Bool(range is not null);
+        if (range is null)
+            return;
+        writer.U64(range.From);
+        writer.U64(range.Until);
+        writer.U64((ulong)range.Blobs);
+        writer.Bool(range.IsSparse);
+    }
+
+    public static RepairRange? Read(ref BcsReader reader) =>
+        reader.Bool() ? new RepairRange(reader.U64(), reader.U64(), (long)reader.U64(), reader.Bool()) : null;
+}
+
+/// <summary>What a pass found at one blob.</summary>
+internal sealed record BlobOutcome(ulong Position)
+{
+    /// <summary>Whether there was nothing to do.</summary>
+    public bool WasComplete { get; init; }
+
+    /// <summary>The shards that lacked slivers which no former owner supplied.</summary>
+    public IReadOnlyList<ShardIndex> Lacking { get; init; } = [];
+
+    /// <summary>Why the blob is still incomplete; null if it is not.</summary>
+    public Exception? Failure { get; init; }
+}

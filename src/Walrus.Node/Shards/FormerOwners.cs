@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+
+namespace Walrus.Grains.Nodes.Shards;
+
+/// <summary>
+/// Finds the nodes that still hold a shard which has moved. The ledger knows only the previous committee, so for a transfer that takes
+/// longer than an epoch, the nodes are asked which shards they serve read-only.
+/// </summary>
+internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock)
+{
+    // Anybody can register nodes, and any node can claim to have every shard.
+    private const int MaxFormerMembers = 64, MaxOwnersOfShard = 3;
+
+    private static readonly TimeSpan SurveyLifetime = TimeSpan.FromMinutes(1), SurveyTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<ObjectId, FormerOwner> _owners = new();
+    private Survey? _survey;
+
+    /// <summary>The first choice of a source for each shard, then the second, and so on. The first costs no request.</summary>
+    public async IAsyncEnumerable<Func<ShardIndex, FormerOwner?>> ListChoicesAsync()
+    {
+        CommitteeSnapshot committee = committees.Current;
+        if (committee.Previous is not { } previous)
+            yield break;
+        yield return shard => Find(previous.HolderOf(shard), committee.Parameters);
+
+        ILookup<ShardIndex, FormerOwner> claims = await FindSurvey(committee).Claims;
+        foreach (int choice in Enumerable.Range(0, MaxOwnersOfShard))
+            yield return shard => claims[shard].Where(owner => owner.Name != previous.HolderOf(shard).Name).ElementAtOrDefault(choice);
+    }
+
+    private FormerOwner Find(CommitteeMember member, RedStuffParameters parameters) =>
+        _owners.TryGetValue(member.NodeId, out FormerOwner? known) && known.HasAddressOf(member)
+            ? known
+            : _owners[member.NodeId] = new FormerOwner(member, parameters, clock.Underlying);
+
+    private Survey FindSurvey(CommitteeSnapshot committee)
+    {
+        lock (_lock)
+        {
+            if (_survey is null || _survey.Epoch != committee.Epoch || clock.Underlying.GetElapsedTime(_survey.Started) > SurveyLifetime)
+                _survey = new Survey(committee.Epoch, clock.Underlying.GetTimestamp(), Task.Run(() => AskAllAsync(committee)));
+            return _survey;
+        }
+    }
+
+    private async Task<ILookup<ShardIndex, FormerOwner>> AskAllAsync(CommitteeSnapshot committee)
+    {
+        CommitteeMember[] nodes = [.. replica.Read(ListFormerMembers), .. committee.Members];
+        using CancellationTokenSource timeout = new(SurveyTimeout, clock.Underlying);
+        ShardIndex[][] claims = await Task.WhenAll(nodes.Select(node => AskAsync(node, timeout.Token)));
+        return nodes.Zip(claims)
+            .SelectMany(static node => node.Second, (node, shard) => (Shard: shard, Owner: Find(node.First, committee.Parameters)))
+            .OrderBy(static claim => claim.Owner.IsAvoided)
+            .ToLookup(static claim => claim.Shard, static claim => claim.Owner);
+    }
+
+    private static CommitteeMember[] ListFormerMembers(LedgerMachine machine) =>
+    [
+        .. machine.Nodes()
+            .Where(node => node.LastSyncDone.Value > 0 && machine.CurrentCommittee.Find(node.Id) is null)
+            .Where(static node => Uri.TryCreate(node.Url, UriKind.Absolute, out _))
+            .OrderByDescending(static node => node.LastSyncDone.Value)
+            .Take(MaxFormerMembers)
+            .Select(static node =>
+                new CommitteeMember(node.Id, node.Name, new Uri(node.Url), node.BlsKey.Bytes, []) { NetworkKey = node.NetworkKey }),
+    ];
+
+    private async Task<ShardIndex[]> AskAsync(CommitteeMember node, CancellationToken timeout)
+    {
+        try
+        {
+            NodeHealth health = await clients.For(node).GetHealthAsync(detailed: true, timeout);
+            return [.. (health.ShardDetail?.Other ?? []).Select(static other => other.Shard).Distinct()];
+        }
+        catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+        {
+            // Most former members are gone. What they held is recovered.
+            return [];
+        }
+    }
+
+    private sealed record Survey(Epoch Epoch, long Started, Task<ILookup<ShardIndex, FormerOwner>> Claims);
+}
+
+/// <summary>A node that shards are copied from. After a failure it is avoided for a while.</summary>
+internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters parameters, TimeProvider time)
+{
+    // A source can waste at most about a tenth of a transfer's time with its failures.
+    private const int PenaltyFactor = 10;
+
+    private static readonly TimeSpan MinPenalty = TimeSpan.FromSeconds(10), PenaltyForWrongData = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PromptRefusal = TimeSpan.FromSeconds(2);
+
+    private long _avoidedUntil = long.MinValue;
+
+    public string Name => member.Name;
+
+    /// <summary>A committee in which it holds every shard, so that a reader asks nobody else.</summary>
+    public CommitteeSnapshot AsCommittee { get; } = new(epoch: default, parameters, [WithAllShards(member, parameters)]);
+
+    public bool IsAvoided => time.GetTimestamp() < Volatile.Read(ref _avoidedUntil);
+
+    public bool HasAddressOf(CommitteeMember other) =>
+        other.Url == member.Url && other.NetworkKey.Span.SequenceEqual(member.NetworkKey.Span);
+
+    /// <summary>Returns whether the node is avoided from now on, and was not before.</summary>
+    public bool NoteFailure(Exception failure, TimeSpan took)
+    {
+        // A node that lacks one blob serves the others.
+        if (failure is StorageNodeRefusedException { IsTransient: false } && took < PromptRefusal)
+            return false;
+        TimeSpan penalty = failure is InvalidNodeAnswerException ? PenaltyForWrongData : MinPenalty + PenaltyFactor * took;
+        long now = time.GetTimestamp();
+        return Interlocked.Exchange(ref _avoidedUntil, now + (long)(penalty.TotalSeconds * time.TimestampFrequency)) <= now;
+    }
+
+    private static CommitteeMember WithAllShards(CommitteeMember member, RedStuffParameters parameters)
+    {
+        IEnumerable<ShardIndex> all = Enumerable.Range(0, parameters.Shards).Select(static shard => new ShardIndex(shard));
+        return new CommitteeMember(member.NodeId, member.Name, member.Url, member.PublicKey, all) { NetworkKey = member.NetworkKey };
+    }
+}

@@ -1,0 +1,15 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+
+namespace Walrus.Grains.Nodes.Shards;
+
+/// <summary>Which blobs go with a shard to its new owner.</summary>
+public static class MovingBlobs
+{
+    /// <summary>Whether the blob has been certified since before this epoch. Later blobs reach the new owners as ordinary writes.</summary>
+    public static bool MovesWithShards(this LedgerMachine machine, BlobId blob)
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        return machine.FindBlob(blob) is { } info && info.IsCertified(machine.Epoch) && info.InitialCertifiedEpoch < machine.Epoch;
+    }
+}
