@@ -3,6 +3,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
@@ -84,13 +85,23 @@ public sealed partial class LedgerMachine
         : ChallengeVerdict.Of(_state)?.Members.FirstOrDefault(member => FindNode(member.Member.Node)?.Name == node)?.Unproven.Length ?? 0;
 
     /// <summary>The certified blobs that a round with this seed would ask for if it were opened now, ascending: for rehearsals.</summary>
-    public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed)
+    public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed) => PlanRehearsal(seed).Blobs;
+
+    /// <summary>The blobs and the deadline of a first round with this seed. A network without challenges has no deadline.</summary>
+    internal (IReadOnlyList<BlobId> Blobs, ulong? AllowedMs) PlanRehearsal(ChallengeSeed seed)
     {
         ulong certified = (ulong)_state.Certified.Value.Count;
         ChallengeSchedule schedule = new(ChallengeSettings, EpochStartMs: 0);
-        int windows = Math.Max(schedule.Windows(round: 0, certified), Challenges.ChallengeSchedule.FewestWindows);
-        return [.. new ChallengeWindows(seed, Epoch, certified, windows).All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()];
+        ChallengeSample sample = new(_state, seed, certified, static blob => blob.CertifiedPosition is not null);
+        RoundPlan? plan = schedule.Rounds > 0 ? sample.Plan(schedule, round: 0) : null;
+        int count = plan?.Windows ?? Math.Max(schedule.Windows(round: 0, certified), Challenges.ChallengeSchedule.FewestWindows);
+        ChallengeWindows windows = new(seed, Epoch, certified, count);
+        return ([.. windows.All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()], plan?.AllowedMs);
     }
+
+    /// <summary>The reason why the ledger would refuse a node's <see cref="DeclareRepair"/> now, or null.</summary>
+    internal string? RefuseRepair(ObjectId node) =>
+        IsActive(Feature.DeclaredRepairs) ? RepairRules.Refuse(_state, node) : Reason.EUnknownCommand;
 
     /// <summary>
     /// The nonces in a transaction with whatever it takes to check their signatures; for a verifier that remembers, as

@@ -49,6 +49,9 @@ public sealed partial record BlobInfo
     public bool IsCertified(Epoch at) =>
         InitialCertifiedEpoch <= at && (DeletableCertified > 0 || PooledCertified > 0 || PermanentCertified?.End > at);
 
+    /// <summary>The blob's size, noted when an object of it is burned: storage challenges need it, and only objects have it.</summary>
+    internal ulong? BurnedSize { get; init; }
+
     /// <summary>Whether nothing is left to remember.</summary>
     internal bool IsEmpty => !IsClosed && Objects.IsEmpty && Pooled.IsEmpty;
 
@@ -103,13 +106,15 @@ public sealed partial record BlobInfo
     internal void Write(BcsWriter writer)
     {
         writer.Value(BlobId);
-        writer.Bool(Invalid is not null);
+        FlagPair.Write(writer, Invalid is not null, BurnedSize is not null);
         if (Invalid is not null)
         {
             writer.U32(Invalid.Epoch.Value);
             writer.Value(Invalid.Event);
         }
 
+        if (BurnedSize is { } size)
+            writer.U64(size);
         writer.Option(InitialCertifiedEpoch, static (w, epoch) => w.U32(epoch.Value));
         writer.Option(CertifiedPosition, static (w, position) => w.U64(position));
         WriteOptional(writer, PermanentTotal);
@@ -124,7 +129,10 @@ public sealed partial record BlobInfo
     {
         BlobInfo info = new(BlobId.Read(ref reader))
         {
-            Invalid = reader.Bool() ? new InvalidBlob(new Epoch(reader.U32()), EventId.Read(ref reader)) : null,
+            Invalid = FlagPair.Read(ref reader, out bool hasSize)
+                ? new InvalidBlob(new Epoch(reader.U32()), EventId.Read(ref reader))
+                : null,
+            BurnedSize = hasSize ? reader.U64() : null,
             InitialCertifiedEpoch = reader.Option(static (ref BcsReader r) => new Epoch(r.U32())),
             CertifiedPosition = reader.Option(static (ref BcsReader r) => r.U64()),
             PermanentTotal = reader.Bool() ? PermanentTally.Read(ref reader) : null,

@@ -6,6 +6,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
 
@@ -92,6 +93,8 @@ internal static class BlobRules
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
         context.Remove(blob.Id);
         context.Emit(new BlobBurned(context.Now, blob.BlobId, blob.Id));
+        if (context.State.IsActive(Feature.SizedChallenges) && context.State.Blobs.Find(blob.BlobId) is { BurnedSize: null } info)
+            BlobRegistry.Put(context.State, info with { BurnedSize = blob.Size });
     }
 
     public static void Invalidate(TransactionContext context, InvalidateBlobId command)

@@ -44,16 +44,18 @@ internal static class ChallengeRules
         LedgerState state = context.State;
         ChallengeRound round = RequireRunning(context, command.Epoch, command.Round);
         LedgerException.Require(round.Opening is null, Reason.EWrongChallengeStep);
+        // Sizing the sample is expensive. If another command could abort the transaction, anybody could have that work repeated.
+        LedgerException.Require(context.CommandCount == 1 || !state.IsActive(Feature.SizedChallenges), Reason.EWrongChallengeStep);
         Committee committee = state.Epochs.Value.Current;
         int revealed = round.Nonces.Keys.Sum(node => committee.Find(node)!.Weight);
         LedgerException.Require(ShardWeights.IsQuorum(revealed, context.Rules.Shards), Reason.ENotEnoughStake);
         ChallengeSchedule schedule = ChallengeProgress.ScheduleOf(state)!;
         ChainElement? element = RequireElement(context, command, schedule);
         ulong eligible = (ulong)state.Certified.Value.Eligible;
-        int windows = schedule.Windows(command.Round, eligible);
-        ChallengeOpening opening = new(
-            context.Now, context.TimestampMs, ChallengeSeed.OfRound(command.Preimage, round.Nonces.Values), eligible, windows,
-            schedule.CommitByMs(context.TimestampMs, windows));
+        ChallengeSeed seed = ChallengeSeed.OfRound(command.Preimage, round.Nonces.Values);
+        (int windows, ulong allowedMs) = new ChallengeSample(state, seed, eligible, Of(context).IsEligible).Plan(schedule, command.Round);
+        ulong commitByMs = ChallengeSchedule.Later(context.TimestampMs, allowedMs);
+        ChallengeOpening opening = new(context.Now, context.TimestampMs, seed, eligible, windows, commitByMs);
         Save(
             context,
             Of(context)

@@ -30,10 +30,9 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     {
         get
         {
-            ulong longest = Settings.EpochDurationMs / 30;
-            UInt128 answered = longest <= AnswerMs
+            UInt128 answered = RoomMs <= AnswerMs
                 ? 0
-                : (UInt128)(longest - AnswerMs) * 1000 / ((UInt128)Settings.Shards * Settings.CommitMicros);
+                : (UInt128)(RoomMs - AnswerMs) * 1000 / ((UInt128)Settings.Shards * Settings.CommitMicros);
             return (int)UInt128.Min(UInt128.Min(Settings.Windows, answered), int.MaxValue);
         }
     }
@@ -45,7 +44,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     public ulong SilenceMs => EndMs - Math.Min(EndMs, Part(1, 40));
 
     /// <summary>Longest time from an opening to the last commitment.</summary>
-    public ulong LongestCommitMs => CommitMs(MostWindows);
+    public ulong LongestCommitMs => Settings.BytesPerSecond is null ? CommitMs(MostWindows) : RoomMs;
 
     /// <summary>When the nodes stop serving eligible blobs.</summary>
     public ulong PauseMs(int round) => Later(EpochStartMs, Part(StartPermille(Existing(round)), 1000));
@@ -76,20 +75,24 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>When a round is over on every correct clock, however late it was opened.</summary>
     public ulong ForgottenMs(int round) => Later(OpenUntilMs(round), LongestCommitMs + 2 * Settings.SkewMs);
 
-    /// <summary>K, the windows of a round.</summary>
+    /// <summary>K, the windows of a round. With sized challenges, large blobs can make them fewer.</summary>
     /// <param name="round">The round.</param>
     /// <param name="eligible">M, how many blobs are eligible.</param>
     public int Windows(int round, ulong eligible) =>
         (int)Math.Min(MostWindows, (long)ChallengeWindow.CountFor(eligible, MostWindows) << Existing(round));
 
-    /// <summary>When a round is over that was opened.</summary>
+    /// <summary>The deadline of an opened round. With sized challenges, it is the earliest possible one.</summary>
     public ulong CommitByMs(ulong openedMs, int windows) => Later(openedMs, CommitMs(windows));
 
     /// <summary>Whether an epoch is long enough for a useful sample, and for the error of the clocks.</summary>
     internal bool FitsEpoch => MostWindows >= (Settings.AllowsShortEpochs ? FewestShortWindows : FewestWindows)
         && Settings.EpochDurationMs / MinSkewsPerEpoch >= Settings.SkewMs;
 
-    private ulong AnswerMs => MisdatingMs
+    /// <summary>The time that the schedule has for the answers to one round.</summary>
+    internal ulong RoomMs => Settings.EpochDurationMs / 30;
+
+    /// <summary>The part of a deadline that does not depend on the sample.</summary>
+    internal ulong AnswerMs => MisdatingMs
         + (Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs);
 
     /// <summary>The time that proposers can take from the nodes, by dating the opening early and the last block late.</summary>
@@ -102,7 +105,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
 
     private ulong StartPermille(int round) => Settings.StartPermille + RoundPermille * (ulong)round;
 
-    private ulong CommitMs(int windows) =>
+    internal ulong CommitMs(int windows) =>
         AnswerMs + Saturated((UInt128)Settings.Shards * (UInt128)windows * Settings.CommitMicros / 1000);
 
     private ulong Part(ulong numerator, ulong denominator) => Saturated((UInt128)Settings.EpochDurationMs * numerator / denominator);
@@ -116,6 +119,6 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
 
     private static ulong Saturated(UInt128 value) => (ulong)UInt128.Min(value, ulong.MaxValue / 2);
 
-    private static ulong Later(ulong timeMs, ulong durationMs) =>
+    internal static ulong Later(ulong timeMs, ulong durationMs) =>
         timeMs > ulong.MaxValue - durationMs ? ulong.MaxValue : timeMs + durationMs;
 }

@@ -35,6 +35,9 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     /// <summary>Whether the committee orders the ledger, so that a proposer chooses each block's date.</summary>
     internal bool OrdersByCommittee { get; init; }
 
+    /// <summary>The governed disk speed; null without <see cref="Feature.SizedChallenges"/>.</summary>
+    internal ulong? BytesPerSecond { get; init; }
+
     /// <summary>Whether the epochs are too short for challenges now, but would not be with <see cref="Feature.ShortChallenges"/>.</summary>
     public bool NeedsShortChallenges => !FitsEpoch && (this with { AllowsShortEpochs = true }).FitsEpoch;
 
@@ -69,6 +72,7 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     internal static ChallengeSettings Of(LedgerState state) => Of(state.Rules.Shards, state.Rules.EpochDurationMs, state.Parameter) with
     {
         AllowsShortEpochs = state.OrdersByCommittee || state.IsActive(Feature.ShortChallenges),
+        BytesPerSecond = state.IsActive(Feature.SizedChallenges) ? state.Parameter(GovernedParameter.ChallengeBytesPerSecond) : null,
     };
 
     /// <summary>Says why there are no challenges with these settings, and what it would take; null if there are some.</summary>

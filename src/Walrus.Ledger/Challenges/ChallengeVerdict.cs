@@ -7,7 +7,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>The part that a member left unproven.</summary>
-internal sealed record MemberVerdict(CommitteeMember Member, ImmutableArray<UnprovenShard> Unproven)
+internal sealed record MemberVerdict(CommitteeMember Member, ImmutableArray<UnprovenShard> Unproven, bool IsRepairing)
 {
     public int Proven => Member.Weight - Unproven.Length;
 }
@@ -25,17 +25,30 @@ internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdi
             return null;
         Committee committee = state.Epochs.Value.Current;
         int[] against = challenge.WeightsAgainst(committee);
-        ImmutableArray<MemberVerdict> members =
-            [.. committee.Members.Select(
-                member => new MemberVerdict(member, [.. member.Shards.Order().Select(Judge).OfType<UnprovenShard>()]))];
+        ImmutableArray<MemberVerdict> members = [.. committee.Members.Select(JudgeMember)];
         bool opened = challenge.Rounds.Any(static round => round.Opening is not null);
         return new ChallengeVerdict(opened && 2 * members.Sum(static member => member.Proven) >= committee.Weight, members);
+
+        MemberVerdict JudgeMember(CommitteeMember member) => new(
+            member,
+            [.. member.Shards.Order().Select(Judge).OfType<UnprovenShard>()],
+            RepairRules.IsDeclared(state, member.Node, state.Now));
 
         UnprovenShard? Judge(ShardIndex shard) => !challenge.Commitments.ContainsKey(shard)
             ? new UnprovenShard(shard, UnprovenReason.NotCommitted)
             : ChallengeStrength.IsRefuted(against[shard.Value], committee.Weight) ? new UnprovenShard(shard, UnprovenReason.Refuted) : null;
     }
 
-    /// <summary>Whether a member has failed.</summary>
-    public bool IsFailing(MemberVerdict member) => Applies && ChallengeStrength.IsFailing(member.Proven, member.Member.Weight);
+    /// <summary>The shards for which the member at this position of the committee is paid.</summary>
+    public static int CountPaid(LedgerState state, ChallengeVerdict? verdict, int position)
+    {
+        CommitteeMember member = state.Epochs.Value.Current.Members[position];
+        if (RepairRules.IsDeclared(state, member.Node, state.Now))
+            return 0;
+        return verdict is { Applies: true } ? verdict.Members[position].Proven : member.Weight;
+    }
+
+    /// <summary>Whether a member has failed without an excuse.</summary>
+    public bool IsFailing(MemberVerdict member) =>
+        Applies && !member.IsRepairing && ChallengeStrength.IsFailing(member.Proven, member.Member.Weight);
 }

@@ -32,6 +32,6 @@ internal sealed class ChallengeWindows
                 high = middle;
         }
 
-        return _windows[low == 0 ? ^1 : low - 1].Contains(id);
+        return _windows.Length > 0 && _windows[low == 0 ? ^1 : low - 1].Contains(id);
     }
 }

@@ -63,6 +63,8 @@ internal static class AbsenceRules
     {
         CommitteeMember[] silent = [.. ended.Members.Where(member => state.Nodes.Find(member.Node)!.LastSyncDone < ended.Epoch)];
         int attested = ended.Weight - silent.Sum(static member => member.Weight);
-        return ShardWeights.IsQuorum(attested, state.Rules.Shards) ? [.. silent.Select(static member => member.Node)] : [];
+        if (!ShardWeights.IsQuorum(attested, state.Rules.Shards))
+            return [];
+        return [.. silent.Select(static member => member.Node).Where(node => !RepairRules.IsDeclared(state, node, ended.Epoch))];
     }
 }

@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
+using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
@@ -39,6 +40,9 @@ public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profi
     /// <summary>Encoded bytes it refuses to store.</summary>
     public ulong DenyListSize { get; init; }
 
+    /// <summary>Its latest repair, which may be long over.</summary>
+    internal DeclaredRepair? Repair { get; init; }
+
     internal void Write(BcsWriter writer)
     {
         writer.Value(Id);
@@ -50,9 +54,10 @@ public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profi
         NextBlsKey?.Write(writer);
         writer.Value(CommissionReceiver);
         writer.Value(GovernanceAuthority);
-        writer.Bool(IsRetired);
+        FlagPair.Write(writer, IsRetired, Repair is not null);
         writer.U32(LastSyncDone.Value);
         writer.U64(DenyListSize);
+        Repair?.Write(writer);
     }
 
     internal static StorageNode Read(ref BcsReader reader) => new(
@@ -65,8 +70,9 @@ public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profi
         NextBlsKey = reader.Bool() ? BlsPublicKey.Read(ref reader) : null,
         CommissionReceiver = Authority.Read(ref reader),
         GovernanceAuthority = Authority.Read(ref reader),
-        IsRetired = reader.Bool(),
+        IsRetired = FlagPair.Read(ref reader, out bool hasRepair),
         LastSyncDone = new Epoch(reader.U32()),
         DenyListSize = reader.U64(),
+        Repair = hasRepair ? DeclaredRepair.Read(ref reader) : null,
     };
 }

@@ -124,7 +124,7 @@ internal static class EpochChange
             new RewardShare(
                 member.Node, member.Weight,
                 Math.Max(state.Nodes.Find(member.Node)!.DenyListSize, challenge.DenyListSizes.GetValueOrDefault(member.Node))),
-            verdict is { Applies: true } ? verdict.Members[i].Proven : member.Weight))];
+            ChallengeVerdict.CountPaid(state, verdict, i)))];
     }
 
     // A clock that stands at the end of time reaches no deadline, rather than overflow.

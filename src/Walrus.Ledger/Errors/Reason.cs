@@ -132,6 +132,11 @@ public static class Reason
     public const string EInvalidPreimage = nameof(EInvalidPreimage);
     public const string EWrongShards = nameof(EWrongShards);
 
+    // Declared repairs.
+    public const string ERepairDeclared = nameof(ERepairDeclared);
+    public const string ERepairTooSoon = nameof(ERepairTooSoon);
+    public const string ETooManyRepairs = nameof(ETooManyRepairs);
+
     // Paying for retrieval.
     public const string EChannelNotFound = nameof(EChannelNotFound);
     public const string EChannelClosing = nameof(EChannelClosing);

@@ -41,6 +41,8 @@ internal sealed class TransactionContext
 
     public NetworkId Network => Transaction.Network;
 
+    public int CommandCount => Transaction.Commands.Length;
+
     /// <summary>The block's time, in milliseconds: the only "now" that rules know.</summary>
     public ulong TimestampMs { get; }
 

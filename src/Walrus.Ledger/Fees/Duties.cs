@@ -15,6 +15,7 @@ internal static class Duties
     public static bool IsMembers(LedgerState state, Transaction transaction) => transaction.Commands switch
     {
         [EpochSyncDone done] => Runs(state, transaction.Sender, done.Node),
+        [DeclareRepair repair] => Runs(state, transaction.Sender, repair.Node),
         [RevealNonce reveal] => Runs(state, transaction.Sender, reveal.Node),
         [CommitAnswers answers] => Runs(state, transaction.Sender, answers.Node),
         [DisputeAnswers dispute] =>

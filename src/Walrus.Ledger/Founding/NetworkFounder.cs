@@ -24,6 +24,9 @@ public static class NetworkFounder
     private const ulong GatewayBalance = 1_000_000_000_000_000_000;
     private const ulong SkewOfOneProcessMs = 10;
 
+    // Shorter epochs are for tests. Their rounds last seconds, so the speed of a shared hard disk would leave hardly any sample.
+    private static readonly TimeSpan MinEpochOnHardDisks = TimeSpan.FromHours(1);
+
     /// <summary>Name of storage node <paramref name="index"/> where its operator gave it none.</summary>
     public static string NodeName(int index) => $"node-{index}";
 
@@ -60,7 +63,7 @@ public static class NetworkFounder
         if (plan.OpenNetwork || !plan.Development)
             genesis = genesis.With(Feature.OpenNetwork);
         if (!plan.WithoutNewRules)
-            genesis = genesis.WithNewRules();
+            genesis = genesis.WithNewRules().WithNodesPerDisk(plan.Epoch < MinEpochOnHardDisks ? 1 : plan.NodesPerDisk);
         return genesis with
         {
             ChallengeChainEnd = plan.OrdersByCommittee ? default : ChallengeChain.Of(opener, plan.Name).End,

@@ -42,6 +42,9 @@ public sealed record NetworkPlan
     /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
     internal bool WithoutNewRules { get; init; }
 
+    /// <summary>How many nodes share the busiest disk.</summary>
+    internal int NodesPerDisk { get; init; } = 1;
+
     /// <summary>Whether the account of S3 starts with funds.</summary>
     internal bool FundsS3 { get; init; }
 

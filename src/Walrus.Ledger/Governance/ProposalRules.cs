@@ -85,6 +85,8 @@ internal static class ProposalRules
         if (change is GovernedChange.SetParameter set)
         {
             LedgerException.Require(ReleaseAgreement.Admits(state, change), Reason.EUnknownParameter);
+            if (GovernedParameters.RequiredFeature(set.Parameter) is { } feature)
+                LedgerException.Require(state.IsActive(feature), Reason.EUnknownParameter);
             GovernedParameterBounds bounds = GovernedParameters.Find(set.Parameter) ?? throw new LedgerException(Reason.EUnknownParameter);
             LedgerException.Require(set.Value >= bounds.Min && set.Value <= bounds.Max, Reason.EInvalidParameterValue);
             LedgerException.Require(IsAllowed(state, set), Reason.EInvalidParameterValue);

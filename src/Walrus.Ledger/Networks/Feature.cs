@@ -28,6 +28,12 @@ public enum Feature : ushort
     /// a shared blob.
     /// </summary>
     AssuredRenewals = 4,
+
+    /// <summary>The deadline of a storage challenge follows the bytes that nodes have to read for it.</summary>
+    SizedChallenges = 5,
+
+    /// <summary>A node that is filling its shards may declare a repair. It then keeps them for a limited time, unpaid.</summary>
+    DeclaredRepairs = 6,
 }
 
 /// <summary>The one list of features.</summary>
@@ -35,10 +41,13 @@ public static class Features
 {
     /// <summary>Every feature, by number.</summary>
     public static readonly ImmutableArray<Feature> All =
-        [Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork, Feature.AssuredRenewals];
+    [
+        Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
+        Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
+    ];
 
     /// <summary>The rules of release 1.2. Every new network has them, and an older one adopts them together.</summary>
-    internal static readonly ImmutableArray<Feature> NewRules = [Feature.AssuredRenewals];
+    internal static readonly ImmutableArray<Feature> NewRules = [Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs];
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);

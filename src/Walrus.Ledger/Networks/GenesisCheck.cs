@@ -59,9 +59,17 @@ internal static class GenesisCheck
             GovernedParameterBounds bounds = GovernedParameters.Find(parameter)
                 ?? throw Invalid($"there is no governed parameter {(ushort)parameter}");
             Require(parameter < GovernedParameter.FeeFloorPrice, $"only a vote can set {parameter}, which clients of 1.0 do not know");
-            Require(value >= bounds.Min && value <= bounds.Max, $"{parameter} = {value} is not between {bounds.Min} and {bounds.Max}");
+            RequireWithin(bounds, value);
         }
+
+        GenesisParameter[] marked = [.. GenesisMarks.ParametersOf(genesis)];
+        Require(AreDistinct(marked.Select(static set => (ushort)set.Parameter)), "a governed parameter is marked twice");
+        foreach ((GovernedParameter parameter, ulong value) in marked)
+            RequireWithin(GovernedParameters.Of(parameter), value);
     }
+
+    private static void RequireWithin(GovernedParameterBounds bounds, ulong value) =>
+        Require(value >= bounds.Min && value <= bounds.Max, $"{bounds.Parameter} = {value} is not between {bounds.Min} and {bounds.Max}");
 
     private static void RequireNode(GenesisNode node, IPossessionVerifier possession)
     {

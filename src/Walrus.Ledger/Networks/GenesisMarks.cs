@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.State;
@@ -13,13 +14,15 @@ internal static class GenesisMarks
 {
     private const int HalfLength = Bytes32.Length / 2;
 
-    // An address is the hash of a key, so nobody has a key for one that begins with either of these.
+    // An address is the hash of a key, so nobody has a key for one that begins with one of these.
     private static ReadOnlySpan<byte> FeaturePrefix => "walrus-cloud/genesis-feature/1"u8;
 
     private static ReadOnlySpan<byte> OwnerPrefix => "walrus/stake/1"u8;
 
+    private static ReadOnlySpan<byte> ParameterPrefix => "walrus/genesis-param/1"u8;
+
     public static bool IsReserved(Address address) =>
-        Suffix(address, FeaturePrefix) is not null || Suffix(address, OwnerPrefix) is not null;
+        (Suffix(address, FeaturePrefix) ?? Suffix(address, OwnerPrefix) ?? Suffix(address, ParameterPrefix)) is not null;
 
     /// <summary>This genesis with a feature that is on from block 1.</summary>
     public static Genesis With(this Genesis genesis, Feature feature)
@@ -31,6 +34,21 @@ internal static class GenesisMarks
 
     /// <summary>This genesis with the features that every new network has.</summary>
     public static Genesis WithNewRules(this Genesis genesis) => Features.NewRules.Aggregate(genesis, With);
+
+    /// <summary>This genesis with the disk speed that is left to each node when several share a hard disk.</summary>
+    public static Genesis WithNodesPerDisk(this Genesis genesis, int nodes)
+    {
+        GovernedParameterBounds speed = GovernedParameters.Of(GovernedParameter.ChallengeBytesPerSecond);
+        GenesisParameter share = new(speed.Parameter, Math.Max(speed.Default / (ulong)nodes, speed.Min));
+        return nodes == 1 ? genesis : genesis.WithMark([.. ParameterPrefix, .. BcsFormat.ToBytes(share)]);
+    }
+
+    /// <summary>The marked values of parameters. A mark counts only if the genesis also marks the parameter's feature.</summary>
+    public static IEnumerable<GenesisParameter> ParametersOf(Genesis genesis) =>
+        genesis.Accounts.Select(static account => Suffix(account.Address, ParameterPrefix))
+            .OfType<byte[]>()
+            .Select(static bytes => BcsFormat.FromBytes<GenesisParameter>(bytes))
+            .Where(set => GovernedParameters.RequiredFeature(set.Parameter) is { } feature && FeaturesOf(genesis).Contains(feature));
 
     /// <summary>This genesis with the first stake of a node owned by another account than the node's. Each half takes one mark.</summary>
     public static Genesis WithStakeOwner(this Genesis genesis, int node, Address owner)
@@ -58,6 +76,8 @@ internal static class GenesisMarks
     public static void SwitchOnFeatures(LedgerState state, Genesis genesis)
     {
         GovernanceState governance = state.Markets.Governance.Value;
+        foreach ((GovernedParameter parameter, ulong value) in ParametersOf(genesis))
+            governance = governance.With(parameter, value);
         IEnumerable<KeyValuePair<Feature, Epoch>> marked = FeaturesOf(genesis).Select(feature => KeyValuePair.Create(feature, state.Now));
         state.Markets.Governance.Value = governance with { Features = governance.Features.AddRange(marked) };
     }

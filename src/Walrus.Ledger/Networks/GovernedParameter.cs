@@ -58,6 +58,12 @@ public enum GovernedParameter : ushort
 
     /// <summary>Bytes of new state a day above which their price rises.</summary>
     TargetStateBytesPerDay = 33,
+
+    /// <summary>The disk speed from which <see cref="Feature.SizedChallenges"/> computes deadlines.</summary>
+    ChallengeBytesPerSecond = 40,
+
+    /// <summary>The longest repair under <see cref="Feature.DeclaredRepairs"/>, in epochs.</summary>
+    RepairEpochs = 41,
 }
 
 /// <summary>A governed parameter with its bounds, both included.</summary>
@@ -92,6 +98,8 @@ public static class GovernedParameters
         new(GovernedParameter.DefaultMaxFeeFrost, 1_000_000, WholeSupply, 10_000_000_000),
         new(GovernedParameter.TargetUnitsPerDay, 100_000_000, 1_000_000_000_000_000, 2_000_000_000),
         new(GovernedParameter.TargetStateBytesPerDay, 10_000_000, 1_000_000_000_000_000, 256_000_000),
+        new(GovernedParameter.ChallengeBytesPerSecond, 1_000_000, 100_000_000_000, 150_000_000),
+        new(GovernedParameter.RepairEpochs, 1, 10_000, 30),
     ];
 
     /// <summary>The bounds of a parameter, or null if there is none with this number.</summary>
@@ -101,4 +109,12 @@ public static class GovernedParameters
     /// <exception cref="ArgumentOutOfRangeException">There is none with this number.</exception>
     public static GovernedParameterBounds Of(GovernedParameter parameter) =>
         Find(parameter) ?? throw new ArgumentOutOfRangeException(nameof(parameter), parameter, "There is no such parameter.");
+
+    /// <summary>The feature without which the ledger treats a parameter as unknown.</summary>
+    internal static Feature? RequiredFeature(GovernedParameter parameter) => parameter switch
+    {
+        GovernedParameter.ChallengeBytesPerSecond => Feature.SizedChallenges,
+        GovernedParameter.RepairEpochs => Feature.DeclaredRepairs,
+        _ => null,
+    };
 }

@@ -63,6 +63,7 @@ internal static class MarketSamples
         new OpenChallenge(Now, 1, Repeated(0x55)),
         new CommitAnswers(First, Now, 1, [new ShardCommitment(new ShardIndex(5), Repeated(0x55))]),
         new DisputeAnswers(First, Now, [new ShardIndex(5), new ShardIndex(9)]),
+        new DeclareRepair(First, Now),
         new DepositForReads(Account, OneWal),
         new SettleReads([Voucher], [new ServedBytes(First, 1000)]),
         new CloseReadChannel(Account),

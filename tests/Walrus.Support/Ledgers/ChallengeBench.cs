@@ -37,6 +37,13 @@ internal sealed class ChallengeBench
         });
     }
 
+    /// <summary>A bench on any genesis that has challenges.</summary>
+    public ChallengeBench(Genesis genesis)
+    {
+        _chain = new ChallengeChain(Make.Bytes(7), epochs: 1200);
+        Ledger = new TestLedger(genesis with { ChallengeChainEnd = _chain.End });
+    }
+
     public TestLedger Ledger { get; }
 
     public LedgerMachine Machine => Ledger.Machine;

@@ -1,0 +1,163 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
+
+namespace Walrus.Ledger.Tests.Challenges;
+
+public sealed class SizedChallengeTests
+{
+    private const ulong S3Blob = 26_500_000;
+    private const ulong LargestBlob = 101UL * 201 * 65_534;
+
+    // 76 shards hold 29,975,312 bytes of it. With 32 seeks, a hard disk needs 519.8 ms.
+    private const ulong S3DeadlineMs = 5000 + 1039;
+
+    // Without time for each window, a deadline shows the time for reading alone.
+    private static readonly Genesis Old = Make.Genesis(nodes: 4, shards: 301, TestLedger.DayMs, capacity: 1UL << 40)
+        .With(GovernedParameter.ChallengeCommitMicros, 10)
+        .With(GovernedParameter.ChallengeRounds, 3);
+
+    private static readonly ChallengeBudget Budget =
+        new(new ChallengeSchedule(new ChallengeSettings(301, TestLedger.DayMs) { BytesPerSecond = 150_000_000 }, 0), weight: 76);
+
+    [Theory]
+    [InlineData("owned")]
+    [InlineData("shared")]
+    [InlineData("burned")]
+    [InlineData("pooled")]
+    public void The_deadline_follows_the_size_whatever_became_of_the_object(string fate)
+    {
+        ChallengeBench bench = new(Old.WithNewRules());
+        TestLedger ledger = bench.Ledger;
+        if (fate == "pooled")
+            StorePooled(ledger);
+        else if (Store(ledger) is var blob && fate != "owned")
+            ledger.Ok(ledger.Developer, fate == "shared" ? new ShareBlob(blob.Id) : new BurnBlob(blob.Id));
+
+        Assert.Equal(new RoundPlan(16, S3DeadlineMs), Hold(bench));
+
+        ledger.CheckReplay();
+        LedgerMachine restored = Make.Restored(bench.Machine.Genesis, bench.Machine.BeginSnapshot());
+        Assert.Equal(S3DeadlineMs, restored.PlanRehearsal(default).AllowedMs);
+    }
+
+    [Fact]
+    public void The_opening_sees_a_blob_that_its_own_block_has_shared()
+    {
+        ChallengeBench bench = new(Old.WithNewRules());
+        TestLedger ledger = bench.Ledger;
+        BlobObject blob = Store(ledger);
+        Reveal(bench);
+
+        ledger.Produce(ledger.Sign(ledger.Developer, new ShareBlob(blob.Id)), ledger.Sign(ledger.Treasury, bench.Opening(0)));
+
+        Assert.Equal(S3DeadlineMs, PlanOf(bench).AllowedMs);
+    }
+
+    [Fact]
+    public void An_opening_is_alone_in_its_transaction()
+    {
+        ChallengeBench bench = new(Old.WithNewRules());
+        Store(bench.Ledger);
+        Reveal(bench);
+
+        bench.Ledger.Aborts(Reason.EWrongChallengeStep, bench.Ledger.Treasury, bench.Opening(0), new BurnWal(1));
+    }
+
+    [Fact]
+    public void A_genesis_lowers_the_speed_by_a_mark_that_old_clients_ignore()
+    {
+        Genesis genesis = Old.WithNewRules().WithNodesPerDisk(4);
+        ChallengeBench bench = new(genesis);
+        Store(bench.Ledger);
+
+        Assert.Equal(Old.Parameters, genesis.Parameters);
+        Assert.Equal(5000UL + 4158, Hold(bench).AllowedMs);
+        Assert.Throws<LedgerException>(() => Make.Machine(genesis.WithNodesPerDisk(2)));
+    }
+
+    [Fact]
+    public void A_network_that_has_only_assured_renewals_keeps_the_old_rules_until_it_adopts_the_rest()
+    {
+        ChallengeBench bench = new(Old.With(Feature.AssuredRenewals));
+        TestLedger ledger = bench.Ledger;
+        ObjectId node = ledger.NodeId(0);
+        GovernedChange[] settings =
+        [
+            new GovernedChange.SetParameter(GovernedParameter.ChallengeBytesPerSecond, 300_000_000),
+            new GovernedChange.SetParameter(GovernedParameter.RepairEpochs, 5),
+        ];
+        ledger.Ok(ledger.Developer, new BurnBlob(Store(ledger).Id));
+        Assert.All(settings, setting => bench.Aborts(Reason.EUnknownParameter, node, new ProposeChange(node, setting, default)));
+        ledger.LeavesOut(Reason.EUnknownCommand, ledger.Sign(ledger.NodeAccounts[0], new DeclareRepair(node, bench.Machine.Epoch)));
+        Assert.Equal(5000UL + 48, Hold(bench).AllowedMs);
+
+        ledger.Adopt(new GovernedChange.Activate(Feature.SizedChallenges), new GovernedChange.Activate(Feature.DeclaredRepairs));
+        ledger.Adopt(settings);
+
+        // The blob was burned before the adoption, so it counts as one of the largest.
+        Assert.Equal(5000UL + 24_407, Hold(bench).AllowedMs);
+        bench.Ok(node, new DeclareRepair(node, bench.Machine.Epoch));
+        Assert.Equal(bench.Machine.Epoch.Plus(5), bench.Machine.FindNode(node)!.Repair!.Until);
+        ledger.CheckReplay();
+    }
+
+    [Theory]
+    [InlineData(0, 1000, 1024, 87_546)]
+    [InlineData(0, S3Blob, 283, 299_226)]
+    [InlineData(0, LargestBlob, 16, 786_042)]
+    [InlineData(2, 1000, 151, 299_507)]
+    public void The_sample_shrinks_to_five_minutes_but_not_below_sixteen_windows(int round, ulong size, int windows, ulong allowedMs) =>
+        Assert.Equal(new RoundPlan(windows, allowedMs), Budget.Fit(round, Enumerable.Repeat<ulong[]>([size], 1024)));
+
+    [Fact]
+    public void The_sample_ends_before_a_window_that_no_disk_could_read_in_time() =>
+        Assert.Equal(new RoundPlan(1, S3DeadlineMs), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
+
+    [Fact]
+    public void A_round_without_room_for_any_blob_fails_nobody()
+    {
+        ChallengeBench bench = new(Old.WithNewRules().WithNodesPerDisk(100));
+        BlobObject blob = Store(bench.Ledger, LargestBlob);
+
+        Assert.Equal(new RoundPlan(0, 5000), Hold(bench));
+
+        bench.Ledger.Ok(bench.Ledger.Developer, new DeleteBlob(blob.Id));
+        Assert.Empty(bench.Machine.ChallengedBlobs(0)!);
+        Assert.All(bench.Settle()!.Members, static member => Assert.Empty(member.Unproven));
+    }
+
+    private static BlobObject Store(TestLedger ledger, ulong size = S3Blob) =>
+        ledger.Certify(ledger.Developer, ledger.Register(ledger.Developer, root: 1, deletable: true, epochs: 20, size));
+
+    private static void StorePooled(TestLedger ledger)
+    {
+        ObjectId pool = ledger.CreatePool(ledger.Developer, 200_000_000, epochs: 9).Id;
+        ledger.CertifyPooled(ledger.Developer, ledger.RegisterPooled(ledger.Developer, pool, root: 1, size: S3Blob), pool);
+    }
+
+    private static void Reveal(ChallengeBench bench)
+    {
+        bench.PauseFor(0);
+        foreach (ObjectId node in bench.Committee.Members.Select(static member => member.Node))
+            bench.Ok(node, bench.Nonce(node, 0));
+    }
+
+    private static RoundPlan Hold(ChallengeBench bench)
+    {
+        bench.Hold(0);
+        return PlanOf(bench);
+    }
+
+    private static RoundPlan PlanOf(ChallengeBench bench)
+    {
+        ChallengeOpening opening = bench.Machine.Challenge.FindRound(0)!.Opening!;
+        return new RoundPlan(opening.Windows, opening.CommitByMs - opening.AtMs);
+    }
+}
