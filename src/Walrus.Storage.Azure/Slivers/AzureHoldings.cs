@@ -107,6 +107,13 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
             _ends.Remove(blob);
     }
 
+    /// <inheritdoc cref="IEndIndex.ListEnded"/>
+    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    {
+        lock (_writer)
+            return _ends.ListEnded(now, after, limit);
+    }
+
     /// <summary>Blobs that end at the start of this epoch or before.</summary>
     public List<BlobId> ListExpired(Epoch now)
     {

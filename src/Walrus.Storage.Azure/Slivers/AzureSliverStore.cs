@@ -11,7 +11,7 @@ namespace Walrus.Storage.Slivers;
 /// A sliver store in a container of Azure Blob Storage: one blob an entry, created only where there is none and replaced never. An
 /// upload that has returned is durable. What is held is listed when the store is opened and kept in memory.
 /// </summary>
-public sealed class AzureSliverStore : ISliverStore, IBitRot
+public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
 {
     private const int DeletesAtOnce = 16;
 
@@ -75,6 +75,8 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot
 
     /// <inheritdoc/>
     public Epoch? FindEnd(BlobId blob) => _held.FindEnd(blob);
+
+    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit) => _held.ListEnded(now, after, limit);
 
     /// <inheritdoc/>
     public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) => _held.Index.ListBlobs(after, limit);

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Index;
 using Walrus.Storage.Slivers.Log;
+using Walrus.Storage.Slivers.Scrub;
 
 namespace Walrus.Storage.Slivers;
 
@@ -11,7 +13,7 @@ namespace Walrus.Storage.Slivers;
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
 /// <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, ISharedHeaders
+public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore
 {
     private const string IndexFolder = "index";
     private const int ExpiredAtATime = 256;
@@ -19,21 +21,41 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     private readonly StoreWriter _writer;
     private readonly StoreReader _reader;
     private readonly StoreRewriter _rewriter;
+    private readonly DiskOrderScrub _scrub;
     private readonly IDisposable? _lock;
+    private readonly string _location;
+    private readonly Guid _opening = new(RandomNumberGenerator.GetBytes(16));
+    private readonly LogPoint _openedAt;
     private readonly long _cutBytes;
     private volatile bool _disposed;
 
     private EmbeddedSliverStore(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
     {
+        _openedAt = opened.Log.End;
+        _location = device.Location;
         _writer = new StoreWriter(device, options, opened);
         _reader = new StoreReader(_writer);
         _rewriter = new StoreRewriter(_writer, options);
+        _scrub = new DiskOrderScrub(this, device, _writer, _reader);
         _lock = opened.Lock;
         _cutBytes = opened.CutBytes;
     }
 
     /// <inheritdoc/>
     public Guid StoreId => _writer.Log.StoreId;
+
+    string IDiskStore.Location => _location;
+
+    StoreMark IDiskStore.Mark => new(StoreId, History.Id, _opening, _writer.Log.DurablePoint.Position);
+
+    IScrubWalk IDiskStore.Scrub => _scrub;
+
+    Func<bool> IDiskStore.IsPaused { get => _rewriter.IsPaused; set => _rewriter.IsPaused = value; }
+
+    /// <summary>Keys that were read from the present index.</summary>
+    internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);
+
+    private IndexHistory History => Index.Ask(0, static (books, _) => books.History);
 
     private StoreWriter Writer => _disposed ? throw new ObjectDisposedException(nameof(EmbeddedSliverStore)) : _writer;
 
@@ -200,9 +222,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         {
             await Writer.NoteAsync(catalog =>
             {
-                List<BlobId> expired = catalog.ListExpired(now, ExpiredAtATime);
+                List<NotedEnd> expired = catalog.ListEnded(now, after: null, ExpiredAtATime);
                 page = expired.Count;
-                return expired.ConvertAll(blob => LogEntry.Note(LogRecordKind.DeleteBlob, new EntryKey(blob, 0)));
+                return expired.ConvertAll(static noted => LogEntry.Note(LogRecordKind.DeleteBlob, new EntryKey(noted.Blob, 0)));
             }, cancellationToken);
         }
         return deleted;
@@ -236,9 +258,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     public SliverStoreStatistics GetStatistics()
     {
         IndexState state = Index.Ask(0, static (books, _) => books.State);
-        LogSegment[] segments = _writer.Log.Snapshot();
+        SliverLog log = _writer.Log;
         return new(
-            state.Blobs, state.Slivers, state.LiveBytes, segments.Sum(static segment => segment.AllocatedBytes), segments.Length,
+            state.Blobs, state.Slivers, state.LiveBytes, log.Sizes.Total, log.Count,
             Index.Damaged + _writer.Dropped, _cutBytes, _writer.Refusal, Index.Rebuilds)
         {
             RewrittenBytes = _rewriter.RewrittenBytes,
@@ -255,8 +277,19 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _lock?.Dispose();
     }
 
-    ValueTask<List<EntryKey>> ISharedHeaders.DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken) =>
-        _reader.DropHeadlessAsync(blob, cancellationToken);
+    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit) =>
+        Index.Ask((now, after, limit), static (books, page) => books.Catalog.ListEnded(page.now, page.after, page.limit));
+
+    StoreContinuity IDiskStore.CompareWith(StoreMark earlier)
+    {
+        // An old copy grows again once it is open, so its length at the opening counts.
+        bool wasReopened = earlier.Opening != _opening;
+        if (earlier.Store != StoreId || (wasReopened && _openedAt.Position < earlier.Durable))
+            return StoreContinuity.Lost;
+        (Guid index, LogPoint lastLoss) = History;
+        bool hasDropped = wasReopened && lastLoss != default && lastLoss.Position >= earlier.Durable;
+        return hasDropped || index != earlier.Index ? StoreContinuity.Doubtful : StoreContinuity.Unbroken;
+    }
 
     /// <summary>Runs a pass of the rewriter now.</summary>
     internal Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(cancellationToken);

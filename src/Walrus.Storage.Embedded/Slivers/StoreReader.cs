@@ -43,7 +43,7 @@ internal sealed class StoreReader(StoreWriter writer)
         return null;
     }
 
-    /// <inheritdoc cref="ISharedHeaders.DropHeadlessAsync"/>
+    /// <summary>Drops and returns the entries of a blob whose bundle has a damaged header. A rebuilt index would lack them.</summary>
     public async ValueTask<List<EntryKey>> DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
     {
         List<EntryKey> dropped = [];

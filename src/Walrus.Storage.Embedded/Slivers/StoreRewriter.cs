@@ -13,6 +13,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
 {
     // The deletions of one sweep come in many flushes.
     private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PauseCheck = TimeSpan.FromSeconds(1);
 
     // A record to look up is work too, however short it is.
     private const int BytesPerRecord = 1 << 10;
@@ -36,6 +37,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
 
     /// <summary>Bytes copied since the store was opened.</summary>
     public long RewrittenBytes => Interlocked.Read(ref _rewrittenBytes);
+
+    /// <inheritdoc cref="IDiskStore.IsPaused"/>
+    public Func<bool> IsPaused { get; set; } = static () => false;
 
     public async ValueTask DisposeAsync()
     {
@@ -96,7 +100,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         {
             await RewriteAsync(_closing.Token);
         }
-        catch (Exception error) when (error is StorageException or IOException or ObjectDisposedException)
+        catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             // Writers report a full or failing disk, and a wiped store has other segments. The next erasure tries again.
         }
@@ -130,9 +134,11 @@ internal sealed class StoreRewriter : IAsyncDisposable
 
     private List<SegmentCost> CostsOf(SliverBooks books, HashSet<LogSegment> except)
     {
-        uint open = _writer.Log.DurablePoint.Segment;
-        return [.. _writer.Log.Snapshot().Select(segment => new SegmentCost(
-            segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment)))];
+        SliverLog log = _writer.Log;
+        uint open = log.DurablePoint.Segment;
+        return [.. log.Snapshot().Select(segment => new SegmentCost(
+            segment, books.UseOf(segment.Number).LiveBytes, log.Sizes.Of(segment.Number),
+            MayGo: segment.Number < open && !except.Contains(segment)))];
     }
 
     /// <summary>Copies what lives in a segment; the flush at the end removes it.</summary>
@@ -146,6 +152,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         {
             while (await walk.NextAsync(cancellationToken))
             {
+                await WaitWhilePausedAsync(cancellationToken);
                 if (!IsLive(walk) || await RecordCopy.ReadAsync(segment, walk, log.Seed, cancellationToken) is not { } copy)
                     continue;
                 copies.Add(copy);
@@ -166,14 +173,13 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
     }
 
-    private bool IsLive(LogWalk walk) => _writer.Index.Ask(walk, static (books, walk) => IsLive(books, walk.Header, walk.Location));
+    private bool IsLive(LogWalk walk) => _writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
 
-    private static bool IsLive(SliverBooks books, LogRecordHeader record, LogLocation location) => record.Kind switch
+    private async ValueTask WaitWhilePausedAsync(CancellationToken cancellationToken)
     {
-        LogRecordKind.Put => books.Catalog.Find(record.Key) == location,
-        LogRecordKind.End => books.Catalog.FindBlob(record.Key.Blob) is { HasEnd: true } blob && blob.EndRecord == record.Place,
-        _ => false,
-    };
+        while (IsPaused())
+            await Task.Delay(PauseCheck, _options.Time, cancellationToken);
+    }
 
     /// <summary>Takes a turn to append those of the copies that are still live.</summary>
     private async Task AppendCopiesAsync(SliverLog log, List<RecordCopy> copies)
@@ -183,7 +189,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             if (log != _writer.Log)
                 return;
             List<LogEntry> entries = Arrange(
-                await _writer.Index.AskInTurnAsync(books => copies.FindAll(copy => IsLive(books, copy.Header, copy.Location))));
+                await _writer.Index.AskInTurnAsync(books => copies.FindAll(copy => books.Catalog.IsLive(copy.Header, copy.Location))));
             await _writer.AppendAsync(entries);
             Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
         });
@@ -219,6 +225,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             return;
         foreach ((LogSegment segment, bool hasUnerased) in blocking)
         {
+            await WaitWhilePausedAsync(cancellationToken);
             if (hasUnerased)
                 await EraseDeletedAsync(log, segment, pace, cancellationToken);
             await segment.SyncHolesAsync();
@@ -302,10 +309,13 @@ internal static class SegmentChoice
         bool isOver = IsOver(segments, segmentBytes);
         return segments
             .Where(cost => cost is { MayGo: true, LiveBytes: > 0 } && cost.AllocatedBytes > cost.LiveBytes * SpaceMax + WasteMin)
-            .Where(cost => isOver || cost.LiveBytes <= cost.Segment.End / CheapShare)
+            .Where(cost => isOver || IsCheap(cost))
             .OrderByDescending(static cost => (double)cost.AllocatedBytes / cost.LiveBytes)
             .Select(static cost => cost.Segment)
             .FirstOrDefault();
+
+        // The first test saves opening most segments for their length.
+        bool IsCheap(SegmentCost cost) => cost.LiveBytes <= segmentBytes / CheapShare && cost.LiveBytes <= cost.Segment.End / CheapShare;
     }
 
     /// <summary>Whether the store takes more of the disk than it should.</summary>

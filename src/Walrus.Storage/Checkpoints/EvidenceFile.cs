@@ -32,9 +32,9 @@ internal static class EvidenceFile
     public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(
         IStorageDevice device, string name, CancellationToken cancellationToken)
     {
-        if (!device.List().Contains(name))
+        using IStorageFile? file = TryOpen(device, name, FileAccess.Read);
+        if (file is null)
             return null;
-        using IStorageFile file = device.Open(name, FileAccess.Read);
         byte[] header = new byte[HeaderLength];
         if (await file.ReadAsync(0, header, cancellationToken) < HeaderLength || !IsWhole(header))
             return null;
@@ -61,16 +61,29 @@ internal static class EvidenceFile
     public static async ValueTask WriteAsync(IStorageDevice device, string name, ulong number, ReadOnlyMemory<byte> bytes, bool durable)
     {
         byte[] content = Encode(number, bytes.Span);
-        bool isNew = !device.List().Contains(name);
-        using IStorageFile file = isNew ? device.Create(name) : device.Open(name, FileAccess.ReadWrite);
+        IStorageFile? existing = TryOpen(device, name, FileAccess.ReadWrite);
+        using IStorageFile file = existing ?? device.Create(name);
         await file.WriteAsync(0, [content]);
         if (file.Length > content.Length)
             file.Truncate(content.Length);
         if (!durable)
             return;
         await file.SyncAsync();
-        if (isNew)
+        if (existing is null)
             device.SyncNames();
+    }
+
+    /// <summary>Does not list the folder, which may hold all the segments of a store.</summary>
+    private static IStorageFile? TryOpen(IStorageDevice device, string name, FileAccess access)
+    {
+        try
+        {
+            return device.Open(name, access);
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
     }
 
     private static bool IsWhole(ReadOnlySpan<byte> header) =>

@@ -2,8 +2,17 @@ using System.Buffers;
 
 namespace Walrus.Storage.Devices;
 
+/// <summary>A buffer that moves over a file.</summary>
+internal interface IFileWindow : IDisposable
+{
+    /// <summary>
+    /// The bytes at <paramref name="offset"/>, fewer than <paramref name="length"/> at the end of the file; valid until the next call.
+    /// </summary>
+    ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken cancellationToken);
+}
+
 /// <summary>Reads a file front to back through a pooled buffer, so that walking many small records costs few system calls.</summary>
-internal sealed class FileWindow(IStorageFile file) : IDisposable
+internal sealed class FileWindow(IStorageFile file) : IFileWindow
 {
     private const int BytesAhead = 64 << 10;
     private const int BytesAfterJump = 4 << 10;
@@ -12,9 +21,6 @@ internal sealed class FileWindow(IStorageFile file) : IDisposable
     private long _start;
     private int _count;
 
-    /// <summary>
-    /// The bytes at <paramref name="offset"/>, fewer than <paramref name="length"/> at the end of the file; valid until the next call.
-    /// </summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken cancellationToken)
     {
         if (offset < _start || offset + length > _start + _count)

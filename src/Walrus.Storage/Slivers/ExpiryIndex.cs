@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 internal sealed class ExpiryIndex
 {
     private readonly Dictionary<BlobId, Epoch> _ends = [];
-    private readonly SortedDictionary<Epoch, HashSet<BlobId>> _byEpoch = [];
+    private readonly SortedSet<(Epoch End, BlobId Blob)> _byEpoch = [];
 
     /// <summary>Notes an end, replacing the one before.</summary>
     public void Set(BlobId blob, Epoch end)
@@ -14,9 +14,7 @@ internal sealed class ExpiryIndex
         ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));
         Remove(blob);
         _ends[blob] = end;
-        if (!_byEpoch.TryGetValue(end, out HashSet<BlobId>? blobs))
-            _byEpoch[end] = blobs = [];
-        blobs.Add(blob);
+        _byEpoch.Add((end, blob));
     }
 
     /// <summary>The end of a blob, if it has one.</summary>
@@ -28,15 +26,22 @@ internal sealed class ExpiryIndex
     {
         if (!_ends.Remove(blob, out Epoch end))
             return null;
-        HashSet<BlobId> blobs = _byEpoch[end];
-        blobs.Remove(blob);
-        if (blobs.Count == 0)
-            _byEpoch.Remove(end);
+        _byEpoch.Remove((end, blob));
         return end;
     }
 
     /// <summary>The blobs that end at the start of an epoch or before, the earliest first.</summary>
-    public List<BlobId> ListExpired(Epoch now) => [.. _byEpoch.TakeWhile(pair => pair.Key <= now).SelectMany(pair => pair.Value)];
+    public List<BlobId> ListExpired(Epoch now) => ListEnded(now, after: null, int.MaxValue).ConvertAll(static noted => noted.Blob);
+
+    /// <inheritdoc cref="IEndIndex.ListEnded"/>
+    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    {
+        (Epoch, BlobId) from = after is { } last ? (last.End, last.Blob) : _byEpoch.Min;
+        if (from.CompareTo(_byEpoch.Max) > 0)
+            return [];
+        IEnumerable<NotedEnd> rest = _byEpoch.GetViewBetween(from, _byEpoch.Max).Select(static pair => new NotedEnd(pair.End, pair.Blob));
+        return [.. rest.Where(noted => noted != after).TakeWhile(noted => noted.End <= now).Take(limit)];
+    }
 
     /// <summary>Forgets everything.</summary>
     public void Clear()

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 
 /// <summary>A sliver store in memory, for tests and <c>--data memory</c>. A put copies once; so does a read.</summary>
 /// <param name="newId">Makes store identities; the operating system's generator when null.</param>
-public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot
+public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot, IEndIndex
 {
     private readonly Func<Guid> _newId = newId ?? (() => new Guid(RandomNumberGenerator.GetBytes(16)));
     private readonly Lock _writer = new();
@@ -97,6 +97,12 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
             Remove(() => [.. expired.SelectMany(_index.EntriesOf)]);
             return ValueTask.FromResult(expired.Count);
         }
+    }
+
+    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit)
+    {
+        lock (_writer)
+            return _ends.ListEnded(now, after, limit);
     }
 
     /// <inheritdoc/>

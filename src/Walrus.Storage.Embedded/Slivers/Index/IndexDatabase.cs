@@ -16,7 +16,9 @@ internal sealed unsafe class IndexDatabase : IDisposable
 
     private const string Settings =
         "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;max_open_files=256;"
-        + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10};"
+        + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
+        // In one piece, the filter of a large file would not fit in a shard of the cache, and would be read for every lookup.
+        + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
         // The segments are the write-ahead log, so the database's own stays empty.
         + "wal_recovery_mode=kTolerateCorruptedTailRecords;"
         // A store has one writer.
@@ -34,6 +36,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
     private readonly nint _environment;
     private readonly nint _batch;
     private nint _database;
+    private long _reads;
 
     private IndexDatabase(string path, nint environment)
     {
@@ -49,6 +52,9 @@ internal sealed unsafe class IndexDatabase : IDisposable
 
     /// <summary>Changes in the open batch.</summary>
     public int Pending { get; private set; }
+
+    /// <summary>Keys that were looked up or walked over since it was opened.</summary>
+    public long Reads => Interlocked.Read(ref _reads);
 
     private nint Handle => _database != 0 ? _database : throw new ObjectDisposedException(nameof(EmbeddedSliverStore));
 
@@ -75,6 +81,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
     public IndexValue Get(scoped ReadOnlySpan<byte> key)
     {
         nint error = 0;
+        Interlocked.Increment(ref _reads);
         nint slice = Rocks.Get(Handle, ReadOptions, key, key.Length, ref error);
         Rocks.Check(error);
         return new IndexValue(slice);
@@ -95,6 +102,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         {
             for (Rocks.Seek(iterator, start, start.Length); Rocks.IsValid(iterator) != 0; Rocks.Next(iterator))
             {
+                Interlocked.Increment(ref _reads);
                 var key = new ReadOnlySpan<byte>(Rocks.Key(iterator, out nint length), (int)length);
                 if (!visit(key, new ReadOnlySpan<byte>(Rocks.Value(iterator, out length), (int)length)))
                     return;

@@ -18,10 +18,13 @@ internal static class IndexLayout
 
     private const byte EntryLetter = (byte)'e', ShardLetter = (byte)'s', BlobLetter = (byte)'b', ExpiryLetter = (byte)'x';
     private const byte SegmentLetter = (byte)'n', GarbageLetter = (byte)'g', StateLetter = (byte)'v';
-    private const byte RowsLetter = (byte)'r', CountsLetter = (byte)'c';
+    private const byte RowsLetter = (byte)'r', CountsLetter = (byte)'c', HistoryLetter = (byte)'h';
 
     /// <summary>The key of <see cref="IndexState"/>.</summary>
     public static ReadOnlySpan<byte> State => [StateLetter];
+
+    /// <summary>The key of <see cref="IndexHistory"/>.</summary>
+    public static ReadOnlySpan<byte> History => [HistoryLetter];
 
     /// <summary>Prefix of everything that is said of segments.</summary>
     public static ReadOnlySpan<byte> Segments => [SegmentLetter];

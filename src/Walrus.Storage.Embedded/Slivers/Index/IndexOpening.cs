@@ -8,6 +8,9 @@ internal sealed class IndexOpening(
 {
     private readonly uint _seed = LogFormat.SeedOf(storeId);
 
+    /// <summary>Gets the number of the first segment that is about to be walked.</summary>
+    public Func<uint, ValueTask> BeforeWalk { get; init; } = static _ => ValueTask.CompletedTask;
+
     /// <summary>The findings of the walk.</summary>
     public LogRecovery Recovery { get; private set; } = null!;
 
@@ -40,6 +43,7 @@ internal sealed class IndexOpening(
         try
         {
             books = open();
+            await BeforeWalk(books.State.Durable.Segment);
             Recovery = new LogRecovery(books, _seed, headless);
             if (await Recovery.RunAsync(segments, cancellationToken))
                 return books;

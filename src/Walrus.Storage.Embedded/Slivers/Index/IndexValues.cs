@@ -22,7 +22,14 @@ internal readonly record struct IndexedBlob(int Entries, Epoch End, LogPoint End
 /// <param name="HasUnerased">
 /// Whether deleted records may still be read in it, and would be taken for held without the records that delete them.
 /// </param>
-internal readonly record struct SegmentUse(int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasUnerased);
+/// <param name="AllocatedBytes">Its disk space, once it is closed; 0 if that is not known.</param>
+internal readonly record struct SegmentUse(
+    int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasUnerased, long AllocatedBytes);
+
+/// <summary>Tells whether an index may lack entries that the store once had.</summary>
+/// <param name="Id">Drawn when the index was made.</param>
+/// <param name="LastLoss">Where the log ended when a single entry was last dropped.</param>
+internal sealed record IndexHistory(Guid Id, LogPoint LastLoss);
 
 /// <summary>To which state of the log the index belongs, and what it counts.</summary>
 /// <param name="StoreId">The store.</param>
@@ -36,10 +43,13 @@ internal sealed record IndexState(Guid StoreId, LogPoint Applied, LogPoint Durab
 /// <summary>The values of the index as bytes.</summary>
 internal static class IndexValues
 {
-    public const int LocationLength = 12, BlobLength = 16, UseLength = 25, StateLength = 60, GarbageLength = 4;
+    public const int LocationLength = 12, BlobLength = 16, UseLength = 25, StateLength = 60, GarbageLength = 4, HistoryLength = 24;
 
     // The second is only set by programs that erase what they delete: of what others wrote, remains have to be expected.
     private const byte DeletesFlag = 1, ErasedFlag = 2;
+
+    // Earlier releases clear it when they change a segment.
+    private const byte SizeFlag = 4;
 
     public static void Write(LogLocation location, Span<byte> bytes)
     {
@@ -68,9 +78,9 @@ internal static class IndexValues
     {
         BinaryPrimitives.WriteInt32LittleEndian(bytes, use.Live);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[4..], use.LiveBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[12..], 0);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[12..], use.AllocatedBytes);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[20..], use.PendingGarbage);
-        bytes[24] = (byte)((use.HasDeletes ? DeletesFlag : 0) | (use.HasUnerased ? 0 : ErasedFlag));
+        bytes[24] = (byte)((use.HasDeletes ? DeletesFlag : 0) | (use.HasUnerased ? 0 : ErasedFlag) | SizeFlag);
     }
 
     public static SegmentUse ReadUse(ReadOnlySpan<byte> bytes) => new(
@@ -78,7 +88,16 @@ internal static class IndexValues
         BinaryPrimitives.ReadInt64LittleEndian(bytes[4..]),
         BinaryPrimitives.ReadInt32LittleEndian(bytes[20..]),
         (bytes[24] & DeletesFlag) != 0,
-        (bytes[24] & ErasedFlag) == 0);
+        (bytes[24] & ErasedFlag) == 0,
+        (bytes[24] & SizeFlag) == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]));
+
+    public static void Write(IndexHistory history, Span<byte> bytes)
+    {
+        history.Id.TryWriteBytes(bytes);
+        Write(history.LastLoss, bytes[16..]);
+    }
+
+    public static IndexHistory ReadHistory(ReadOnlySpan<byte> bytes) => new(new Guid(bytes[..16]), ReadPoint(bytes[16..]));
 
     public static void Write(IndexState state, Span<byte> bytes)
     {

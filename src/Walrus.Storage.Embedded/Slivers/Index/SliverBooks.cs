@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Log;
 
@@ -16,8 +17,10 @@ internal sealed class SliverBooks : IDisposable
 
     // Bounds the walk after a crash. Rows are too short to fill RocksDB's write buffer soon enough.
     private const int MaxUnpersistedParts = 32 << 10;
+    private const long MaxUnpersistedBytes = 1 << 30;
 
     private readonly IndexDatabase _database;
+    private readonly bool _isNew;
     private readonly BundleTable _bundles;
     private readonly Dictionary<uint, SegmentUse> _uses;
 
@@ -30,7 +33,14 @@ internal sealed class SliverBooks : IDisposable
     private readonly HashSet<uint> _usesChanged = [];
     private long _blobCount, _sliverCount, _liveBytes;
     private int _unpersistedParts;
+    private long _unpersistedBytes;
+    private long _pendingGarbage;
+
+    // No garbage is left of deletions before this point. Starting here avoids RocksDB's tombstones of it.
+    private LogPoint _garbageFrom;
     private volatile IndexState _state;
+    private volatile IndexHistory _history;
+    private IndexHistory? _committedHistory;
 
     private SliverBooks(IndexDatabase database, Guid storeId)
     {
@@ -41,6 +51,10 @@ internal sealed class SliverBooks : IDisposable
             throw new IndexFailedException("It belongs to another store.");
         (_blobCount, _sliverCount, _liveBytes) = (_state.Blobs, _state.Slivers, _state.LiveBytes);
         _uses = Catalog.ReadUses();
+        _pendingGarbage = _uses.Values.Sum(static use => (long)use.PendingGarbage);
+        _committedHistory = Catalog.ReadHistory();
+        _isNew = _committedHistory is null;
+        _history = _committedHistory ?? new IndexHistory(new Guid(RandomNumberGenerator.GetBytes(16)), LastLoss: default);
         _bundles = new BundleTable(database);
     }
 
@@ -64,6 +78,12 @@ internal sealed class SliverBooks : IDisposable
 
     /// <summary>To which state of the log the index belonged at the last commit, and what it counts.</summary>
     public IndexState State => _state;
+
+    /// <summary>The identity of the index, and its last loss; open to all threads.</summary>
+    public IndexHistory History => _history;
+
+    /// <inheritdoc cref="IndexDatabase.Reads"/>
+    public long Reads => _database.Reads;
 
     /// <summary>The usage of a segment.</summary>
     public SegmentUse UseOf(uint segment) => _uses.GetValueOrDefault(segment);
@@ -100,6 +120,8 @@ internal sealed class SliverBooks : IDisposable
                 return 0;
         }
         Change(location.Segment, UseOf(location.Segment) with { HasDeletes = true });
+        if (kind == LogRecordKind.DeleteEntry)
+            NoteLoss(location.Record);
         return kind switch
         {
             LogRecordKind.DeleteEntry => DeleteEntry(key, location.Record),
@@ -126,10 +148,23 @@ internal sealed class SliverBooks : IDisposable
     {
         if (Find(key) is { } location)
             Remove(key, location);
+        NoteLoss(State.Applied);
     }
 
-    /// <summary>Whether any deleted record waits to be erased.</summary>
-    public bool HasGarbage => _uses.Values.Any(static use => use.PendingGarbage > 0);
+    /// <summary>Notes that an entry was lost when the log ended at this point.</summary>
+    public void NoteLoss(LogPoint end) => _history = _history with { LastLoss = end };
+
+    /// <summary>One page of the ranges whose deletion is durable, and that wait to be erased.</summary>
+    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint durable, int limit)
+    {
+        List<(LogPoint Deletion, LogRange Range)> page = _pendingGarbage > 0 ? Catalog.ListGarbage(_garbageFrom, durable, limit) : [];
+        if (page.Count > 0)
+            _garbageFrom = page[0].Deletion;
+        return page;
+    }
+
+    /// <summary>Notes the disk space of a closed segment.</summary>
+    public void NoteSize(uint segment, long bytes) => Change(segment, UseOf(segment) with { AllocatedBytes = bytes });
 
     /// <summary>Notes whether deleted records may still be read in a segment.</summary>
     public void NoteUnerased(uint segment, bool hasUnerased) => Change(segment, UseOf(segment) with { HasUnerased = hasUnerased });
@@ -147,6 +182,7 @@ internal sealed class SliverBooks : IDisposable
     public void RemoveSegment(uint segment)
     {
         _database.Delete(IndexLayout.Segment(segment, stackalloc byte[IndexLayout.KeyLengthMax]));
+        _pendingGarbage -= UseOf(segment).PendingGarbage;
         _uses.Remove(segment);
         _usesChanged.Remove(segment);
     }
@@ -166,6 +202,7 @@ internal sealed class SliverBooks : IDisposable
         foreach ((BlobId blob, IndexedBlob known) in _blobs)
             WriteBlob(blob, known, space, value);
         _bundles.WriteChanges();
+        WriteHistory(value);
         var state = new IndexState(_state.StoreId, applied, durable, _blobCount, _sliverCount, _liveBytes);
         IndexValues.Write(state, value);
         _database.Put(IndexLayout.State, value);
@@ -174,9 +211,9 @@ internal sealed class SliverBooks : IDisposable
         _entries.Clear();
         _blobs.Clear();
         _usesChanged.Clear();
-        if (_unpersistedParts < MaxUnpersistedParts)
+        if (_unpersistedParts < MaxUnpersistedParts && _unpersistedBytes < MaxUnpersistedBytes)
             return;
-        _unpersistedParts = 0;
+        (_unpersistedParts, _unpersistedBytes) = (0, 0);
         _database.Persist(wait: false);
     }
 
@@ -190,6 +227,15 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Makes persistent what was committed.</summary>
     public void Persist() => _database.Persist(wait: true);
 
+    /// <summary>Persists a new identity and the measured sizes, so that a crash does not make the index look rebuilt.</summary>
+    public void PersistIfNew()
+    {
+        if (!_isNew)
+            return;
+        Commit(State.Applied, State.Durable);
+        _database.Persist(wait: false);
+    }
+
     /// <summary>Says that the index belongs to no state of the log any more, so that the next start rebuilds it.</summary>
     public void Invalidate()
     {
@@ -198,6 +244,15 @@ internal sealed class SliverBooks : IDisposable
     }
 
     public void Dispose() => _database.Dispose();
+
+    private void WriteHistory(Span<byte> value)
+    {
+        if (_history == _committedHistory)
+            return;
+        IndexValues.Write(_history, value);
+        _database.Put(IndexLayout.History, value[..IndexValues.HistoryLength]);
+        _committedHistory = _history;
+    }
 
     private void WriteBlob(BlobId blob, IndexedBlob known, Span<byte> space, Span<byte> value)
     {
@@ -214,6 +269,7 @@ internal sealed class SliverBooks : IDisposable
     private void Add(EntryKey key, LogLocation location)
     {
         Count(key, location, 1);
+        _unpersistedBytes += location.Length;
         if (location.IsPart)
         {
             _unpersistedParts++;
@@ -351,6 +407,7 @@ internal sealed class SliverBooks : IDisposable
 
     private void Change(uint segment, SegmentUse use)
     {
+        _pendingGarbage += use.PendingGarbage - UseOf(segment).PendingGarbage;
         _uses[segment] = use;
         _usesChanged.Add(segment);
     }

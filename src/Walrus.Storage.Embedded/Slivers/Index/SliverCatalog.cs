@@ -122,26 +122,38 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return singles == 0 ? found : [.. found.Distinct().Order().Take(limit)];
     }
 
-    /// <summary>Up to <paramref name="limit"/> blobs that end at the start of this epoch or before, the earliest first.</summary>
-    public List<BlobId> ListExpired(Epoch now, int limit)
+    /// <summary>Whether a record of the log still counts.</summary>
+    public bool IsLive(LogRecordHeader record, LogLocation location) => record.Kind switch
     {
-        List<BlobId> found = [];
-        database.Walk(IndexLayout.Expiries, IndexLayout.Expiries, (key, _) =>
+        LogRecordKind.Put => Find(record.Key) == location,
+        LogRecordKind.End => FindBlob(record.Key.Blob) is { HasEnd: true } blob && blob.EndRecord == record.Place,
+        _ => false,
+    };
+
+    /// <inheritdoc cref="IEndIndex.ListEnded"/>
+    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    {
+        List<NotedEnd> found = [];
+        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
+        ReadOnlySpan<byte> start = after is { } last ? IndexLayout.Expiry(last.End, last.Blob, space) : IndexLayout.Expiries;
+        database.Walk(IndexLayout.Expiries, start, (key, _) =>
         {
             (Epoch end, BlobId blob) = IndexLayout.ReadExpiry(key);
             if (end > now)
                 return false;
-            found.Add(blob);
+            if (new NotedEnd(end, blob) != after)
+                found.Add(new NotedEnd(end, blob));
             return found.Count < limit;
         });
         return found;
     }
 
-    /// <summary>Ranges that can be erased, in the order of their deletion, as far as the deletion lies before a point.</summary>
-    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint durable, int limit)
+    /// <summary>Ranges that can be erased, in the order of their deletion, as far as the deletion lies between two points.</summary>
+    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint from, LogPoint durable, int limit)
     {
         List<(LogPoint, LogRange)> found = [];
-        database.Walk(IndexLayout.AllGarbage, IndexLayout.AllGarbage, (key, value) =>
+        ReadOnlySpan<byte> start = IndexLayout.Garbage(from, default, stackalloc byte[IndexLayout.KeyLengthMax]);
+        database.Walk(IndexLayout.AllGarbage, start, (key, value) =>
         {
             (LogPoint deletion, LogRange range) = IndexLayout.ReadGarbage(key, value);
             if (deletion >= durable)
@@ -162,6 +174,13 @@ internal sealed class SliverCatalog(IndexDatabase database)
             return true;
         });
         return uses;
+    }
+
+    /// <summary>The history of the index; null if it is new, or an earlier release made it.</summary>
+    public IndexHistory? ReadHistory()
+    {
+        using IndexValue value = database.Get(IndexLayout.History);
+        return value.Bytes.IsEmpty ? null : IndexValues.ReadHistory(value.Bytes);
     }
 
     /// <summary>The state of the log that the index belongs to; null when it is empty.</summary>

@@ -5,10 +5,13 @@ namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
 /// Opens a store's files: lock, identity, segments, index. On a disk that takes no writes it opens what can be read, and
-/// says why it cannot be written.
+/// says why it cannot be written. Old segments that the index covers are not opened: the scrub checks them.
 /// </summary>
 internal sealed class LogOpening(IStorageDevice device, string? indexFolder, EmbeddedStoreOptions options)
 {
+    // Inspected before the index is touched, so that a store of a later version is refused unchanged.
+    private const int NewestSegments = 8;
+
     // Segments whose header is damaged. Records know their store and place themselves, so this costs nothing but the count.
     private readonly List<LogSegment> _headless = [];
     private IDisposable? _lock;
@@ -24,12 +27,19 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         {
             TakeLock();
             Guid storeId = await new StoreIdentity(device, options.NewId).FindOrCreateAsync(OnIdentityDamaged, cancellationToken);
-            await OpenSegmentsAsync(segments, storeId, cancellationToken);
+            var log = new SliverLog(device, options, storeId);
+            segments.AddRange(ListSegments(log.Sizes));
+            uint newest = segments.Count > NewestSegments ? segments[^NewestSegments].Number : 0;
+            await InspectAsync(segments, newest, storeId, cancellationToken);
             // Beside a disk that takes no writes there is no room for an index either.
             var files = new IndexFiles(_unwritable is null ? indexFolder : null);
-            var opening = new IndexOpening(files, segments, _headless, storeId);
+            var opening = new IndexOpening(files, segments, _headless, storeId)
+            {
+                BeforeWalk = first => InspectAsync(segments, first, storeId, cancellationToken),
+            };
             books = await opening.OpenAsync(cancellationToken);
-            var log = new SliverLog(device, options, storeId) { Broken = _unwritable };
+            foreach (LogSegment segment in segments)
+                log.Sizes.Add(segment, saved: segment.IsInspected ? 0 : books.UseOf(segment.Number).AllocatedBytes);
             log.Adopt(segments, opening.Recovery.Durable);
             await SettleAsync(log, books, opening.Recovery.Torn);
             return new OpenedLog(
@@ -63,48 +73,49 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
     }
 
-    private async ValueTask OpenSegmentsAsync(List<LogSegment> segments, Guid storeId, CancellationToken cancellationToken)
+    private IEnumerable<LogSegment> ListSegments(SegmentSizes sizes)
     {
         foreach (string name in device.List())
         {
-            if (!LogFormat.TryParseName(name, out uint number))
-                continue;
-            IStorageFile file = Open(name);
-            segments.Add(new LogSegment(file, number, file.Length));
-            byte[] header = new byte[LogFormat.HeaderLength];
-            int read = await file.ReadAsync(0, header, cancellationToken);
-            string path = Path.Combine(device.Location, name);
-            bool isWhole = LogFormat.TryRead(header.AsSpan(0, read), path, number, out Guid owner);
-            if (isWhole && owner != storeId)
-                throw new StorageFormatException($"{path} belongs to sliver store {owner}, not to {storeId} in whose folder it lies.");
-            segments[^1].TakesBundles = isWhole && LogFormat.VersionOf(header) == LogFormat.Version;
-            if (!isWhole && file.Length > LogFormat.HeaderLength)
-                _headless.Add(segments[^1]);
-            else if (!isWhole)
-                DropTorn(segments);
+            if (LogFormat.TryParseName(name, out uint number))
+                yield return new LogSegment(new SegmentFile(device, number, sizes), number, end: null);
         }
+    }
+
+    /// <summary>Reads the length and the header of each segment from <paramref name="first"/> on, once.</summary>
+    private async ValueTask InspectAsync(List<LogSegment> segments, uint first, Guid storeId, CancellationToken cancellationToken)
+    {
+        foreach (LogSegment segment in segments.FindAll(segment => segment.Number >= first && !segment.IsInspected))
+        {
+            segment.End = segment.Synced = segment.File.Length;
+            _unwritable ??= ((SegmentFile)segment.File).ReadOnlyCause;
+            if (await HasHeaderAsync(segment, storeId, cancellationToken))
+                continue;
+            if (segment.End > LogFormat.HeaderLength)
+                _headless.Add(segment);
+            else
+                DropTorn(segments, segment);
+        }
+    }
+
+    private async ValueTask<bool> HasHeaderAsync(LogSegment segment, Guid storeId, CancellationToken cancellationToken)
+    {
+        byte[] header = new byte[LogFormat.HeaderLength];
+        int read = await segment.File.ReadAsync(0, header, cancellationToken);
+        string path = Path.Combine(device.Location, segment.File.Name);
+        bool isWhole = LogFormat.TryRead(header.AsSpan(0, read), path, segment.Number, out Guid owner);
+        if (isWhole && owner != storeId)
+            throw new StorageFormatException($"{path} belongs to sliver store {owner}, not to {storeId} in whose folder it lies.");
+        segment.TakesBundles = isWhole && LogFormat.VersionOf(header) == LogFormat.Version;
+        return isWhole;
     }
 
     /// <summary>A crash while a segment was created leaves less than a header, and nothing behind it.</summary>
-    private void DropTorn(List<LogSegment> segments)
+    private void DropTorn(List<LogSegment> segments, LogSegment torn)
     {
-        IStorageFile file = segments[^1].File;
-        segments.RemoveAt(segments.Count - 1);
-        file.Dispose();
-        TryWrite(() => device.Delete(file.Name));
-    }
-
-    private IStorageFile Open(string name)
-    {
-        try
-        {
-            return device.Open(name, FileAccess.ReadWrite);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            _unwritable ??= error.Message;
-            return device.Open(name, FileAccess.Read);
-        }
+        segments.Remove(torn);
+        torn.File.Dispose();
+        TryWrite(() => device.Delete(torn.File.Name));
     }
 
     /// <summary>Cuts the torn tail, erases what was not written whole, and makes the rest durable.</summary>
@@ -123,6 +134,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             LogPoint durable = await log.SyncAsync();
             new LogReclaim(log, books).Run(durable);
             log.SetDurable(durable);
+            books.PersistIfNew();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
         {

@@ -13,17 +13,19 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     public bool Run(LogPoint durable)
     {
         bool hasErased = false;
-        while (books.HasGarbage && books.Catalog.ListGarbage(durable, AtATime) is { Count: > 0 } garbage)
+        while (books.ListGarbage(durable, AtATime) is { Count: > 0 } garbage)
         {
             foreach ((LogPoint deletion, LogRange range) in garbage)
                 books.SettleGarbage(deletion, range);
             HashSet<uint> dead = FindDead(durable);
             Erase(garbage.Select(entry => entry.Range).Where(range => !dead.Contains(range.Segment)));
+            SaveSizes(durable);
             books.Commit(books.State.Applied, durable);
             hasErased = true;
         }
         if (hasErased || durable.Segment > log.DurablePoint.Segment)
             RemoveDead(durable);
+        SaveSizes(durable);
         return hasErased;
     }
 
@@ -51,6 +53,13 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     /// be after a power failure.
     /// </summary>
     public List<LogSegment> FindBlocking(LogPoint durable) => Judge(durable).Blocking;
+
+    /// <summary>Enters the sizes of closed segments in the open batch, so that the next start need not measure them.</summary>
+    private void SaveSizes(LogPoint durable)
+    {
+        foreach (uint segment in log.Sizes.TakeUnsaved(open: durable.Segment))
+            books.NoteSize(segment, log.Sizes.Of(segment));
+    }
 
     private HashSet<uint> FindDead(LogPoint durable) => Judge(durable).Dead;
 

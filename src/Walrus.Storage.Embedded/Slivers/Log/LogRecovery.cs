@@ -45,6 +45,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         if (!await VerifyUnprovenAsync(segments, cancellationToken))
             return false;
         end = segments.Count == 0 ? default : new LogPoint(segments[^1].Number, (uint)segments[^1].End);
+        if (Damaged > 0)
+            books.NoteLoss(end);
         books.Commit(end, Durable < end ? Durable : end);
         return true;
     }

@@ -2,10 +2,15 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>One open segment file. Changed by the writer alone, but for its holes.</summary>
-internal sealed class LogSegment(IStorageFile file, uint number, long end)
+/// <summary>One segment. Only the writer changes it, apart from its holes.</summary>
+/// <param name="file">Its file.</param>
+/// <param name="number">Its number.</param>
+/// <param name="end">Its length; null for a closed segment that has not been inspected.</param>
+internal sealed class LogSegment(IStorageFile file, uint number, long? end)
 {
-    /// <summary>The open file.</summary>
+    private long? _end = end;
+
+    /// <summary>The file.</summary>
     public IStorageFile File { get; } = file;
 
     /// <summary>The segment's number.</summary>
@@ -15,13 +20,16 @@ internal sealed class LogSegment(IStorageFile file, uint number, long end)
     public bool TakesBundles { get; set; } = true;
 
     /// <summary>Behind the last record: where the next one goes.</summary>
-    public long End { get; set; } = end;
+    public long End { get => _end ?? File.Length; set => _end = value; }
+
+    /// <summary>False for an old segment that the start has not opened, because the index covers it.</summary>
+    public bool IsInspected => _end is not null;
 
     /// <summary>Up to where it is known to have been synced since it was opened.</summary>
-    public long Synced { get; set; } = end;
+    public long Synced { get; set; } = end ?? 0;
 
     /// <summary>Whether what was erased in it could be read again after a power failure; after a start that is not known.</summary>
-    public bool HasUnsyncedHoles { get; set; } = end > LogFormat.HeaderLength;
+    public bool HasUnsyncedHoles { get; set; } = end is null or > LogFormat.HeaderLength;
 
     /// <summary>Makes durable what was erased in it; holes that are made while it syncs count for the next time.</summary>
     public async ValueTask SyncHolesAsync()
@@ -35,22 +43,6 @@ internal sealed class LogSegment(IStorageFile file, uint number, long end)
         {
             HasUnsyncedHoles = true;
             throw;
-        }
-    }
-
-    /// <summary>Bytes that it takes on the disk; 0 when it was removed.</summary>
-    public long AllocatedBytes
-    {
-        get
-        {
-            try
-            {
-                return File.AllocatedBytes;
-            }
-            catch (ObjectDisposedException)
-            {
-                return 0;
-            }
         }
     }
 }

@@ -4,12 +4,12 @@ namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
 /// Walks the record headers of one segment. Where a header is damaged it looks for the next good one, so that a wrong bit costs
-/// one record and not the rest of the file. Walks up to the segment's end as it is when the walk begins.
+/// one record and not the rest of the file. By default it walks up to the segment's present end. It disposes its window.
 /// </summary>
-internal sealed class LogWalk(LogSegment segment, uint seed, long start) : IDisposable
+internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? end = null, IFileWindow? window = null) : IDisposable
 {
-    private readonly FileWindow _window = new(segment.File);
-    private readonly long _length = segment.End;
+    private readonly IFileWindow _window = window ?? new FileWindow(segment.File);
+    private readonly long _length = end ?? segment.End;
     private long _next = Math.Max(start, LogFormat.HeaderLength);
 
     // Offset of the bundle that the walk is in, which lasts until the next record; 0 outside one.

@@ -30,6 +30,19 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     /// <summary>Binds the checksums of its records to this store.</summary>
     public uint Seed { get; } = LogFormat.SeedOf(storeId);
 
+    /// <summary>The disk space of its segments.</summary>
+    public SegmentSizes Sizes { get; } = new();
+
+    /// <summary>The number of segments.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+                return _segments.Count;
+        }
+    }
+
     /// <summary>Why nothing can be appended until the store is opened again, or null.</summary>
     public string? Broken { get; set; }
 
@@ -50,6 +63,17 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             return _segments.GetValueOrDefault(number);
     }
 
+    /// <summary>The first segment whose number is in this range, both ends included.</summary>
+    public LogSegment? FindFirst(uint from, uint to)
+    {
+        for (uint number = from; number <= to; number++)
+        {
+            if (Find(number) is { } segment)
+                return segment;
+        }
+        return null;
+    }
+
     /// <summary>All segments in order.</summary>
     public LogSegment[] Snapshot()
     {
@@ -67,7 +91,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             foreach (LogSegment segment in segments)
             {
                 _segments.Add(segment.Number, segment);
-                if (new LogPoint(segment.Number, (uint)segment.End) > durable)
+                if (segment.IsInspected && new LogPoint(segment.Number, (uint)segment.End) > durable)
                     _unsynced.Add(segment);
             }
             _durable = _marked = durable;
@@ -165,6 +189,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     /// <summary>Writes a segment's header once more.</summary>
     public async ValueTask MendHeaderAsync(LogSegment segment)
     {
+        segment.End = Math.Max(segment.End, LogFormat.HeaderLength);
         await segment.File.WriteAsync(0, [LogFormat.Header(StoreId, segment.Number)]);
         Publish(segment, length: 0);
     }
@@ -210,6 +235,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             _unsynced.Remove(segment);
             _namesUnsynced = true;
         }
+        Sizes.Remove(segment.Number);
         segment.File.Dispose();
     }
 
@@ -219,7 +245,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             segment.File.Dispose();
     }
 
-    /// <summary>Segments are never removed during a sync, so those found here stay open.</summary>
+    /// <summary>Segments are never removed during a sync, so those found here stay.</summary>
     private void TrimCache()
     {
         while (_cached.TryTakeOldest(out CachedStretch old))
@@ -298,9 +324,10 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         uint number = (last?.Number ?? 0) + 1;
         try
         {
-            IStorageFile file = device.Create(LogFormat.SegmentName(number));
+            var file = new SegmentFile(device, number, Sizes, device.Create(LogFormat.SegmentName(number)));
             var segment = new LogSegment(file, number, LogFormat.HeaderLength);
             await WriteHeaderAsync(segment);
+            Sizes.Add(segment, saved: 0);
             lock (_gate)
             {
                 _segments.Add(number, segment);

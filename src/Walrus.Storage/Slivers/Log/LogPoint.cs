@@ -5,6 +5,9 @@ namespace Walrus.Storage.Slivers.Log;
 /// <param name="Offset">Offset in it, in bytes.</param>
 internal readonly record struct LogPoint(uint Segment, uint Offset) : IComparable<LogPoint>
 {
+    /// <summary>The same place as one number, which sorts alike.</summary>
+    public ulong Position => (ulong)Segment << 32 | Offset;
+
     public int CompareTo(LogPoint other)
     {
         int order = Segment.CompareTo(other.Segment);

@@ -1,0 +1,152 @@
+using System.Buffers;
+using Walrus.Storage.Devices;
+using Lease = Walrus.Storage.Slivers.Log.CachedHandle.Lease;
+
+namespace Walrus.Storage.Slivers.Log;
+
+/// <summary>
+/// The file of a segment, opened on demand. It stays open from a write to the next sync, because the system may report a failed
+/// write-back only to handles that were open at the time.
+/// </summary>
+internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSizes sizes, IStorageFile? created = null) : IStorageFile
+{
+    // errno EIO.
+    private const int MediumError = 5;
+
+    private readonly CachedHandle _handle = new(device, LogFormat.SegmentName(number), created);
+
+    public string Name => LogFormat.SegmentName(number);
+
+    /// <inheritdoc cref="CachedHandle.ReadOnlyCause"/>
+    public string? ReadOnlyCause => _handle.ReadOnlyCause;
+
+    public long Length
+    {
+        get
+        {
+            using Lease lease = _handle.Acquire();
+            return lease.File.Length;
+        }
+    }
+
+    public long AllocatedBytes
+    {
+        get
+        {
+            using Lease lease = _handle.Acquire();
+            return lease.File.AllocatedBytes;
+        }
+    }
+
+    public async ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        using Lease lease = AcquireForReading();
+        return await lease.File.ReadAsync(offset, buffer, cancellationToken);
+    }
+
+    public async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        using Lease lease = AcquireForReading();
+        return await lease.File.ReadRunAsync(offset, length, cancellationToken);
+    }
+
+    public async ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
+    {
+        using Lease lease = AcquireForReading();
+        return await lease.File.TryReadScatteredAsync(pieces);
+    }
+
+    public async ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        using Lease lease = _handle.Acquire();
+        await lease.File.WriteAsync(offset, buffers);
+        NoteWritten();
+    }
+
+    public async ValueTask AppendUncachedAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        using Lease lease = _handle.Acquire();
+        await lease.File.AppendUncachedAsync(offset, buffers);
+        NoteWritten();
+    }
+
+    public void Truncate(long length)
+    {
+        using Lease lease = _handle.Acquire();
+        lease.File.Truncate(length);
+        NoteWritten();
+    }
+
+    public async ValueTask SyncAsync()
+    {
+        using Lease lease = _handle.Acquire();
+        bool wasWritten = _handle.IsPinned;
+        _handle.IsPinned = false;
+        await lease.File.SyncAsync();
+        // Some file systems allocate blocks only now.
+        if (wasWritten)
+            sizes.Invalidate(number, this);
+    }
+
+    public bool TryPunch(long offset, long length)
+    {
+        using Lease? lease = TryAcquire();
+        if (lease?.File.TryPunch(offset, length) != true)
+            return false;
+        sizes.Invalidate(number, this);
+        return true;
+    }
+
+    public void Prefetch(long offset, long length)
+    {
+        using Lease? lease = TryAcquire();
+        lease?.File.Prefetch(offset, length);
+    }
+
+    public void BeginSync(long offset, long length)
+    {
+        using Lease? lease = TryAcquire();
+        lease?.File.BeginSync(offset, length);
+    }
+
+    public void Uncache(long offset, long length)
+    {
+        using Lease? lease = TryAcquire();
+        lease?.File.Uncache(offset, length);
+    }
+
+    public void Dispose() => _handle.Dispose();
+
+    private void NoteWritten()
+    {
+        _handle.IsPinned = true;
+        sizes.Invalidate(number, this);
+    }
+
+    /// <summary>Readers take an I/O error for damage, and drop the entry. A lack of handles or permissions must not cause that.</summary>
+    private Lease AcquireForReading()
+    {
+        try
+        {
+            return _handle.Acquire();
+        }
+        catch (Exception error)
+            when (error is UnauthorizedAccessException or (IOException { HResult: not MediumError } and not FileNotFoundException))
+        {
+            throw new StoreUnreachableException($"{Name} in {device.Location} cannot be opened: {error.Message}", error);
+        }
+    }
+
+    /// <summary>For calls that are allowed to do nothing.</summary>
+    private Lease? TryAcquire()
+    {
+        try
+        {
+            return _handle.Acquire();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}

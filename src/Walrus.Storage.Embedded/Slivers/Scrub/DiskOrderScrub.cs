@@ -1,0 +1,85 @@
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers.Scrub;
+
+/// <summary>
+/// Scrubs an embedded store segment by segment. Only the index knows which records a suspect segment should have, and finding them
+/// takes a scan of the index. So suspects are collected, and share one scan.
+/// </summary>
+internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, StoreWriter writer, StoreReader reader) : IScrubWalk
+{
+    private const int PageSize = 256;
+
+    // A suspect waits for at most this many further segments: nine hours at the default rate.
+    private const int MaxSuspectDelay = 1024;
+
+    // The cost of a blob's lookup, for the rate.
+    private const int BytesPerLookup = 1 << 10;
+
+    private readonly EvidenceSlots _slots = new(device, "scrub");
+    private ulong _saves;
+
+    public async ValueTask<ScrubCursor> LoadAsync(CancellationToken cancellationToken)
+    {
+        if (await _slots.FindNewestAsync(cancellationToken) is not { } saved)
+            return new ScrubCursor();
+        _saves = saved.Number;
+        return ScrubCursor.Parse(saved.Bytes, store.StoreId);
+    }
+
+    public ValueTask SaveAsync(ScrubCursor cursor) => _slots.PutAsync(++_saves, cursor.ToBytes(store.StoreId));
+
+    public async Task<ScrubPass> StepAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)
+    {
+        SliverLog log = writer.Log;
+        if (pass.LastSegment == 0)
+            pass = pass with { LastSegment = log.End.Segment };
+        LogSegment? next = log.FindFirst(pass.Segment + 1, pass.LastSegment);
+        if (pass.Suspects is [uint oldest, ..] && (next is null || pass.Segment - oldest >= MaxSuspectDelay))
+            return await CheckSuspectsAsync(pass, callbacks, cancellationToken);
+        if (next is null)
+            return pass with { IsComplete = true };
+
+        SegmentCheck check = new(store, writer, log, next, callbacks);
+        bool isWhole = await check.RunAsync(cancellationToken);
+        return pass with
+        {
+            Segment = next.Number,
+            Totals = pass.Totals.Plus(check.Totals),
+            Suspects = isWhole ? pass.Suspects : pass.Suspects.Add(next.Number),
+        };
+    }
+
+    private async Task<ScrubPass> CheckSuspectsAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)
+    {
+        if (store.ListBlobs(pass.After, PageSize) is not { Count: > 0 } page)
+            return pass with { Suspects = [], After = null };
+        long damaged = 0;
+        foreach (BlobId blob in page)
+        {
+            List<IndexRow> rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.EntriesOf(blob));
+            rows.RemoveAll(row => !pass.Suspects.Contains(row.Location.Segment));
+            if (rows.Count > 0)
+                damaged += await CountDamagedAsync(blob, rows, callbacks, cancellationToken);
+        }
+
+        await callbacks.OnRead(page.Count * BytesPerLookup, cancellationToken);
+        return pass with { After = page[^1], Totals = pass.Totals.Plus(new ScrubReport(damaged, Bytes: 0, damaged)) };
+    }
+
+    private async Task<long> CountDamagedAsync(
+        BlobId blob, List<IndexRow> rows, ScrubCallbacks callbacks, CancellationToken cancellationToken)
+    {
+        List<EntryKey> headless = await reader.DropHeadlessAsync(blob, cancellationToken);
+        foreach (EntryKey key in headless)
+            await callbacks.OnDamaged(key.Corrupted(null), cancellationToken);
+        long damaged = headless.Count;
+        foreach (IndexRow row in rows)
+            damaged += (await BlobOrderScrub.CheckAsync(store, new EntryKey(blob, row.Slot), callbacks, cancellationToken)).Damaged;
+        return damaged;
+    }
+}

@@ -1,0 +1,94 @@
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers.Scrub;
+
+/// <summary>
+/// Reads one segment front to back, and verifies every record. A record whose header is destroyed cannot be seen that way. So it also
+/// compares the bytes that it found with the live bytes that the index counts, which needs no lookup for each record.
+/// </summary>
+internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, SliverLog log, LogSegment segment, ScrubCallbacks callbacks)
+{
+    private SegmentUse _use;
+    private long _end;
+    private long _foundBytes;
+    private uint _countedBundle;
+
+    public ScrubReport Totals { get; private set; } = new(0, 0, 0);
+
+    /// <summary>Returns whether every live record was found. A deletion during the check can also make that false.</summary>
+    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await writer.Queue.RunAsync(ReadBooksAsync, cancellationToken);
+            await WalkAsync(cancellationToken);
+            return _foundBytes == _use.LiveBytes;
+        }
+        catch (Exception error) when (error is IOException || (error is ObjectDisposedException && log.Find(segment.Number) is null))
+        {
+            // A sector is unreadable, or the segment is gone. Reading its entries one by one tells which are lost.
+            return false;
+        }
+    }
+
+    private async ValueTask ReadBooksAsync() =>
+        (_use, _end) = await writer.Index.AskInTurnAsync(books => (books.UseOf(segment.Number), segment.End));
+
+    private async Task WalkAsync(CancellationToken cancellationToken)
+    {
+        // Holes cost the disk nothing, so they do not count against the rate.
+        log.Sizes.Invalidate(segment.Number, segment.File);
+        double density = Math.Min(1, log.Sizes.Of(segment.Number) / (double)Math.Max(_end, 1));
+        ScrubWindow window = new(segment.File, _end, (bytes, token) => callbacks.OnRead((long)(bytes * density), token));
+        using LogWalk walk = new(segment, log.Seed, start: 0, _end, window);
+
+        await CheckHeaderAsync(window, cancellationToken);
+        while (await walk.NextAsync(cancellationToken))
+        {
+            if (!IsLive(walk))
+                continue;
+            Count(walk.Location);
+            if (walk.Header.Kind == LogRecordKind.Put)
+                Totals = Totals.Plus(await CheckPayloadAsync(walk, window, cancellationToken));
+        }
+    }
+
+    private async Task CheckHeaderAsync(ScrubWindow window, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte> header = await window.ReadAsync(0, LogFormat.HeaderLength, cancellationToken);
+        if (!LogFormat.TryRead(header.Span, segment.File.Name, segment.Number, out _) && log.Broken is null)
+            await writer.Queue.RunAsync(() => log.MendHeaderAsync(segment), cancellationToken);
+    }
+
+    /// <summary>Where every deleted record has been erased, all others are live.</summary>
+    private bool IsLive(LogWalk walk) => _use is { HasUnerased: false, PendingGarbage: 0 }
+        ? walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End
+        : writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
+
+    private void Count(LogLocation location)
+    {
+        _foundBytes += location.Range.Length;
+        if (!location.IsPart || location.Bundle == _countedBundle)
+            return;
+        _foundBytes += LogRecordHeader.Length;
+        _countedBundle = location.Bundle;
+    }
+
+    private async ValueTask<ScrubReport> CheckPayloadAsync(LogWalk walk, ScrubWindow window, CancellationToken cancellationToken)
+    {
+        LogLocation payload = walk.Location;
+        uint checksum = 0;
+        for (int done = 0; done < payload.Length; done += ScrubWindow.MaxLength)
+        {
+            int length = Math.Min(ScrubWindow.MaxLength, payload.Length - done);
+            ReadOnlyMemory<byte> piece = await window.ReadAsync(payload.Offset + done, length, cancellationToken);
+            checksum = Checksum.Of(piece.Span, checksum);
+        }
+
+        // The record may just have been erased. An ordinary read tells that from damage.
+        return checksum == walk.Header.PayloadChecksum
+            ? new ScrubReport(Entries: 1, payload.Length, Damaged: 0)
+            : await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
+    }
+}
