@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Globalization;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Tests.Slivers;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
@@ -13,6 +15,8 @@ internal sealed class SecondProcess : IAsyncDisposable
     private const string KillingVariable = "WALRUS_STORAGE_TESTS_KILL";
     private const string FillingVariable = "WALRUS_STORAGE_TESTS_FILL";
     private const string ExitingVariable = "WALRUS_STORAGE_TESTS_EXIT";
+    private const string ScrubbingVariable = "WALRUS_STORAGE_TESTS_SCRUB";
+    private const string SegmentsVariable = "WALRUS_STORAGE_TESTS_SEGMENTS";
 
     private readonly Process _process;
 
@@ -76,6 +80,25 @@ internal sealed class SecondProcess : IAsyncDisposable
         return said.Split(Environment.NewLine)[..^1];
     }
 
+    /// <summary>Starts a <see cref="ScrubbingProcess"/>.</summary>
+    public static SecondProcess StartScrubbing(string folder)
+    {
+        var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.Environment[FolderVariable] = folder;
+        start.Environment[ScrubbingVariable] = "1";
+        return new SecondProcess(Process.Start(start)!);
+    }
+
+    /// <summary>Starts a process that uses more segments than it may have open files.</summary>
+    public static SecondProcess StartWithFewFiles(string folder, int stores, int segments, int openFiles)
+    {
+        string[] limited = ["-c", $"ulimit -n {openFiles} && exec \"$0\"", Environment.ProcessPath!];
+        var start = new ProcessStartInfo("/bin/sh", limited) { RedirectStandardOutput = true };
+        start.Environment[FolderVariable] = folder;
+        start.Environment[SegmentsVariable] = $"{stores} {segments}";
+        return new SecondProcess(Process.Start(start)!);
+    }
+
     /// <summary>Runs a process that exits while its stores are busy, and returns its exit code.</summary>
     public static async Task<int> RunExitingAsync(string folder, CancellationToken cancellationToken)
     {
@@ -125,11 +148,17 @@ internal sealed class SecondProcess : IAsyncDisposable
             return FullDiskWriter.RunAsync(folder);
         if (Environment.GetEnvironmentVariable(ExitingVariable) is not null)
             return ExitTests.ExitWhileBusyAsync(folder);
+        if (Environment.GetEnvironmentVariable(ScrubbingVariable) is not null)
+            return ScrubbingProcess.RunAsync(folder);
+        if (Environment.GetEnvironmentVariable(SegmentsVariable)?.Split(' ') is [string stores, string segments])
+            return ManySegmentsTests.UseAsync(folder, Parse(stores), Parse(segments));
         if (Environment.GetEnvironmentVariable(KillingVariable) is { } point)
             return KillPointWriter.RunAsync(folder, KillPoint.Parse(point));
         return Environment.GetEnvironmentVariable(WritingVariable) is { } seed
-            ? EmbeddedStoreWriter.RunAsync(StoreOf(folder), int.Parse(seed, System.Globalization.CultureInfo.InvariantCulture))
+            ? EmbeddedStoreWriter.RunAsync(StoreOf(folder), Parse(seed))
             : HoldAsync(folder);
+
+        static int Parse(string number) => int.Parse(number, CultureInfo.InvariantCulture);
     }
 
     private static async Task HoldAsync(string folder)
