@@ -50,7 +50,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     IScrubWalk IDiskStore.Scrub => _scrub;
 
-    Func<bool> IDiskStore.IsPaused { get => _rewriter.IsPaused; set => _rewriter.IsPaused = value; }
+    bool IDiskStore.IsPaused { get => _rewriter.IsPaused; set => _rewriter.IsPaused = value; }
 
     /// <summary>Keys that were read from the present index.</summary>
     internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);

@@ -39,7 +39,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
     public long RewrittenBytes => Interlocked.Read(ref _rewrittenBytes);
 
     /// <inheritdoc cref="IDiskStore.IsPaused"/>
-    public Func<bool> IsPaused { get; set; } = static () => false;
+    public bool IsPaused { get; set; }
 
     public async ValueTask DisposeAsync()
     {
@@ -177,7 +177,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
 
     private async ValueTask WaitWhilePausedAsync(CancellationToken cancellationToken)
     {
-        while (IsPaused())
+        while (IsPaused)
             await Task.Delay(PauseCheck, _options.Time, cancellationToken);
     }
 

@@ -12,8 +12,8 @@ internal interface IDiskStore
     /// <summary>Reads it in the order of the disk.</summary>
     IScrubWalk Scrub { get; }
 
-    /// <summary>While this returns true, the store does not rewrite segments.</summary>
-    Func<bool> IsPaused { get; set; }
+    /// <summary>While this is set, the store does not rewrite segments.</summary>
+    bool IsPaused { get; set; }
 
     /// <summary>Whether it still holds what it held at an earlier mark, apart from the blobs and shards that were deleted.</summary>
     StoreContinuity CompareWith(StoreMark earlier);

@@ -105,10 +105,11 @@ public sealed class ManySegmentsTests : IDisposable
         MemoryDevice disk = new();
         await using (EmbeddedSliverStore filled = await OpenAsync(disk, $"clean-{segments}"))
             await FillAsync(filled, 0, segments);
-        TemporaryFolder.Copy(Path.Combine(_folder.Path, $"clean-{segments}"), Path.Combine(_folder.Path, $"killed-{segments}"));
         await using (EmbeddedSliverStore running = await OpenAsync(disk, $"clean-{segments}"))
         {
-            await FillAsync(running, segments, 20);
+            await FillAsync(running, segments, 5);
+            await FillAsync(running, segments + 5, 15);
+            TemporaryFolder.Copy(Path.Combine(_folder.Path, $"clean-{segments}"), Path.Combine(_folder.Path, $"killed-{segments}"));
             disk = isKilled ? disk.Copy() : disk;
         }
 
