@@ -42,6 +42,16 @@ public sealed class StoredSlivers : IDisposable
 
     internal void Set(int index, ReadOnlyMemory<byte> bcs) => _slivers[index] = bcs;
 
+    /// <summary>Takes over the result of a read of the keys at these positions.</summary>
+    internal void Include(StoredSlivers part, IReadOnlyList<int> positions)
+    {
+        Own(part);
+        for (int i = 0; i < positions.Count; i++)
+            _slivers[positions[i]] = part._slivers[i];
+        lock (_gate)
+            _damaged.AddRange(part._damaged);
+    }
+
     /// <summary>Reads one sliver on its own. Safe for concurrent calls with different indexes.</summary>
     internal async ValueTask ReadOneAsync(ISliverStore store, int index, SliverKey key, CancellationToken cancellationToken)
     {

@@ -1,0 +1,73 @@
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Storage.Disks;
+
+/// <summary>
+/// Empties a node's leaving disks, and removes the duplicates from those that have come back. What has moved is gone from its old disk,
+/// so the work continues after a restart. For one caller at a time.
+/// </summary>
+internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
+{
+    private const int StepBlobs = 256;
+    private const long StepBytes = 64 << 20;
+
+    private readonly Dictionary<DiskStore, BlobId?> _cursors = [];
+
+    private sealed record Copy(BlobId Blob, DiskStore Target);
+
+    /// <summary>Moves some blobs, with one sync for all of them. Returns false if there was nothing to do.</summary>
+    /// <exception cref="StoreUnwritableException">No other disk takes them. They stay where they are.</exception>
+    public async Task<bool> StepAsync(CancellationToken cancellationToken)
+    {
+        DiskStore? source = Array.Find(disks.InService, static disk => disk.IsLeaving)
+            ?? Array.Find(disks.InService, static disk => disk.MayHaveDuplicates);
+        if (source is null)
+            return false;
+
+        if (source.Store.ListBlobs(_cursors.GetValueOrDefault(source), StepBlobs) is { Count: > 0 } page)
+            await MoveAsync(source, page, cancellationToken);
+        else if (source.IsLeaving)
+            disks.Remove(source);
+        else
+            source.MayHaveDuplicates = false;
+        return true;
+    }
+
+    private async Task MoveAsync(DiskStore source, IReadOnlyList<BlobId> page, CancellationToken cancellationToken)
+    {
+        List<Copy> copies = [];
+        int done = 0;
+        for (long bytes = 0; done < page.Count && bytes < StepBytes; done++)
+        {
+            BlobId blob = page[done];
+            using BlobLock held = await placement.LockAsync(blob, cancellationToken);
+            if (!source.IsLeaving && !placement.FindHolders(blob).Any(other => other != source && !other.IsReadOnly))
+                continue;
+            copies.Add(new Copy(blob, await placement.CopyOffAsync(blob, source, cancellationToken)));
+            bytes += source.Store.ListSlivers(blob).Sum(key => (long)(source.Store.FindSliverLength(key) ?? 0));
+        }
+
+        if (copies is [] || await CommitAsync(source, copies, cancellationToken))
+            _cursors[source] = page[done - 1];
+    }
+
+    /// <summary>Returns false if a copy has lost something meanwhile, so that the step has to be repeated.</summary>
+    private async Task<bool> CommitAsync(DiskStore source, List<Copy> copies, CancellationToken cancellationToken)
+    {
+        IEnumerable<DiskStore> targets = copies.Select(static copy => copy.Target).Distinct();
+        await Task.WhenAll(targets.Select(target => disks.FlushAsync(target, cancellationToken)));
+        disks.NoteMove();
+
+        bool isComplete = true;
+        foreach ((BlobId blob, DiskStore target) in copies)
+        {
+            using BlobLock held = await placement.LockAsync(blob, cancellationToken);
+            isComplete &= await placement.DeleteOriginalsAsync(blob, target, cancellationToken);
+        }
+
+        if (!source.IsReadOnly)
+            await disks.FlushAsync(source, cancellationToken);
+        return isComplete;
+    }
+}

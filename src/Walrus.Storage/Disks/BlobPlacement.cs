@@ -1,0 +1,198 @@
+using System.Buffers;
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Storage.Disks;
+
+/// <summary>
+/// Decides which disk takes a write, and keeps each blob on one disk. A blob moves in three steps: copy, sync, delete the original.
+/// A crash in between leaves it on both disks. Hold the blob's lock for every call.
+/// </summary>
+internal sealed class BlobPlacement(DiskSet disks)
+{
+    private const int LockCount = 1024;
+    private const int CopyBytes = 16 << 20;
+
+    private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, LockCount).Select(static _ => new SemaphoreSlim(1, 1))];
+
+    /// <summary>Raised when a part of a blob could not be copied because it is damaged. The node has to heal it.</summary>
+    public event Action<BlobId>? Damaged;
+
+    public async ValueTask<BlobLock> LockAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        SemaphoreSlim stripe = _locks[Hash(blob) % LockCount];
+        await stripe.WaitAsync(cancellationToken);
+        return new BlobLock(stripe);
+    }
+
+    public DiskStore[] FindHolders(BlobId blob) => Array.FindAll(disks.InService, disk => disk.Knows(blob));
+
+    /// <summary>Writes to the blob's disk. If that is leaving or refuses, the whole blob moves to another.</summary>
+    public ValueTask<T> WriteAsync<T>(BlobId blob, Func<ISliverStore, ValueTask<T>> write, CancellationToken cancellationToken) =>
+        TryEachDiskAsync(blob, except: null, async (target, sources) =>
+        {
+            foreach (DiskStore source in sources)
+                await CopyAsync(blob, source.Store, target.Store, cancellationToken);
+            T result = await write(target.Store);
+            if (sources is [])
+                return result;
+
+            await disks.FlushAsync(target, cancellationToken);
+            disks.NoteMove();
+            await DeleteOriginalsAsync(blob, target, cancellationToken);
+            return result;
+        });
+
+    /// <summary>Copies all of a blob to one disk other than this one, and returns that disk. The caller syncs it.</summary>
+    public ValueTask<DiskStore> CopyOffAsync(BlobId blob, DiskStore disk, CancellationToken cancellationToken) =>
+        TryEachDiskAsync(blob, except: disk, async (target, sources) =>
+        {
+            foreach (DiskStore source in sources)
+                await CopyAsync(blob, source.Store, target.Store, cancellationToken);
+            return target;
+        });
+
+    /// <summary>Deletes the blob from the other disks once the target is synced. Returns false if the target lacks a part of it.</summary>
+    public async ValueTask<bool> DeleteOriginalsAsync(BlobId blob, DiskStore target, CancellationToken cancellationToken)
+    {
+        foreach (DiskStore source in FindHolders(blob).Where(holder => holder != target))
+        {
+            bool isCopied = !LacksMetadata(blob, source.Store, target.Store) && !ListLacking(blob, source.Store, target.Store).Any();
+            if (!isCopied || target.Failure is not null)
+                return false;
+            try
+            {
+                await source.Store.DeleteBlobAsync(blob, cancellationToken);
+            }
+            catch (StoreUnwritableException error)
+            {
+                // The blob has moved all the same, so a read-only disk can be emptied.
+                source.NoteRefusal(error);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Runs a write with its target and the blob's other holders, until a disk takes it.</summary>
+    private async ValueTask<T> TryEachDiskAsync<T>(BlobId blob, DiskStore? except, Func<DiskStore, DiskStore[], ValueTask<T>> write)
+    {
+        List<DiskStore> untried = [.. disks.InService.Where(disk => disk != except && disk is { IsLeaving: false, IsReadOnly: false })];
+        StoreUnwritableException? refusal = null;
+        while (true)
+        {
+            DiskStore[] holders = FindHolders(blob);
+            DiskStore target = Array.Find(holders, untried.Contains) ?? Choose(blob, untried) ?? throw refusal ?? NoDisk();
+            try
+            {
+                T result = await write(target, Array.FindAll(holders, holder => holder != target));
+                target.NoteSuccess();
+                return result;
+            }
+            catch (StoreUnwritableException error)
+            {
+                refusal = error;
+                target.NoteRefusal(error);
+                untried.Remove(target);
+            }
+        }
+    }
+
+    private StoreUnwritableException NoDisk() => new(disks.All[0].Folder, disks.FindObstacle() ?? "no other disk has room");
+
+    /// <summary>Draws a disk in proportion to its room, so that all of them share the writes and fill up together.</summary>
+    private static DiskStore? Choose(BlobId blob, List<DiskStore> candidates)
+    {
+        List<DiskStore> open = candidates.FindAll(static disk => disk.TakesNewBlobs);
+        double point = open.Sum(static disk => (double)disk.Room) * Hash(blob) / uint.MaxValue;
+        foreach (DiskStore disk in open)
+        {
+            point -= disk.Room;
+            if (point <= 0)
+                return disk;
+        }
+
+        return open.LastOrDefault();
+    }
+
+    /// <summary>Has a random seed in each process, so uploaders cannot aim at a disk.</summary>
+    private static uint Hash(BlobId blob) => unchecked((uint)HashCode.Combine(blob));
+
+    private async ValueTask CopyAsync(BlobId blob, ISliverStore source, ISliverStore target, CancellationToken cancellationToken)
+    {
+        Epoch? end = source.FindEnd(blob);
+        using IMemoryOwner<byte>? read =
+            LacksMetadata(blob, source, target) ? await ReadMetadataAsync(blob, source, cancellationToken) : null;
+        ReadOnlyMemory<byte> metadata = read?.Memory ?? default;
+        foreach (List<SliverKey> keys in Batch(source, ListLacking(blob, source, target)))
+        {
+            using StoredSlivers slivers = await source.ReadSliversAsync(keys, cancellationToken);
+            if (slivers.Damaged.Count > 0)
+                Damaged?.Invoke(blob);
+            await target.PutSliversAsync(blob, metadata, ToPayloads(keys, slivers), cancellationToken);
+        }
+
+        // The metadata shares a bundle with the first slivers, if there are any.
+        if (read is not null && !target.ContainsMetadata(blob))
+            await target.PutMetadataAsync(blob, metadata, cancellationToken);
+
+        // A disk that was absent has missed renewals, so the later end counts.
+        if (end is { } known && !(target.FindEnd(blob) >= known))
+            await target.SetEndAsync(blob, known, cancellationToken);
+    }
+
+    private async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, ISliverStore source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await source.ReadMetadataAsync(blob, cancellationToken);
+        }
+        catch (SliverCorruptedException)
+        {
+            Damaged?.Invoke(blob);
+            return null;
+        }
+    }
+
+    private static bool LacksMetadata(BlobId blob, ISliverStore source, ISliverStore target) =>
+        source.ContainsMetadata(blob) && !target.ContainsMetadata(blob);
+
+    /// <summary>In the order in which a bundle lies on the disk.</summary>
+    private static IEnumerable<SliverKey> ListLacking(BlobId blob, ISliverStore source, ISliverStore target) =>
+        source.ListSlivers(blob).Except(target.ListSlivers(blob)).OrderBy(static key => key.Axis);
+
+    private static IEnumerable<List<SliverKey>> Batch(ISliverStore source, IEnumerable<SliverKey> keys)
+    {
+        List<SliverKey> batch = [];
+        long bytes = 0;
+        foreach (SliverKey key in keys)
+        {
+            batch.Add(key);
+            bytes += source.FindSliverLength(key) ?? 0;
+            if (bytes < CopyBytes)
+                continue;
+            yield return batch;
+            (batch, bytes) = ([], 0);
+        }
+
+        if (batch.Count > 0)
+            yield return batch;
+    }
+
+    private static List<SliverPayload> ToPayloads(List<SliverKey> keys, StoredSlivers slivers)
+    {
+        List<SliverPayload> payloads = [];
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (slivers.TryGet(i, out ReadOnlyMemory<byte> bcs))
+                payloads.Add(new SliverPayload(keys[i].Shard, keys[i].Axis, bcs) { IsRarelyRead = true });
+        }
+
+        return payloads;
+    }
+}
+
+internal readonly struct BlobLock(SemaphoreSlim stripe) : IDisposable
+{
+    public void Dispose() => stripe.Release();
+}

@@ -1,0 +1,57 @@
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Storage.Disks;
+
+/// <summary>One node's store on one disk, and that disk's condition.</summary>
+internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider time)
+{
+    /// <summary>How long a disk gets no new blobs after it has refused a write.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
+
+    private readonly string? _readOnlyReason = store.GetStatistics().Unwritable;
+    private volatile Refusal? _refusal;
+
+    private sealed record Refusal(string Reason, bool IsForSpace, long Timestamp);
+
+    public string Folder => folder;
+
+    public ISliverStore Store => store;
+
+    /// <summary>Whether its blobs are to move to the node's other disks.</summary>
+    public bool IsLeaving { get; init; }
+
+    /// <summary>Whether it was absent for a time, so that the node may have healed its blobs onto other disks.</summary>
+    public bool MayHaveDuplicates { get; set; }
+
+    /// <summary>The bytes that new blobs may take, as last measured.</summary>
+    public long Room { get; set; }
+
+    /// <summary>Why it was taken out of service; null if it was not, or because it is empty.</summary>
+    public string? Failure { get; set; }
+
+    public bool IsReadOnly => _readOnlyReason is not null;
+
+    public bool IsFull => Room <= 0 || RecentRefusal is { IsForSpace: true };
+
+    /// <summary>Why writes fail, unless it is for lack of space.</summary>
+    public string? WriteError => _readOnlyReason ?? (_refusal is { IsForSpace: false } refusal ? refusal.Reason : null);
+
+    public bool TakesNewBlobs => !IsLeaving && !IsReadOnly && Room > 0 && RecentRefusal is null;
+
+    private Refusal? RecentRefusal => _refusal is { } last && time.GetElapsedTime(last.Timestamp) < RetryPause ? last : null;
+
+    /// <summary>Whether it has anything of the blob, even only its end.</summary>
+    public bool Knows(BlobId blob) => store.ContainsMetadata(blob) || store.FindEnd(blob) is not null || store.ListSlivers(blob).Count > 0;
+
+    public void NoteRefusal(StoreUnwritableException error) =>
+        _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());
+
+    /// <summary>A put of what is held already succeeds on any disk, so the store itself says whether writes work again.</summary>
+    public void NoteSuccess()
+    {
+        if (_refusal is not null && store.GetStatistics().Unwritable is null)
+            _refusal = null;
+    }
+}
