@@ -8,6 +8,7 @@ using Walrus.Grains.Jobs;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
@@ -149,6 +150,7 @@ public static class WalrusServer
         });
         ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder);
+        builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

@@ -69,6 +69,7 @@ internal static class StatusCommand
         new FieldReport()
             .Add("status", status.Status)
             .Add("redundancy", status.Tolerance.Describe())
+            .Add("disks", status.DescribeDiskTolerance())
             .Add("ledger", $"epoch {status.Epoch}, block {ledger.Height}, {ledger.LagSeconds} s old{(ledger.IsStalled ? ", stalled" : "")}")
             .Add("orderer", ledger.DescribeOrderer())
             .Add("proposer", ledger.Proposer)
@@ -86,6 +87,7 @@ internal static class StatusCommand
         }
 
         nodes.WriteTo(output);
+        WriteDisks(output, status);
 
         // The first table has a row for each node, so a process with nothing else appears only with its problems.
         output.WriteLine();
@@ -99,6 +101,27 @@ internal static class StatusCommand
         processes.WriteTo(output);
         WriteOutlook(output, status.Outlook);
         WriteProblems(output, status);
+    }
+
+    private static void WriteDisks(TextWriter output, NetworkStatusBody status)
+    {
+        if (!status.ListDisks().Any())
+            return;
+        TextTable table = new("DISK", "STATE", "NODES", "SLIVERS", "FREE", "SIZE", "FOLDER");
+        foreach ((string process, DiskBody disk) in status.ListDisks())
+        {
+            table.Add(
+                status.Processes.Length > 1 ? $"{disk.Name} on {process}" : disk.Name,
+                disk.DescribeState(static bytes => HumanText.Size(bytes)),
+                string.Join(", ", disk.Nodes),
+                disk.IsInUse() ? HumanText.Size(disk.StoredBytes) : "",
+                disk.IsInUse() ? HumanText.Size(disk.FreeBytes) : "",
+                HumanText.Size(disk.TotalBytes),
+                disk.Folder ?? "");
+        }
+
+        output.WriteLine();
+        table.WriteTo(output);
     }
 
     private static void WriteOutlook(TextWriter output, OutlookBody[]? outlook)

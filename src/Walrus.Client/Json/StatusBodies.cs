@@ -16,7 +16,9 @@ internal sealed record NetworkStatusBody(
     NodeStatusBody[] Nodes,
     [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes,
     [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null,
-    [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null)
+    [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null,
+    [OmitNull, Description("How many more disks with slivers may fail. A node whose disks are unknown counts as one disk.")]
+    ToleranceBody? DiskTolerance = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -40,31 +42,42 @@ internal sealed record NetworkStatusBody(
         orderby job.FailuresInARow == 0
         select (process.Name, job);
 
-    /// <summary>The same without the reasons of problems and failed jobs, which name hosts and folders.</summary>
+    public IEnumerable<(string Process, DiskBody Disk)> ListDisks() =>
+        from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
+
+    /// <summary>The only copy of a sole orderer's ledger is on a disk too, and no number of nodes protects it.</summary>
+    public string? DescribeDiskTolerance() => DiskTolerance is { Reads: > 0 } && Ledger is { Database: "local", Proposer: null }
+        ? $"{DiskTolerance.Describe("disk")} The ledger's disk is not counted."
+        : DiskTolerance?.Describe("disk");
+
+    /// <summary>The same without the disks' paths and the reasons of problems and failed jobs, which name hosts and folders.</summary>
     public NetworkStatusBody WithoutReasons() => this with
     {
         Processes = [.. Processes.Select(static process => process with
         {
             Problems = [.. process.Problems.Select(static problem => problem.WithoutSecrets())],
             Jobs = process.Jobs?.Select(static job => job with { Failure = null }).ToArray(),
+            Disks = process.Disks?.Select(static disk => disk with { Folder = null }).ToArray(),
         })],
     };
 }
 
 internal sealed record ToleranceBody(int Writes, int Reads)
 {
-    public string Describe() => (Writes, Reads) switch
+    public string Describe() => Describe("node");
+
+    public string Describe(string unit) => (Writes, Reads) switch
     {
         (_, < 0) => "Too few nodes respond: nothing can be stored or read.",
-        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads)}.",
-        _ => $"Writes survive {Failures(Writes)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
+        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads, unit)}.",
+        _ => $"Writes survive {Failures(Writes, unit)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
     };
 
-    private static string Failures(int count) => count switch
+    private static string Failures(int count, string unit) => count switch
     {
-        0 => "no further node failure",
-        1 => "1 more node failure",
-        _ => string.Create(CultureInfo.InvariantCulture, $"{count} more node failures"),
+        0 => $"no further {unit} failure",
+        1 => $"1 more {unit} failure",
+        _ => string.Create(CultureInfo.InvariantCulture, $"{count} more {unit} failures"),
     };
 }
 
@@ -125,7 +138,9 @@ internal sealed record ProcessStatusBody(
     FundsBody[] Funds,
     ActiveProblemBody[] Problems,
     [OmitNull, Description("Absent if it does not respond, or runs a release before 1.2.")] JobBody[]? Jobs = null,
-    [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null)
+    [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null,
+    [OmitNull, Description("Absent if it runs without --disks.")] DiskBody[]? Disks = null,
+    [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Parameters;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
@@ -42,16 +41,6 @@ internal sealed class NetworkSurvey(
         }
     }
 
-    /// <summary>How many nodes may fail, the largest first, before fewer than the needed shards remain.</summary>
-    private static int CountTolerated(IEnumerable<int> weights, int needed)
-    {
-        int[] largestFirst = [.. weights.OrderDescending()];
-        int left = largestFirst.Sum(), failures = -1;
-        for (int i = 0; left >= needed; left -= largestFirst[i++])
-            failures++;
-        return failures;
-    }
-
     private async Task<NetworkStatusBody> SurveyAsync()
     {
         ulong height = replica.Read(static machine => machine.Head.Height);
@@ -68,7 +57,8 @@ internal sealed class NetworkSurvey(
         {
             Committee planned = machine.ForecastCommittee();
             NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
-            ToleranceBody tolerance = catchingUpTo is null ? Tolerate(nodes, machine.Genesis.Shards) : new(Writes: -1, Reads: -1);
+            ToleranceBody tolerance =
+                catchingUpTo is null ? FailureTolerance.OfNodes(nodes, machine.Genesis.Shards) : new(Writes: -1, Reads: -1);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
@@ -77,7 +67,18 @@ internal sealed class NetworkSurvey(
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
                 ShardWarnings.Of(machine));
         });
-        return AddOutlook(status, probed);
+        return AddOutlook(AddDiskTolerance(status), probed);
+    }
+
+    private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status)
+    {
+        NodeDeviceBody[] devices = [.. status.Processes.SelectMany(static process => process.Devices ?? [])];
+        bool isKnown = devices.Length > 0 && status.Ledger.CatchingUpTo is null;
+        return status with
+        {
+            DiskTolerance = isKnown ? FailureTolerance.OfDisks(status.Nodes, status.Shards, devices) : null,
+            Processes = [.. status.Processes.Select(static process => process with { Devices = null })],
+        };
     }
 
     private static NetworkStatusBody AddOutlook(NetworkStatusBody status, ProbeResult[] probed)
@@ -105,26 +106,6 @@ internal sealed class NetworkSurvey(
             && processes.All(static process => process is { Answers: true, Problems: [] });
         return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
     }
-
-    /// <summary>A store needs one quorum that votes and one that takes slivers. A recovering node does both.</summary>
-    private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards)
-    {
-        // Under load, many nodes lack one blob or another for a moment. That alone does not mean that nothing can be read.
-        int reads = Math.Max(CountReaders(static node => node.Repairs == 0), Math.Min(0, CountReaders(static _ => true)));
-        return new ToleranceBody(Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads)), reads);
-
-        int CountReaders(Func<NodeStatusBody, bool> counts) => CountTolerated(
-            from node in nodes where IsUpToDate(node) && counts(node) select node.Shards, new RedStuffParameters(shards).PrimarySymbols);
-
-        int CountWithout(Func<string, bool> stops) => CountTolerated(
-            from node in nodes where node.State != NodeStatusBody.Down && node.Problems?.Any(stops) != true select node.Shards,
-            ShardWeights.MinCorrect(shards));
-    }
-
-    /// <summary>A node whose journal is stalled does not know which blobs it lacks.</summary>
-    private static bool IsUpToDate(NodeStatusBody node) => node.State == NodeStatusBody.Up
-        && !(node.Problems ?? []).Any(
-            name => name == NodeHandicaps.ForeignData || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));
 
     /// <summary>The nodes that have shards, will get some, or still hand theirs over; by name, with node-2 before node-10.</summary>
     private static IEnumerable<ObjectId> NodesWithDuties(LedgerMachine machine)

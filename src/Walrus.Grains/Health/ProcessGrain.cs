@@ -16,10 +16,13 @@ namespace Walrus.Grains.Health;
 /// <param name="Accounts">The accounts from which its roles pay, by role.</param>
 internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
 
+/// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
+internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks);
+
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthBoard board, LedgerReplica replica, NetworkClock clock,
-    JobBoard? jobs = null, OutlookBoard? outlook = null)
+    JobBoard? jobs = null, OutlookBoard? outlook = null, DiskReport? disks = null)
 {
     public ProcessStatusBody Report()
     {
@@ -27,11 +30,13 @@ internal sealed class ProcessReporter(
             [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
         JobBody[]? running = jobs?.List().Select(Describe).ToArray();
         OutlookBody[]? entries = outlook?.Describe();
+        DiskBody[]? listed = disks?.ListDisks();
+        NodeDeviceBody[]? devices = disks?.ListDevices();
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries));
+            problems, running, entries, listed, devices));
     }
 
     private JobBody Describe(JobStatus job)

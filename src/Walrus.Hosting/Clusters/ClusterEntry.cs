@@ -3,6 +3,7 @@ using System.Text;
 using Walrus.Client.Founding;
 using Walrus.Core.Files;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Ledger.Networks;
@@ -27,8 +28,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
             return options;
         if (File.Exists(Path.Combine(data, NameFile)))
             return options with { NodeName = File.ReadAllText(Path.Combine(data, NameFile)).Trim() };
-        string slivers = StorageFactory.SliverFolder(options);
-        string[] stores = Directory.Exists(slivers) ? Directory.GetDirectories(slivers) : [];
+        string[] stores = [.. DiskFolders.ListStores(options).DistinctBy(Path.GetFileName)];
+        string slivers = options.Disks is null ? StorageFactory.SliverFolder(options) : "--disks";
         return stores.Length <= 1
             ? options with { NodeName = stores.Select(Path.GetFileName).FirstOrDefault() }
             : throw new OptionException(

@@ -8,6 +8,7 @@ using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Websites;
 using Walrus.Hosting.Clusters;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.Node.Pending;
@@ -65,6 +66,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             LedgerFolder = Get(OptionTable.LedgerFolder) is { } ledger ? Path.GetFullPath(ledger) : null,
             LedgerWasRestored = Get(OptionTable.LedgerWasRestored),
             Slivers = slivers,
+            Disks = Get(OptionTable.Disks)?.Select(DiskFolders.Normalize).ToArray(),
             PostgresConnection = configuration.GetConnectionString(ServerOptions.PostgresName),
             AzureConnection = configuration.GetConnectionString(ServerOptions.AzureName),
             FeeBudget = Get(OptionTable.FeeBudget),

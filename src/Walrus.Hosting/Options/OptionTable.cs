@@ -120,7 +120,11 @@ internal static class OptionTable
         "nodes speak only TLS, with a key that they register on the ledger; false removes that key").AsGuard();
     public static readonly TypedOption<long?> Capacity = Optional(
         "capacity",
-        Size(max: 1L << 54), "90% of the free disk space", "encoded bytes that each node offers when it founds or joins a network");
+        Size(max: 1L << 54), "90% of the free disk space",
+        "encoded bytes that each node offers when it founds or joins a network; with --disks, also later");
+    public static readonly TypedOption<IReadOnlyList<string>?> Disks = Optional(
+        "disks", CommaList.Where("a comma-separated list of folders", static list => list.Count > 0), "<data>",
+        "folders for slivers, one on each disk; a disk that is taken off the list is emptied");
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");

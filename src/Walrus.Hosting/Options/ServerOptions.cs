@@ -198,6 +198,9 @@ public sealed record ServerOptions
     /// <summary>Where slivers rest.</summary>
     public required StorageKind Slivers { get; init; }
 
+    /// <summary>The full paths of the folders for local slivers; null: the data folder.</summary>
+    internal IReadOnlyList<string>? Disks { get; init; }
+
     /// <summary>How to reach the database, from <c>ConnectionStrings:walrusdb</c>; null when there is none.</summary>
     public string? PostgresConnection { get; init; }
 
@@ -309,6 +312,8 @@ public sealed record ServerOptions
             CheckSecret();
         if (DataFolder is null && (Journal == StorageKind.Local || Slivers == StorageKind.Local))
             throw new OptionException("--data memory: --journal and --slivers cannot be local without a data folder.");
+        if (Disks is not null && Slivers != StorageKind.Local)
+            throw new OptionException("--disks: only local slivers are kept on disks; see --slivers and --data.");
         if (Journal == StorageKind.Postgres && PostgresConnection is null)
             throw Unconnected("--journal postgres", PostgresName);
         if ((Journal == StorageKind.Azure || Slivers == StorageKind.Azure) && AzureConnection is null)

@@ -32,6 +32,9 @@ internal static class OutlookServices
             .. from hosted in parts.Nodes
                where hosted.Node.Disk is not null
                select new DiskUser(hosted.Node.Name, StorageFactory.SliverFolder(options, hosted.Node.Name), IsNode: true),
+            .. from disk in parts.Disks?.All ?? []
+               where disk is { IsListed: true, Absence: null }
+               select new DiskUser(disk.Name, disk.Folder) { Listed = disk },
             new("data", data),
             new("ledger", StorageFactory.JournalFolder(options)),
             new("spool", parts.Gateway?.SpoolFolder ?? data),

@@ -1,5 +1,6 @@
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
@@ -30,14 +31,13 @@ internal sealed class LedgerTraces(ServerOptions options)
     }
 
     /// <summary>Whether a running node holds one of the sliver folders.</summary>
-    public bool IsAnySliverFolderLocked()
+    public bool IsAnySliverFolderLocked() => DiskFolders.ListStores(options).Any(IsLocked);
+
+    private static bool IsLocked(string folder)
     {
-        string[] folders = options.DataFolder is not null && Directory.Exists(StorageFactory.SliverFolder(options))
-            ? Directory.GetDirectories(StorageFactory.SliverFolder(options))
-            : [];
         try
         {
-            foreach (string folder in folders.Where(static folder => File.Exists(Path.Combine(folder, LockFile))))
+            if (File.Exists(Path.Combine(folder, LockFile)))
                 new LocalDevice(folder).Lock(LockFile).Dispose();
             return false;
         }
@@ -45,14 +45,19 @@ internal sealed class LedgerTraces(ServerOptions options)
         {
             return true;
         }
+        catch (IOException)
+        {
+            // A failed or read-only disk has no writer, and must not prevent a backup.
+            return false;
+        }
     }
 
     private async Task<List<LedgerTrace>> OfFoldersAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];
-        if (options.Slivers != StorageKind.Local || !Directory.Exists(StorageFactory.SliverFolder(options)))
+        if (options.Slivers != StorageKind.Local)
             return traces;
-        foreach (string store in Directory.GetDirectories(StorageFactory.SliverFolder(options)).Order(StringComparer.Ordinal))
+        foreach (string store in DiskFolders.ListStores(options))
         {
             try
             {

@@ -2,12 +2,15 @@ using System.Collections.Concurrent;
 using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Process;
@@ -31,6 +34,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     /// <summary>One sentence for each node that could not be opened.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
+    /// <summary>Null without <c>--disks</c>, or without nodes.</summary>
+    public ProcessDisks? Disks { get; private set; }
+
     private Uri? NotedUrl => OperatorNote.Find(options.KeysFolder) is { } note && note.Name == options.NodeName ? note.Url : null;
 
     /// <summary>A network that was founded from options has its nodes wherever the current options say.</summary>
@@ -44,6 +50,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     {
         if (options.Capacity is { } each)
             return each * nodes;
+        if (options.Disks is not null && options.Roles.HasFlag(ServerRoles.Node))
+            return ProcessDisks.MeasureFreeSpace(options) / 10 * 9;
         if (options.Dev || options.Slivers == StorageKind.Azure)
             return EndlessCapacity;
         if (options.Slivers == StorageKind.Memory)
@@ -69,6 +77,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     /// </summary>
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
+        if (planned.Count > 0 && options.Slivers == StorageKind.Local)
+            AssignDisks(planned);
         Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
         // A failure must not leave a store that opens later and is never closed.
         await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -81,14 +91,15 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             }
             catch (Exception failure) when (options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
             {
-                string fault =
-                    $"Storage node {node.Name} is not running: {Explain(StorageFactory.SliverFolder(options, node.Name), failure)}";
+                string cause = Disks is null ? Explain(StorageFactory.SliverFolder(options, node.Name), failure) : failure.Message;
+                string fault = $"Storage node {node.Name} is not running: {cause}";
                 if (opening == openings[^1] && nodes.Count == 0)
                     throw new IOException(fault, failure);
                 _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");
             }
         }
 
+        Disks?.FinishOpening();
         return nodes;
     }
 
@@ -96,6 +107,21 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     {
         foreach (ISliverStore store in _stores)
             await store.DisposeAsync();
+        Disks?.Dispose();
+    }
+
+    /// <summary>The ledger is not open yet, so nodes weigh as much as their stake in the genesis gives them.</summary>
+    private void AssignDisks(IReadOnlyList<PlannedNode> planned)
+    {
+        if (options.Disks is null)
+        {
+            ProcessDisks.RequireNone(options.DataFolder!);
+            return;
+        }
+
+        int[] shards = Apportionment.ApportionWithoutCap([.. genesis.Nodes.Select(static node => Math.Max(1, node.Stake))], genesis.Shards);
+        Disks = new ProcessDisks(options);
+        Disks.Assign(planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.ElementAtOrDefault(node.Index))));
     }
 
     private PlannedNode PlanOne()
@@ -115,11 +141,14 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     private async Task<HostedNode> OpenAsync(PlannedNode node, CancellationToken cancellationToken)
     {
         // Check before the store makes its folder.
-        bool ranBefore = options.Slivers == StorageKind.Local && Directory.Exists(StorageFactory.SliverFolder(options, node.Name));
+        string? folder = options is { Slivers: StorageKind.Local, Disks: null } ? StorageFactory.SliverFolder(options, node.Name) : null;
+        bool ranBefore = Disks?.HasRun(node.Name) ?? Directory.Exists(folder);
         bool joins = node.Index >= genesis.Nodes.Length && (!ranBefore || options.ClusterSecret is not null);
         (BlsSecretKey protocolKey, Ed25519Account account) = (keys.Protocol(node.Name, joins), keys.Account(node.Name, joins));
         NetworkKey? networkKey = options.NodeTls == true ? keys.Network(node.Name) : null;
-        ISliverStore store = await _storage.OpenSliversAsync(node.Name, cancellationToken);
+        ISliverStore store = Disks is null
+            ? await _storage.OpenSliversAsync(node.Name, cancellationToken)
+            : await Disks.OpenStoreAsync(node.Name, cancellationToken);
         _stores.Add(store);
         LocalNode local = new()
         {
@@ -130,8 +159,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             FindRotatedKey = number => keys.FindRotated(node.Name, number),
             Account = account,
             Store = store,
-            Disk = options.Slivers == StorageKind.Local ? FindDisk(StorageFactory.SliverFolder(options, node.Name)) : null,
-            Bookmark = await OpenBookmarkAsync(node.Name, cancellationToken),
+            Disk = folder is null ? null : FindDisk(folder),
+            Bookmark = await OpenBookmarkAsync(node.Name, store, cancellationToken),
             LedgerWasRestored = ledgerWasRestored,
         };
         return new HostedNode(local, _listeners.Node(node.Index))
@@ -150,9 +179,10 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         return usesTls || (wasFoundedWithTls && options.PublicUrl is null) ? HostedNode.WithScheme(node.Url, usesTls) : node.Url;
     }
 
-    private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, CancellationToken cancellationToken)
+    private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, ISliverStore store, CancellationToken cancellationToken)
     {
-        ILedgerBookmark bookmark = _storage.CreateBookmark(node);
+        ILedgerBookmark bookmark =
+            store is MultiDiskStore spread ? new DiskBookmark(spread.Disks, NetworkId.Of(genesis)) : _storage.CreateBookmark(node);
         if (options.Journal != StorageKind.Memory)
             return bookmark;
         // The slivers outlive a ledger in memory: the next start must not look for it.

@@ -8,6 +8,7 @@ using Walrus.Grains;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
@@ -72,6 +73,9 @@ public sealed record ProcessParts
 
     /// <summary>Storage nodes that this process hosts. The caller closes their stores.</summary>
     public required IReadOnlyList<HostedNode> Nodes { get; init; }
+
+    /// <summary>The disks of these nodes; null without <c>--disks</c>.</summary>
+    internal ProcessDisks? Disks { get; init; }
 
     /// <summary>One sentence for each part that could not be opened. The process serves without these parts.</summary>
     public IReadOnlyList<string> Faults { get; init; } = [];

@@ -155,6 +155,7 @@ public sealed class ServerProcess : IAsyncDisposable
             Clock = new NetworkClock(time),
             Transport = _transport,
             Nodes = nodes,
+            Disks = _nodes.Disks,
             Faults = _nodes.Faults,
             TakesDevelopmentControls = _options.Dev,
             NodeSettings = _options.NodeSettings,

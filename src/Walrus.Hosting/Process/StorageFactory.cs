@@ -1,5 +1,6 @@
 using Azure.Identity;
 using Azure.Storage.Blobs;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Journals;
@@ -60,8 +61,8 @@ internal sealed class StorageFactory(ServerOptions options)
     /// <summary>Where a local journal is.</summary>
     public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? Path.Combine(options.DataFolder!, "ledger");
 
-    /// <summary>Where sliver stores on this machine's disk are, one folder for each node.</summary>
-    public static string SliverFolder(ServerOptions options) => Path.Combine(options.DataFolder!, "slivers");
+    /// <summary>Where local sliver stores are without <c>--disks</c>, one folder for each node.</summary>
+    public static string SliverFolder(ServerOptions options) => DiskFolders.Slivers(options.DataFolder!);
 
     /// <summary>Where the local slivers of a node are.</summary>
     public static string SliverFolder(ServerOptions options, string node) => Path.Combine(SliverFolder(options), node);

@@ -69,12 +69,12 @@ public sealed class OutlookBoardTests
     public void Folders_are_grouped_by_the_disk_that_their_links_lead_to()
     {
         using DataFolder data = new();
-        string mounted = Directory.CreateDirectory(Path.Combine(data.Path, "disk")).FullName;
-        string beside = Directory.CreateDirectory(mounted + "2").FullName;
+        const string mounted = "/proc";
+        string beside = Directory.CreateDirectory(Path.Combine(data.Path, "disk")).FullName;
         string link = Directory.CreateSymbolicLink(Path.Combine(beside, "link"), mounted).FullName;
         DiskUser[] users = [new("a", data.Path), new("b", Path.Combine(link, "later")), new("c", beside), new("d", mounted)];
 
-        DiskUser[][] disks = DiskOutlook.GroupByDisk(users, ["/", mounted]);
+        DiskUser[][] disks = DiskOutlook.GroupByDisk(users);
 
         Assert.Equal(["ac", "bd"], disks.Select(static disk => string.Concat(disk.Select(static user => user.Name))));
     }

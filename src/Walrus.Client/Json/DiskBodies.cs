@@ -1,0 +1,26 @@
+using System.ComponentModel;
+
+namespace Walrus.Client.Json;
+
+/// <summary>A disk of a process with <c>--disks</c>.</summary>
+internal sealed record DiskBody(
+    [Description("Stays the same when its path changes.")] string Name,
+    [Keywords("""{"enum":["ok","full","read-only","failed","missing","emptying","empty"]}""")] string State,
+    string[] Nodes,
+    Amount StoredBytes,
+    [Description("What still has to move to other disks.")] Amount LeavingBytes,
+    [Description("0 if it is not in use.")] Amount FreeBytes,
+    Amount TotalBytes,
+    [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder)
+{
+    public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
+    public const string Emptying = "emptying", Empty = "empty";
+
+    public bool IsInUse() => State is not (Failed or Missing or Empty);
+
+    public string DescribeState(Func<ulong, string> size) => (ulong)LeavingBytes == 0 ? State : $"{State}, {size(LeavingBytes)} to move";
+}
+
+/// <summary>A node has slivers on a physical disk.</summary>
+internal sealed record NodeDeviceBody(
+    string Node, [Description("Equal for nodes that share a disk, also across processes.")] string Device);

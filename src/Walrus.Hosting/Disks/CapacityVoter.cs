@@ -1,0 +1,111 @@
+using Walrus.Client.Text;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Hosting.Options;
+using Walrus.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>
+/// Keeps each node's capacity vote in step with its disks, or with <c>--capacity</c>. A vote that the node neither began with nor got from
+/// this job is its operator's own, and stays.
+/// </summary>
+internal sealed class CapacityVoter(
+    ServerOptions options, ProcessDisks disks, LocalNodes nodes, LedgerReplica replica, ILedgerOrderer orderer) : IJob
+{
+    private const double Tolerance = 0.02;
+
+    // A vote may cost a fee, and counts only once an epoch.
+    private readonly Dictionary<string, Epoch> _votedIn = [];
+
+    public JobOptions Options { get; } = new("capacity_vote") { StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
+    public string? Progress { get; private set; }
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        await replica.WaitUntilCurrentAsync(cancellationToken);
+        List<string> overruled = [];
+        string? failure = null;
+        foreach (LocalNode local in nodes.All.Where(static node => node is { Stopped: false, HasForeignSlivers: false }))
+        {
+            ulong wanted = (ulong)(options.Capacity ?? MeasureCapacity(local.Name));
+            if (wanted == 0 || replica.Read(machine => Draft(machine, local, wanted)) is not { } ballot)
+                continue;
+            if (Math.Abs((double)ballot.Current - wanted) <= wanted * Tolerance)
+                disks.SaveAutomaticVotes(local.Name, ballot.Current);
+            else if (!IsAutomatic(local.Name, ballot.Current))
+                overruled.Add($"{local.Name} keeps its operator's vote instead of {wanted} bytes ({RoundText.Size(wanted)})");
+            else if (_votedIn.GetValueOrDefault(local.Name) != ballot.Epoch)
+                failure = await VoteAsync(local, ballot, cancellationToken) ?? failure;
+        }
+
+        Progress = overruled is [] ? null : string.Join("; ", overruled);
+        return StepResult.FailedIf(failure);
+    }
+
+    /// <summary>Nine tenths of the space that slivers take or could take. Nodes that share a file system get equal parts of it.</summary>
+    private long MeasureCapacity(string node)
+    {
+        long capacity = 0;
+        IEnumerable<Disk> working = disks.All.Where(static disk => disk.Tenants.Exists(static tenant => tenant.IsInService));
+        foreach (IGrouping<string, Disk> fileSystem in working.GroupBy(static disk => disk.Mount!.FileSystem))
+        {
+            DiskTenant[] tenants = [.. fileSystem.SelectMany(static disk => disk.Tenants)];
+            HashSet<string> users = [.. from tenant in tenants where tenant.IsInService && !tenant.Part.IsLeaving select tenant.Node];
+            if (users.Contains(node))
+                capacity += (fileSystem.First().Space.Free + tenants.Sum(static tenant => tenant.StoredBytes)) / users.Count;
+        }
+
+        return capacity / 10 * 9;
+    }
+
+    private bool IsAutomatic(string node, ulong vote)
+    {
+        if (disks.FindAutomaticVotes(node) is { } automatic)
+            return automatic.Contains(vote);
+        ulong? founded = replica.Read(machine => machine.Genesis.Nodes.FirstOrDefault(founder => founder.Name == node)?.Votes.NodeCapacity);
+        ulong? registered = OperatorNote.Find(options.KeysFolder) is { } note && note.Name == node ? note.Capacity : null;
+        return vote == (founded ?? registered ?? vote);
+    }
+
+    /// <summary>Takes the nonce and the prices from one state, so the ledger refuses this if the operator votes meanwhile.</summary>
+    private static Ballot? Draft(LedgerMachine machine, LocalNode local, ulong wanted)
+    {
+        Address sender = local.Account.Address;
+        StorageNode? node = machine.Nodes().FirstOrDefault(known => known.Name == local.Name && known.Account == sender);
+
+        // An epoch that has not started waits for the node's attestation, which needs the same nonce.
+        if (node is not { IsRetired: false } || machine.EpochStatus.StartMs is null || machine.FindAccount(sender) is not { } account)
+            return null;
+        SetNodeVotes vote = new(node.Id, node.Votes with { NodeCapacity = wanted });
+        Transaction transaction = new(machine.Network, sender, account.Nonce, machine.Epoch.Plus(1), [vote]);
+        return new Ballot(machine.Epoch, node.Votes.NodeCapacity, wanted, transaction);
+    }
+
+    /// <summary>Returns why the vote failed, or null.</summary>
+    private async Task<string?> VoteAsync(LocalNode local, Ballot ballot, CancellationToken cancellationToken)
+    {
+        // Saved first: the ledger may apply a vote whose response is lost.
+        ulong[] earlier = disks.FindAutomaticVotes(local.Name) ?? [];
+        disks.SaveAutomaticVotes(local.Name, [ballot.Current, .. earlier.TakeLast(8), ballot.Wanted]);
+        LedgerSubmission submission = new(local.Account.Sign(ballot.Transaction).ToBytes());
+        SubmissionReply reply = await orderer.SubmitAsync(submission).WaitAsync(cancellationToken);
+        if (reply.Refusal is null)
+            _votedIn[local.Name] = ballot.Epoch;
+        string? reason = reply.Refusal ?? BcsFormat.FromBytes<TransactionEffects>(reply.Effects).Status.AbortReason;
+        return reason is null ? null : $"The ledger refused the capacity vote of {local.Name}: {reason}.";
+    }
+
+    private sealed record Ballot(Epoch Epoch, ulong Current, ulong Wanted, Transaction Transaction);
+}

@@ -1,0 +1,94 @@
+using Walrus.Client.Json;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Disks;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>A node's store on a disk.</summary>
+internal sealed record DiskTenant(string Node, DiskSet Set, DiskStore Part)
+{
+    public bool IsInService => Set.InService.Contains(Part);
+
+    public long StoredBytes => IsInService ? Part.Store.GetStatistics().StoredBytes : 0;
+}
+
+/// <summary>The size of a file system and what is free of it, in bytes.</summary>
+internal sealed record DiskSpace(long Total, long Free)
+{
+    private const long MaxReserve = 256L << 20;
+
+    /// <summary>What new blobs may take. The rest is for blobs that have begun, and for the records of deletions.</summary>
+    public long Room => Free - Math.Min(MaxReserve, Total / 20);
+
+    public static DiskSpace Of(string folder)
+    {
+        DriveInfo drive = new(folder);
+        return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
+    }
+}
+
+/// <summary>A folder of <c>--disks</c>, or one that was taken off that list and is being emptied.</summary>
+internal sealed class Disk(KnownDisk known, bool isListed)
+{
+    public KnownDisk Known { get; set; } = known;
+
+    public bool IsListed => isListed;
+
+    public string Name => $"disk-{Known.Number}";
+
+    public string Folder => Known.Folder;
+
+    /// <summary>Why it was not found at the start; null if it was.</summary>
+    public string? Absence { get; init; }
+
+    /// <summary>Null if it is missing.</summary>
+    public Mount? Mount { get; init; }
+
+    public DiskSpace Space { get; set; } = new(0, 0);
+
+    /// <summary>Why one of its stores did not open.</summary>
+    public string? OpenError { get; set; }
+
+    /// <summary>Complete before the process starts serving.</summary>
+    public List<DiskTenant> Tenants { get; } = [];
+
+    public string? Failure => OpenError ?? FindFirst(static tenant => tenant.Part.Failure);
+
+    public string? WriteError => FindFirst(static tenant => tenant.IsInService ? tenant.Part.WriteError : null);
+
+    /// <summary>The bytes that still have to move to other disks.</summary>
+    public long LeavingBytes => Tenants.Where(static tenant => tenant.Part.IsLeaving).Sum(static tenant => tenant.StoredBytes);
+
+    public string State => this switch
+    {
+        { Absence: not null } => DiskBody.Missing,
+        { Failure: not null } => DiskBody.Failed,
+        { IsListed: false } => Tenants.Exists(static tenant => tenant.IsInService) ? DiskBody.Emptying : DiskBody.Empty,
+        { WriteError: not null } => DiskBody.ReadOnly,
+        _ => Tenants.Exists(static tenant => tenant.Part.IsFull) ? DiskBody.Full : DiskBody.Ok,
+    };
+
+    /// <summary>Whether it is full, but its nodes have room elsewhere. That is normal after a disk was added.</summary>
+    public bool IsRelieved => State == DiskBody.Full && Tenants.TrueForAll(static tenant => tenant.Set.FindObstacle() is null);
+
+    /// <summary>Measures the space, and takes stores out of service whose files are gone. Open files would still take writes.</summary>
+    public void Check()
+    {
+        foreach ((_, DiskSet set, DiskStore part) in Tenants.Where(static tenant => tenant.IsInService))
+        {
+            try
+            {
+                if (!DiskFolders.IsPresent(part.Folder))
+                    throw new IOException($"The files in {part.Folder} are gone or unreadable.");
+                Space = DiskSpace.Of(part.Folder);
+                part.Room = Space.Room;
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                set.Fail(part, error.Message);
+            }
+        }
+    }
+
+    private string? FindFirst(Func<DiskTenant, string?> find) => Tenants.Select(find).FirstOrDefault(static text => text is not null);
+}

@@ -1,0 +1,63 @@
+using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>Where things are on a disk. The data folder has the same layout, so it can be one of the disks.</summary>
+internal static class DiskFolders
+{
+    private static readonly string[] StoreFiles = ["*.slivers", "ledger-?", "scrub-?", LogFormat.IdentityFile, LogFormat.LockFile];
+
+    public static string Normalize(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
+
+    public static string Slivers(string disk) => Path.Combine(disk, "slivers");
+
+    public static string Label(string disk) => Path.Combine(Slivers(disk), "disk.id");
+
+    public static string Store(string disk, string node) => Path.Combine(Slivers(disk), node);
+
+    public static string OwnIndex(string store) => Path.Combine(store, "index");
+
+    public static bool AreSame(string disk, string other) => Mount.ResolveLinks(Slivers(disk)) == Mount.ResolveLinks(Slivers(other));
+
+    /// <summary>Whether the disk has a folder for the node, or a link to one that may be missing.</summary>
+    public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
+
+    /// <summary>Whether an open store's files are still there. A wipe replaces the identity, and a read-only disk takes no lock.</summary>
+    public static bool IsPresent(string store) =>
+        File.Exists(Path.Combine(store, LogFormat.LockFile)) || File.Exists(Path.Combine(store, LogFormat.IdentityFile));
+
+    /// <summary>The folders of all stores: in the data folder, on the given disks, and on those of the last start.</summary>
+    public static string[] ListStores(ServerOptions options)
+    {
+        if (options.DataFolder is not { } data)
+            return [];
+        string[] disks = [data, .. options.Disks ?? [], .. DiskRecord.Read(data).Disks.Select(static disk => disk.Folder)];
+        return [.. disks.Distinct().SelectMany(ListStoresOn).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Deletes only the store's own files: its folder may be a link to a disk that holds other things.</summary>
+    public static void DeleteStore(string store, string index)
+    {
+        if (Directory.Exists(index))
+            Directory.Delete(index, recursive: true);
+        foreach (string file in StoreFiles.SelectMany(pattern => Directory.GetFiles(store, pattern)))
+            File.Delete(file);
+        if (new DirectoryInfo(store).LinkTarget is not null || Directory.GetFileSystemEntries(store) is [])
+            Directory.Delete(store);
+    }
+
+    private static string[] ListStoresOn(string disk)
+    {
+        try
+        {
+            return Directory.Exists(Slivers(disk)) ? Directory.GetDirectories(Slivers(disk)) : [];
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            // Its stores will not open either, which the server reports.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Storage.Disks;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>A disk as it was at the last start.</summary>
+/// <param name="Id">The content of its label.</param>
+/// <param name="Number">The number in its name.</param>
+/// <param name="Folder">Where it was.</param>
+/// <param name="IsOnSystemDisk">Whether that was on the root file system, or on that of the data folder.</param>
+/// <param name="Size">The size of its file system in bytes.</param>
+/// <param name="Nodes">The nodes that put new blobs on it; none if it was being emptied.</param>
+internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSystemDisk, long Size, string[] Nodes);
+
+/// <summary>What a process remembers of its disks, in its data folder. No sliver depends on it.</summary>
+/// <param name="Disks">All disks, including those that are missing or being emptied.</param>
+/// <param name="Rosters">The stores of each node.</param>
+/// <param name="CapacityVotes">For each node, the capacities that are not its operator's own vote.</param>
+internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRoster> Rosters, Dictionary<string, ulong[]> CapacityVotes)
+{
+    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    private string? _saved;
+
+    public static string FileIn(string data) => Path.Combine(data, "disks.json");
+
+    /// <exception cref="OptionException">The file is damaged.</exception>
+    public static DiskRecord Read(string data)
+    {
+        string file = FileIn(data);
+        if (!File.Exists(file))
+            return new DiskRecord([], [], []);
+        try
+        {
+            return JsonSerializer.Deserialize<DiskRecord>(File.ReadAllText(file), Format) ?? throw new JsonException("It is null.");
+        }
+        catch (JsonException damage)
+        {
+            throw new OptionException($"{file} is damaged. Delete it, and name every disk that has slivers in --disks. {damage.Message}");
+        }
+    }
+
+    /// <summary>Writes the file if anything has changed.</summary>
+    public void Save(string data)
+    {
+        string json = JsonSerializer.Serialize(this, Format);
+        if (json != _saved)
+            LocalLedgerStore.Replace(FileIn(data), json);
+        _saved = json;
+    }
+}

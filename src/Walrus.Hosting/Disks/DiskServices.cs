@@ -1,0 +1,70 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>Adds a server's disks to its status, and with <c>--disks</c> the jobs that look after them.</summary>
+internal static class DiskServices
+{
+    private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
+
+    // Containers on one machine have their own host names, but the same boot id.
+    private static readonly string Machine = File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile) : Environment.MachineName;
+
+    public static void AddDisks(this IServiceCollection services, ServerOptions options, ProcessParts parts)
+    {
+        if (options.Slivers != StorageKind.Local || parts.Nodes is [])
+            return;
+        DiskReport report = parts.Disks is { } listed ? ReportOn(listed) : ReportOnDataFolder(options, parts);
+        services.AddSingleton(report);
+        if (parts.Disks is null)
+            return;
+        services.AddSingleton(parts.Disks);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapacityVoter>(provider, options));
+        services.AddJob<DiskWatch>().AddJob<DiskMoves>().AddJob<CapacityVoter>();
+    }
+
+    private static DiskReport ReportOn(ProcessDisks disks)
+    {
+        DiskTenant[] tenants = [.. disks.All.SelectMany(static disk => disk.Tenants)];
+        Dictionary<DiskTenant, string> devices =
+            tenants.ToDictionary(static tenant => tenant, static tenant => DeviceOf(tenant.Part.Folder));
+        return new DiskReport(
+            () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant])],
+            () => [.. disks.All.Select(Describe)]);
+    }
+
+    private static DiskReport ReportOnDataFolder(ServerOptions options, ProcessParts parts)
+    {
+        NodeDeviceBody[] devices =
+        [
+            .. from hosted in parts.Nodes
+               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(StorageFactory.SliverFolder(options, hosted.Node.Name))),
+        ];
+        return new DiskReport(() => devices, static () => null);
+    }
+
+    private static DiskBody Describe(Disk disk)
+    {
+        string[] serving = [.. from tenant in disk.Tenants where tenant.IsInService select tenant.Node];
+        return new DiskBody(
+            disk.Name,
+            disk.State,
+            [.. disk.Known.Nodes.Union(serving).Order(StringComparer.Ordinal)],
+            (ulong)disk.Tenants.Sum(static tenant => tenant.StoredBytes),
+            (ulong)disk.LeavingBytes,
+            serving is [] ? 0 : (ulong)disk.Space.Free,
+            (ulong)disk.Known.Size,
+            disk.Folder);
+    }
+
+    private static string DeviceOf(string folder) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Machine} {Mount.Of(folder).Disk}")), 0, 8);
+}

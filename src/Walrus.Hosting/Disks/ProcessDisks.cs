@@ -1,0 +1,200 @@
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Disks;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>The disks of a process with <c>--disks</c>. It assigns them to its nodes, opens their stores and keeps the record.</summary>
+internal sealed class ProcessDisks(ServerOptions options) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly string _data = DiskFolders.Normalize(options.DataFolder!);
+    private readonly Dictionary<string, MultiDiskStore> _stores = [];
+    private DiskRecord _record = new([], [], []);
+    private List<Disk> _disks = [];
+    private IDisposable? _folderLock;
+
+    public IReadOnlyList<Disk> All => _disks;
+
+    /// <summary>The stores of the nodes that run, by name. <see cref="OpenStoreAsync"/>'s caller closes them.</summary>
+    public IReadOnlyDictionary<string, MultiDiskStore> Stores => _stores;
+
+    private string IndexesFolder => Path.Combine(_data, "indexes");
+
+    /// <summary>A start that forgets the option must not heal all slivers into the data folder.</summary>
+    public static void RequireNone(string data)
+    {
+        string[] folders = [.. DiskRecord.Read(data).Disks.Select(static disk => disk.Folder)];
+        if (folders.Any(folder => !DiskFolders.AreSame(folder, data)))
+        {
+            throw new OptionException(
+                $"--disks is missing: the slivers are in {string.Join(',', folders)}. To move them back, use --disks {data}.");
+        }
+    }
+
+    /// <summary>The free bytes on the listed disks.</summary>
+    public static long MeasureFreeSpace(ServerOptions options) => new DiskSearch(options, DiskRecord.Read(options.DataFolder!).Disks).Run()
+        .Where(static disk => disk.IsListed).DistinctBy(static disk => disk.Mount?.FileSystem).Sum(static disk => disk.Space.Free);
+
+    /// <summary>Finds and labels the disks, and divides them among these nodes by their shards.</summary>
+    public void Assign(IReadOnlyDictionary<string, int> shards)
+    {
+        _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
+        _record = DiskRecord.Read(_data);
+        _disks = new DiskSearch(options, _record.Disks).Run();
+        foreach (KnownDisk gone in _record.Disks.ExceptBy(_disks.Select(static disk => disk.Known.Number), static disk => disk.Number))
+            Console.Error.WriteLine($"disk-{gone.Number} is not in --disks, nor at {gone.Folder}. The nodes heal what it still held.");
+        _disks.RemoveAll(disk => !disk.IsListed && NodesOn(disk) is []);
+        foreach (Disk disk in _disks.Where(disk => !_record.Disks.Any(known => known.Id == disk.Known.Id)))
+            Label(disk);
+
+        List<Disk> listed = _disks.FindAll(static disk => disk.IsListed);
+        foreach (Disk disk in listed.Where(static disk => disk.Known.Nodes is []))
+            disk.Known = disk.Known with { Nodes = NodesOn(disk) };
+        Divide(listed, shards);
+
+        string[] NodesOn(Disk disk) => [.. shards.Keys.Where(node => DiskFolders.HasStore(disk.Folder, node))];
+    }
+
+    public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
+
+    /// <summary>Opens a node's stores on its own disks, and on those that it is leaving.</summary>
+    /// <exception cref="IOException">None of them can be used.</exception>
+    public async Task<MultiDiskStore> OpenStoreAsync(string node, CancellationToken cancellationToken)
+    {
+        // An old folder may be a link to one of the new ones.
+        Disk[] disks = [.. _disks.Where(disk => disk.Absence is null && (IsOwn(disk) || DiskFolders.HasStore(disk.Folder, node)))
+            .OrderByDescending(IsOwn).DistinctBy(disk => Mount.ResolveLinks(DiskFolders.Store(disk.Folder, node)))];
+        Task<DiskStore?>[] openings = [.. disks.Select(disk => TryOpenAsync(disk, node, cancellationToken))];
+        try
+        {
+            DiskStore?[] parts = await Task.WhenAll(openings);
+            if (parts.Any(static part => part is not null))
+                return Combine(node, disks, parts);
+            IEnumerable<string?> reasons = _disks.Where(IsOwn).Select(static disk => disk.Absence ?? disk.OpenError);
+            throw new IOException(string.Join(' ', reasons));
+        }
+        catch
+        {
+            foreach (DiskStore? part in await Task.WhenAll(openings.Where(static opening => opening.IsCompletedSuccessfully)))
+                await (part?.Store.DisposeAsync() ?? ValueTask.CompletedTask);
+            throw;
+        }
+
+        bool IsOwn(Disk disk) => disk.Known.Nodes.Contains(node);
+    }
+
+    /// <summary>Forgets the disks that were emptied, and saves the record. Call it once all stores are open, before any is used.</summary>
+    public void FinishOpening()
+    {
+        _disks.RemoveAll(static disk => disk is { IsListed: false, Tenants: [], OpenError: null });
+        _record = _record with { Disks = [.. _disks.Select(static disk => disk.Known)] };
+        Check();
+        foreach (string folder in Directory.GetDirectories(IndexesFolder))
+        {
+            if (Guid.TryParse(Path.GetFileName(folder), out Guid id) && !_disks.Exists(disk => disk.Known.Id == id))
+                Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>Checks every disk, and saves what has changed.</summary>
+    public void Check()
+    {
+        _disks.ForEach(static disk => disk.Check());
+        lock (_lock)
+        {
+            foreach ((string node, MultiDiskStore store) in _stores)
+                _record.Rosters[node] = store.Disks.TakeRoster();
+            _record.Save(_data);
+        }
+    }
+
+    public ulong[]? FindAutomaticVotes(string node)
+    {
+        lock (_lock)
+            return _record.CapacityVotes.GetValueOrDefault(node);
+    }
+
+    public void SaveAutomaticVotes(string node, params ulong[] capacities)
+    {
+        lock (_lock)
+        {
+            _record.CapacityVotes[node] = capacities;
+            _record.Save(_data);
+        }
+    }
+
+    public void Dispose() => _folderLock?.Dispose();
+
+    private static void Divide(List<Disk> listed, IReadOnlyDictionary<string, int> shards)
+    {
+        ILookup<KnownDisk, string> plan = new DiskAssignment(listed.ConvertAll(static disk => disk.Known), shards).Plan();
+        foreach (Disk disk in listed)
+        {
+            string[] nodes = [.. plan[disk.Known]];
+            if (disk.Absence is not null && nodes.Except(disk.Known.Nodes).Any())
+                throw new OptionException($"--disks: this change would move a node to a missing disk. {disk.Absence}");
+            disk.Known = disk.Known with { Nodes = nodes };
+        }
+    }
+
+    private void Label(Disk disk)
+    {
+        string file = DiskFolders.Label(disk.Folder), id = $"{disk.Known.Id}\n";
+        try
+        {
+            if (!File.Exists(file) || File.ReadAllText(file) != id)
+                LocalLedgerStore.Replace(file, id);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // A dead disk may look blank. It must not keep the others from starting.
+            if (disk.IsListed && !_record.Disks.Any(known => known.Number == disk.Known.Number))
+                throw new OptionException($"--disks: {disk.Folder} cannot be written. {error.Message}");
+            disk.OpenError = error.Message;
+        }
+    }
+
+    private MultiDiskStore Combine(string node, Disk[] disks, DiskStore?[] parts)
+    {
+        DiskStore[] opened = [.. parts.OfType<DiskStore>()];
+        if (opened.GroupBy(static part => part.Store.StoreId).FirstOrDefault(static same => same.Count() > 1) is { } copies)
+            throw new OptionException($"--disks: {copies.First().Folder} and {copies.Last().Folder} are copies of one store. Keep one.");
+        lock (_lock)
+        {
+            MultiDiskStore store = _stores[node] = new MultiDiskStore(opened, _record.Rosters.GetValueOrDefault(node));
+            foreach ((Disk disk, DiskStore? part) in disks.Zip(parts))
+            {
+                if (part is not null)
+                    disk.Tenants.Add(new DiskTenant(node, store.Disks, part));
+            }
+
+            return store;
+        }
+    }
+
+    /// <summary>Returns null if the store cannot be opened, or has been emptied. In that case it is deleted.</summary>
+    private async Task<DiskStore?> TryOpenAsync(Disk disk, string node, CancellationToken cancellationToken)
+    {
+        string folder = DiskFolders.Store(disk.Folder, node);
+        bool hasOwnIndex = disk.Folder == _data || Directory.Exists(DiskFolders.OwnIndex(folder));
+        string index = hasOwnIndex ? DiskFolders.OwnIndex(folder) : Path.Combine(IndexesFolder, $"{disk.Known.Id}", node);
+        bool isLeaving = !disk.Known.Nodes.Contains(node);
+        try
+        {
+            EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new LocalDevice(folder), index, null, cancellationToken);
+            if (!isLeaving || store.GetStatistics() is not { Blobs: 0, Unwritable: null })
+                return new DiskStore(folder, store, TimeProvider.System) { IsLeaving = isLeaving };
+            await store.DisposeAsync();
+            DiskFolders.DeleteStore(folder, index);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
+        {
+            disk.OpenError = $"{folder} cannot be used. {error.Message}";
+        }
+
+        return null;
+    }
+}
