@@ -60,6 +60,9 @@ public sealed record ActorParts
     /// <summary>The surroundings for ordering by the committee.</summary>
     internal ConsensusParts Consensus { get; init; } = new();
 
+    /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
+    internal Client.Founding.KeyRing? Keys { get; init; }
+
     /// <summary>The limits on fees and refills.</summary>
     internal SpendingParts Spending { get; init; } = new();
 
@@ -107,7 +110,7 @@ public static class ActorExtensions
         services.AddReplica(parts);
         services.AddCheckpoints(parts);
         services.AddNodeClients(parts);
-        services.AddChallenges();
+        services.AddChallenges(parts);
         services.AddEpochSnapshots(parts.EpochSnapshots);
         services.AddConsensus(parts.Consensus);
         services.AddDrivers();
@@ -282,9 +285,14 @@ public static class ActorExtensions
     }
 
     /// <summary>The parts of a storage challenge that every process has, whether or not it hosts a node.</summary>
-    private static void AddChallenges(this IServiceCollection services)
+    private static void AddChallenges(this IServiceCollection services, ActorParts parts)
     {
-        services.AddSingleton<ReadPause>();
+        services.AddSingleton(provider =>
+        {
+            LedgerReplica replica = provider.GetRequiredService<LedgerReplica>();
+            SoleOperator owner = new(replica, provider.GetRequiredService<ClusterNodes>(), parts.Keys);
+            return new ReadPause(replica, parts.Clock) { Operator = owner };
+        });
         services.AddSingleton<ChallengePace>();
         services.AddSingleton<DisputeEvidence>();
         services.AddSingleton<TranscriptGatherer>();

@@ -40,4 +40,9 @@ public sealed class WalrusException(WalrusError error, string message, Exception
 
     /// <summary>The key of the store that failed, for <see cref="StoreOptions.IdempotencyKey"/>.</summary>
     public string? IdempotencyKey { get; internal set; }
+
+    /// <summary>Whether a storage challenge holds the blob.</summary>
+    internal bool IsHeld { get; init; }
+
+    internal TimeSpan? RetryAfter { get; init; }
 }

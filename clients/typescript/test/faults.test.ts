@@ -41,6 +41,24 @@ test('a gateway that falls silent within an answer is given up on', async (t) =>
   await failure(walrus.read(BLOB), 'Unavailable', /sent nothing/);
 });
 
+test('a read waits for the end of a storage challenge', async (t) => {
+  let refusals = 4;
+  const hold: RequestListener = (_, response) => (refusals-- > 0 ? refuse(response, 503, 'READS_PAUSED') : response.end('free'));
+  const { walrus } = await gatewayWith(t, hold, { maxAttempts: 2 });
+  assert.equal(textOf(await walrus.read(BLOB)), 'free');
+});
+
+test('a read is not held for more than an hour', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  const hold: RequestListener = (_, response) => {
+    t.mock.timers.tick(1_800_000);
+    refuse(response, 503, 'READS_PAUSED');
+  };
+  const { walrus, requests } = await gatewayWith(t, hold, { maxAttempts: 2 });
+  await failure(walrus.read(BLOB), 'Unavailable');
+  assert.equal(requests.length, 4);
+});
+
 test('a closed port is named', async () => {
   const server = createServer();
   const url = `http://127.0.0.1:${await listen(server)}`;

@@ -11,7 +11,7 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Client.Payments;
 
-/// <summary>The reads of a gateway, with vouchers where they are wanted.</summary>
+/// <summary>The reads of a gateway, with vouchers where they are wanted. They wait for the end of a storage challenge.</summary>
 internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
 {
     private const int CopyBytes = 128 * 1024;
@@ -24,16 +24,21 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached.</exception>
     public async Task<long> GetSizeAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Head, PathOf(blob));
-        using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-        if (answer.IsSuccessStatusCode)
-            return LengthOf(answer);
-        // An answer to HEAD has no body: the reason is in the answer to GET.
-        using HttpRequestMessage full = new(HttpMethod.Get, PathOf(blob));
-        using HttpResponseMessage explained = await SendAsync(full, cancellationToken).ConfigureAwait(false);
-        return explained.IsSuccessStatusCode
-            ? LengthOf(explained)
-            : throw Refusal(blob, explained, await EnvelopeAsync(explained, cancellationToken).ConfigureAwait(false));
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            using HttpRequestMessage request = new(HttpMethod.Head, PathOf(blob));
+            using HttpResponseMessage head = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (head.IsSuccessStatusCode)
+                return LengthOf(head);
+
+            // A response to HEAD has no body: the reason is in the response to GET.
+            using Reply full = await GetAsync(blob, part: null, voucher: null, cancellationToken).ConfigureAwait(false);
+            if (full.Response.IsSuccessStatusCode)
+                return LengthOf(full.Response);
+            // If only the payment is missing now, the obstacle is gone.
+            if (!isFirst || full.Error is not { Status: ErrorStatus.PaymentRequired })
+                throw Refusal(blob, full.Response, full.Error);
+        }
     }
 
     /// <summary>
@@ -43,23 +48,58 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     public async Task<ErrorEnvelope?> CopyAsync(
         BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, PathOf(blob));
-        if (part is { } range)
-            request.Headers.Range = new RangeHeaderValue(range.Offset, range.End - 1);
-        if (voucher is not null)
-            request.Headers.Add(VoucherHeader.Name, VoucherHeader.Format(voucher));
-        using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-        if (!answer.IsSuccessStatusCode)
+        ByteRange rest = part ?? new ByteRange(0, length);
+        for (ReadPaymentException? interruption = null; ; part = rest)
         {
-            ErrorEnvelope? envelope = await EnvelopeAsync(answer, cancellationToken).ConfigureAwait(false);
-            return envelope is { Status: ErrorStatus.PaymentRequired } ? envelope : throw Refusal(blob, answer, envelope);
+            using Reply reply = await GetAsync(blob, part, voucher, cancellationToken).ConfigureAwait(false);
+            // Only a challenge is a reason to resume. A gateway also disconnects when the blob fails its consistency check.
+            if (interruption is not null && !reply.WasHeld)
+                throw interruption;
+            HttpResponseMessage response = reply.Response;
+            if (!response.IsSuccessStatusCode)
+                return reply.Error is { Status: ErrorStatus.PaymentRequired } ? reply.Error : throw Refusal(blob, response, reply.Error);
+            if (response.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent)
+                || response.Content.Headers.ContentLength != rest.Length)
+                throw new ReadPaymentException("The gateway did not send the requested range.");
+
+            try
+            {
+                await CopyAsync(response.Content, rest.Length, destination, Advance, cancellationToken).ConfigureAwait(false);
+                return null;
+            }
+            catch (ReadPaymentException broken) when (voucher is null)
+            {
+                interruption = broken;
+            }
         }
 
-        if (answer.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent)
-            || answer.Content.Headers.ContentLength != length)
-            throw new ReadPaymentException("The gateway did not send the requested range.");
-        await CopyAsync(answer.Content, length, destination, cancellationToken).ConfigureAwait(false);
-        return null;
+        void Advance(int bytes)
+        {
+            rest = new ByteRange(rest.Offset + bytes, rest.Length - bytes);
+            Copied?.Invoke(bytes);
+        }
+    }
+
+    private async Task<Reply> GetAsync(BlobId blob, ByteRange? part, SignedVoucher? voucher, CancellationToken cancellationToken)
+    {
+        HeldRead held = new(TimeProvider.System);
+        while (true)
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, PathOf(blob));
+            if (part is { } range)
+                request.Headers.Range = new RangeHeaderValue(range.Offset, range.End - 1);
+            if (voucher is not null)
+                request.Headers.Add(VoucherHeader.Name, VoucherHeader.Format(voucher));
+            HttpResponseMessage response = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (response.IsSuccessStatusCode)
+                return new Reply(response, Error: null, held.HasWaited);
+
+            using HttpContent body = response.Content;
+            ErrorEnvelope? error = await EnvelopeAsync(response, cancellationToken).ConfigureAwait(false);
+            TimeSpan? retryAfter = response.Headers.RetryAfter?.Delta;
+            if (error?.Reason != HeldRead.Reason || !await held.TryWaitAsync(retryAfter, cancellationToken).ConfigureAwait(false))
+                return new Reply(response, error, held.HasWaited);
+        }
     }
 
     private Uri PathOf(BlobId blob) => new($"/v1/blobs/{blob}{Query}", UriKind.Relative);
@@ -111,7 +151,8 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         }
     }
 
-    private async Task CopyAsync(HttpContent content, long length, Stream destination, CancellationToken cancellationToken)
+    private static async Task CopyAsync(
+        HttpContent content, long length, Stream destination, Action<int> copied, CancellationToken cancellationToken)
     {
         Stream body = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         await using (body.ConfigureAwait(false))
@@ -122,7 +163,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
                 int read = await ReceiveAsync(body, buffer, left, cancellationToken).ConfigureAwait(false);
                 await destination.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
                 left -= read;
-                Copied?.Invoke(read);
+                copied(read);
             }
         }
     }
@@ -140,5 +181,10 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         {
             throw new ReadPaymentException($"The gateway disconnected {left} bytes before the end.", broken);
         }
+    }
+
+    private sealed record Reply(HttpResponseMessage Response, ErrorEnvelope? Error, bool WasHeld) : IDisposable
+    {
+        public void Dispose() => Response.Dispose();
     }
 }

@@ -135,6 +135,8 @@ internal sealed class BlobDelivery(Aggregator aggregator, ReadPayments payments)
     {
         bool isWanted = !HttpMethods.IsHead(http.Request.Method);
         long length = part?.Length ?? metadata.UnencodedLength;
+        // Before the payment, so that a read which is held does not use up its voucher.
+        await aggregator.WaitForChallengeAsync(metadata.BlobId, http.RequestAborted);
         using PaidRead paid = isWanted ? await payments.AdmitAsync(http.Request, length, http.RequestAborted) : PaidRead.Free;
         await using BlobRead read = paid.Count(await aggregator.OpenAsync(metadata, part, check, http.RequestAborted));
         announce();

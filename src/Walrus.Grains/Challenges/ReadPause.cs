@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -8,7 +9,7 @@ using Walrus.Ledger.Challenges;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>Reads are paused for a storage challenge, and the caller has waited long enough.</summary>
-public sealed class ReadsPausedException() : Exception("reads are paused for a storage challenge; please try again in a moment");
+public sealed class ReadsPausedException() : Exception(HeldRead.Message);
 
 /// <summary>
 /// Keeps stored blobs from being read while a storage challenge asks for them, so that no node can answer with the slivers of others.
@@ -23,7 +24,10 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     private ulong _quietUntilMs;
     private Challenged? _challenged;
 
-    /// <summary>Whether a round runs, as far as is known here.</summary>
+    /// <summary>Nodes of one operator could share their slivers anyway. So where they are the whole committee, no blob is held.</summary>
+    internal SoleOperator? Operator { get; init; }
+
+    /// <summary>Whether a round runs, as far as is known here. Background work leaves the disks alone meanwhile.</summary>
     public bool IsOn => Find(clock.GetUnixMilliseconds()) is not null;
 
     /// <summary>Completes at once, or when the blob may be read again.</summary>
@@ -39,6 +43,7 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     private bool IsHeld(BlobId blob) => Find(clock.GetUnixMilliseconds()) switch
     {
         null => false,
+        _ when Operator?.OwnsCommittee() == true => false,
         { Opening: { } opening } round => BlobsOf(round, opening).Contains(blob),
         _ => replica.Read(machine => machine.IsEligible(blob)),
     };

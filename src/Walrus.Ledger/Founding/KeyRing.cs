@@ -68,6 +68,22 @@ public sealed class KeyRing
         throw Missing(name, AccountPurpose);
     }
 
+    /// <summary>Whether a key file or the cluster's secret gives this address under this name. It changes nothing.</summary>
+    internal bool HasAccount(string name, Address address)
+    {
+        try
+        {
+            using Ed25519Account? account =
+                ReadAccount(name) ?? (_secret is null ? null : Ed25519Account.FromSeed(Draw(name, AccountPurpose)));
+            return account?.Address == address;
+        }
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // The process that signs with this key reports what is wrong with it.
+            return false;
+        }
+    }
+
     /// <summary>The BLS key with which the storage node of this name signs protocol messages; it is made when there is none.</summary>
     /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>
     public BlsSecretKey Protocol(string node)

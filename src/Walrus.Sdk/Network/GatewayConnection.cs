@@ -78,11 +78,12 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         },
         cancellationToken);
 
-    /// <summary>Runs work that is safe to repeat and may take any time.</summary>
+    /// <summary>Runs work that is safe to repeat and may take any time. Waiting for a storage challenge uses up no attempts.</summary>
     public async Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         Backoff backoff = new(options.RetryDelay, MaxDelay, TimeProvider.System);
-        for (int attempt = 1; ; attempt++)
+        HeldRead held = new(TimeProvider.System);
+        for (int failures = 0; ;)
         {
             try
             {
@@ -91,7 +92,10 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             catch (Exception failure) when (Translate(failure) is { } known)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (!known.IsTransient || attempt >= options.MaxAttempts)
+                bool mayWait = known.IsHeld && options.MaxAttempts > 1;
+                if (mayWait && await held.TryWaitAsync(known.RetryAfter, cancellationToken).ConfigureAwait(false))
+                    continue;
+                if (!known.IsTransient || ++failures >= options.MaxAttempts)
                     throw known;
             }
 
@@ -115,7 +119,11 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
                 : "";
             if (envelope is null && answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
                 await RequireGatewayAsync(cancellationToken).ConfigureAwait(false);
-            throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway returned {(int)answer.StatusCode}{reason}.");
+            throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway returned {(int)answer.StatusCode}{reason}.")
+            {
+                IsHeld = envelope?.Reason == HeldRead.Reason,
+                RetryAfter = answer.Headers.RetryAfter?.Delta,
+            };
         }
     }
 
@@ -167,6 +175,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         WalrusException known => known,
         OperationCanceledException => new(WalrusError.Unavailable, "The network did not respond in time.", failure),
         HttpRequestException => new(WalrusError.Unavailable, ConnectionFailure.Describe(failure), failure),
+        BlobUnavailableException blob => new(WalrusError.Unavailable, blob.Message, blob) { IsHeld = HeldRead.Explains(blob) },
         _ => ErrorOf(failure) is { } error ? new(error, failure.Message, failure) : null,
     };
 
@@ -183,7 +192,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         ProtocolException or JsonException => WalrusError.VerificationFailed,
         LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException or SocketException =>
             WalrusError.Unavailable,
-        BlobUnavailableException or InsufficientConfirmationsException or MemoryBudgetException => WalrusError.Unavailable,
+        InsufficientConfirmationsException or MemoryBudgetException => WalrusError.Unavailable,
         _ => null,
     };
 

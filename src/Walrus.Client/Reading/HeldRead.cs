@@ -1,0 +1,42 @@
+using Walrus.Client.StorageNodes;
+
+namespace Walrus.Client.Reading;
+
+/// <summary>Waits for the end of a storage challenge that holds a blob. One instance serves one read.</summary>
+internal sealed class HeldRead(TimeProvider time)
+{
+    /// <summary>The reason in a gateway's response.</summary>
+    public const string Reason = "READS_PAUSED";
+
+    /// <summary>A node's response has no reason of its own, so clients recognize it by this message. Do not change it.</summary>
+    public const string Message = "reads are paused for a storage challenge; please try again in a moment";
+
+    // Longer than any round of a network with daily epochs. A server must not keep its client waiting forever.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MinDelay = TimeSpan.FromMilliseconds(100), MaxDelay = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(1);
+
+    private long? _since;
+
+    public bool HasWaited => _since is not null;
+
+    /// <summary>Whether most of the nodes that failed a read say that they hold the blob.</summary>
+    public static bool Explains(BlobUnavailableException failure)
+    {
+        int holding = failure.Failures.OfType<StorageNodeRefusedException>()
+            .Where(static refusal => refusal.Envelope?.Message == Message)
+            .DistinctBy(static refusal => refusal.Node)
+            .Count();
+        return 2 * holding > failure.Failures.DistinctBy(static any => any.Node).Count();
+    }
+
+    /// <summary>Waits before the next attempt. Returns false if the read has waited too long.</summary>
+    public async Task<bool> TryWaitAsync(TimeSpan? retryAfter, CancellationToken cancellationToken)
+    {
+        if (time.GetElapsedTime(_since ??= time.GetTimestamp()) >= MaxWait)
+            return false;
+        TimeSpan delay = new(Math.Clamp((retryAfter ?? UsualDelay).Ticks, MinDelay.Ticks, MaxDelay.Ticks));
+        await Task.Delay(delay, time, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+}
