@@ -30,6 +30,7 @@ internal static class NodeServices
         services.AddSingleton<BundleTransfer>();
 
         services.AddSingleton<ChallengeMembers>();
+        services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
         services.AddHostedService<NodeDriver>();
     }
 

@@ -69,9 +69,18 @@ internal static class RehearseCommand
             "Check the node's index, and that the gateway was started with --admin-token-file.");
     }
 
-    private static FieldReport Describe(JsonElement report) => new FieldReport()
-        .Add("blobs", report.Member("blobs").GetInt64())
-        .Add("shards", report.Member("shards").GetInt64())
-        .Add("failing", [.. report.Member("failing").EnumerateArray().Select(static shard => shard.ToString())])
-        .Add("lacking", [.. report.Member("lacking").EnumerateArray().Select(static blob => blob.GetString()!)]);
+    private static FieldReport Describe(JsonElement report)
+    {
+        FieldReport fields = new FieldReport()
+            .Add("blobs", report.Member("blobs").GetInt64())
+            .Add("shards", report.Member("shards").GetInt64())
+            .Add("failing", [.. report.Member("failing").EnumerateArray().Select(static shard => shard.ToString())])
+            .Add("lacking", [.. report.Member("lacking").EnumerateArray().Select(static blob => blob.GetString()!)]);
+        (long? needed, long? allowed) = (FindNumber(report, "neededMs"), FindNumber(report, "allowedMs"));
+        fields = fields.Add("neededMs", needed).Add("allowedMs", allowed);
+        return needed is null || allowed is null ? fields : fields.Add("deadline", needed < allowed ? "met" : "missed");
+    }
+
+    private static long? FindNumber(JsonElement report, string name) =>
+        report.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number ? value.GetInt64() : null;
 }

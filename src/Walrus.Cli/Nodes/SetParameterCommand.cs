@@ -87,6 +87,13 @@ internal static class SetParameterCommand
     /// <summary>The ledger would abort the proposal as unknown, without saying who holds it back.</summary>
     public static void RequireAgreement(StakingBody network, GovernedChange change)
     {
+        if (change is GovernedChange.SetParameter set && GovernedParameters.RequiredFeature(set.Parameter) is { } feature
+            && (network.MissingRules is null || network.FindMissing(feature.ToString()) is not null))
+        {
+            throw new CommandFailedException(
+                $"{set.Parameter} needs the feature {feature}.", "Run `walrus node adopt-rules`, and try again two epochs later.");
+        }
+
         string[]? names = FindLagging(network, change);
         if (names is [])
             return;

@@ -124,7 +124,7 @@ internal sealed record NodeBody(
 
 internal sealed record ScrubBody(bool Running, DateTimeOffset? Ended, long Entries, long Damaged);
 
-internal sealed record RehearsalBody(int Blobs, int Shards, ushort[] Failing, BlobId[] Lacking);
+internal sealed record RehearsalBody(int Blobs, int Shards, ushort[] Failing, BlobId[] Lacking, long? NeededMs, long? AllowedMs);
 
 internal sealed record ClockBody(DateTimeOffset Now, uint Epoch);
 

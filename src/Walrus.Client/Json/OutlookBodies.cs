@@ -6,7 +6,8 @@ namespace Walrus.Client.Json;
 
 /// <summary>One thing that can run out: when it does, and what to do.</summary>
 internal sealed record OutlookBody(
-    [Description("disk, capacity, account, gas, renewals, site, collection, endowment, redundancy or process.")] string Kind,
+    [Description("disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, redundancy or process.")]
+    string Kind,
     string Name,
     string Title,
     [Description("ok; unknown: no forecast yet; notice: its owner should act; warning or critical: the operator must act.")] string Level,
@@ -55,7 +56,8 @@ internal sealed record OutlookBody(
         { } seconds => $"in {RoundText.Duration(seconds)}",
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when NeedsAction() => "at risk",
-        null => Kind is Redundancy or "renewals" ? "good" : "no end in sight",
+        null when Kind is "repair" or "handover" => "under way",
+        null => Kind is Redundancy or "renewals" or "challenge" ? "good" : "no end in sight",
     };
 
     /// <summary>The date, if it is still ahead.</summary>

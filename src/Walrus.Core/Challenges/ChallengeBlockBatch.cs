@@ -11,7 +11,8 @@ namespace Walrus.Core.Challenges;
 /// </summary>
 internal sealed unsafe class ChallengeBlockBatch : IDisposable
 {
-    private const int Capacity = LinePacking.TargetBytes;
+    /// <summary>The largest sum of the blobs' block lengths.</summary>
+    public const int Capacity = LinePacking.TargetBytes;
 
     private readonly RedStuffParameters _parameters;
     private readonly Axis _axis;

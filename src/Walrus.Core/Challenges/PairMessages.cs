@@ -10,10 +10,10 @@ namespace Walrus.Core.Challenges;
 internal sealed unsafe class PairMessages : IDisposable
 {
     private const int BlockSize = Blake2bConstants.BlockSize;
-    private readonly NativeMemoryBlock _memory;
     private readonly NativeMemoryBlock _states;
     private readonly int _count;
-    private readonly int _stride;
+    private NativeMemoryBlock _memory;
+    private int _stride;
     private long _hashed;
     private int _waiting;
 
@@ -21,10 +21,20 @@ internal sealed unsafe class PairMessages : IDisposable
     public PairMessages(int count, int maxAtOnce)
     {
         _count = count;
-        // A block waits until more follows, and the last is padded with zeros. The odd cache line avoids power-of-two strides.
-        _stride = (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
+        _stride = StrideFor(maxAtOnce);
         _memory = NativePool.Rent((long)count * _stride);
         _states = NativePool.Rent(LeafStateLayout.Size(count));
+    }
+
+    /// <summary>Changes by how many bytes the messages can grow at a time.</summary>
+    public void Resize(int maxAtOnce)
+    {
+        int stride = StrideFor(maxAtOnce);
+        NativeMemoryBlock resized = NativePool.Rent((long)_count * stride);
+        for (nint i = 0; i < _count; i++)
+            Buffer.MemoryCopy(_memory.Address + i * _stride, resized.Address + i * stride, stride, _waiting);
+        _memory.Dispose();
+        (_memory, _stride) = (resized, stride);
     }
 
     /// <summary>Where the next bytes of a message go.</summary>
@@ -64,6 +74,9 @@ internal sealed unsafe class PairMessages : IDisposable
         _memory.Dispose();
         _states.Dispose();
     }
+
+    // A block waits until more follows, and the last is padded with zeros. The odd cache line avoids power-of-two strides.
+    private static int StrideFor(int maxAtOnce) => (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
 
     private SymbolBatch Waiting(int length) => new(_memory.Address, (long)_count * _stride, length, _count, _stride);
 }

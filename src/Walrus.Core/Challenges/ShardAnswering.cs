@@ -11,9 +11,8 @@ public sealed unsafe class ShardAnswering : IDisposable
     private readonly ChallengeQuestion _question;
     private readonly ShardIndex _shard;
     private readonly IPairValuesSink? _sink;
-    private readonly ChallengeBlockBatch _rows;
-    private readonly ChallengeBlockBatch _columns;
     private readonly PairMessages _messages;
+    private Batches? _batches;
     private int _added;
     private int _valuesLength;
 
@@ -27,9 +26,7 @@ public sealed unsafe class ShardAnswering : IDisposable
         int shards = question.Parameters.Shards;
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(shard.Value, shards, nameof(shard));
         (_question, _shard, _sink) = (question, shard, sink);
-        _rows = new ChallengeBlockBatch(question.Parameters, Axis.Primary, shard);
-        _columns = new ChallengeBlockBatch(question.Parameters, Axis.Secondary, shard);
-        _messages = new PairMessages(shards, Math.Max(AnswerFormat.HeaderLength, ChallengeBlockBatch.MaxValuesLength));
+        _messages = new PairMessages(shards, AnswerFormat.HeaderLength);
         for (int other = 0; other < shards; other++)
             AnswerFormat.WriteHeader(
                 question.Seed, shard, new ShardIndex(other), new Span<byte>(_messages.EndOf(other), AnswerFormat.HeaderLength));
@@ -48,11 +45,23 @@ public sealed unsafe class ShardAnswering : IDisposable
         ChallengedBlob blob = _question.Blobs[_added];
         RequireBlocks(blob, Axis.Primary, primary);
         RequireBlocks(blob, Axis.Secondary, secondary);
-        if (!_rows.HasRoomFor(blob))
-            Extend();
-        _rows.Add(blob, primary);
-        _columns.Add(blob, secondary);
+        _batches ??= Resume();
+        if (!_batches.Rows.HasRoomFor(blob))
+            Extend(_batches);
+        _batches.Rows.Add(blob, primary);
+        _batches.Columns.Add(blob, secondary);
         _added++;
+    }
+
+    /// <summary>Hashes what was added, and frees most of the memory until the next blob. So a node's shards can take turns.</summary>
+    internal void Suspend()
+    {
+        if (_batches is null)
+            return;
+        Extend(_batches);
+        _batches.Dispose();
+        _batches = null;
+        _messages.Resize(0);
     }
 
     /// <summary>The answers, when all blobs have been added.</summary>
@@ -62,16 +71,14 @@ public sealed unsafe class ShardAnswering : IDisposable
         if (_added < _question.Blobs.Length)
             throw new InvalidOperationException(
                 $"{_question.Blobs.Length - _added} of {_question.Blobs.Length} challenged blobs have not been added.");
-        if (_rows.Length > 0)
-            Extend();
+        Suspend();
         return new ShardAnswers(_shard, [.. _messages.Finish()]);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _rows.Dispose();
-        _columns.Dispose();
+        _batches?.Dispose();
         _messages.Dispose();
     }
 
@@ -82,14 +89,29 @@ public sealed unsafe class ShardAnswering : IDisposable
             throw new ArgumentException($"The {axis} sliver of blob {blob.Id} has {expected} challenged bytes, not {blocks.Length}.");
     }
 
-    private void Extend()
+    private Batches Resume()
     {
-        int length = 2 * _rows.Length;
-        _rows.MoveTo(_messages);
-        _columns.MoveTo(_messages);
+        _messages.Resize(ChallengeBlockBatch.MaxValuesLength);
+        return new Batches(new(_question.Parameters, Axis.Primary, _shard), new(_question.Parameters, Axis.Secondary, _shard));
+    }
+
+    private void Extend(Batches batches)
+    {
+        int length = 2 * batches.Rows.Length;
+        batches.Rows.MoveTo(_messages);
+        batches.Columns.MoveTo(_messages);
         for (int other = 0; _sink is not null && other < _question.Parameters.Shards; other++)
             _sink.Write(new ShardIndex(other), _valuesLength, new ReadOnlySpan<byte>(_messages.EndOf(other), length));
         _messages.Append(length);
         _valuesLength += length;
+    }
+
+    private sealed record Batches(ChallengeBlockBatch Rows, ChallengeBlockBatch Columns) : IDisposable
+    {
+        public void Dispose()
+        {
+            Rows.Dispose();
+            Columns.Dispose();
+        }
     }
 }

@@ -132,6 +132,7 @@ public static class CommandWords
         RevealNonce c => $"reveals its nonce for round {c.Round + 1} of the storage challenge",
         OpenChallenge c => $"opens round {c.Round + 1} of the storage challenge",
         CommitAnswers c => $"answers the storage challenge for {Words.Count(c.Commitments.Length, "shard")}",
+        DeclareRepair c => $"declares a repair for epoch {c.Epoch}",
         DisputeAnswers c => $"disputes the answers of {Words.Count(c.Shards.Length, "shard")}",
         _ => null,
     };

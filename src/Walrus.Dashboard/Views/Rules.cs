@@ -31,7 +31,7 @@ public static class Rules
     private static string NameOf(GovernedParameter parameter) => parameter switch
     {
         GovernedParameter.SyncTimeoutPermille => "Shard transfer timeout",
-        GovernedParameter.OldShardEpochs => "Retention of moved shards",
+        GovernedParameter.OldShardEpochs => "Retention of moved shards after a restore",
         GovernedParameter.ProposalTimeLockEpochs => "Delay of adopted changes",
         GovernedParameter.ChallengeStartPermille => "Challenges start at",
         GovernedParameter.ChallengeEndPermille => "Challenges end at",
@@ -46,6 +46,8 @@ public static class Rules
         GovernedParameter.DefaultMaxFeeFrost => "Default maximum fee",
         GovernedParameter.TargetUnitsPerDay => "Target for units, per day",
         GovernedParameter.TargetStateBytesPerDay => "Target for new state, per day",
+        GovernedParameter.ChallengeBytesPerSecond => "Disk speed for challenge deadlines",
+        GovernedParameter.RepairEpochs => "Longest repair",
         _ => parameter.ToString(),
     };
 
@@ -62,6 +64,8 @@ public static class Rules
         GovernedParameter.FeeFloorPrice => Words.Price(value),
         GovernedParameter.DefaultMaxFeeFrost => Words.Wal(value),
         GovernedParameter.TargetStateBytesPerDay => Words.Bytes(value),
+        GovernedParameter.ChallengeBytesPerSecond => $"{Words.Bytes(value)}/s",
+        GovernedParameter.RepairEpochs => Words.Count((long)value, "epoch"),
         _ => Words.Number((long)value),
     };
 }

@@ -129,7 +129,12 @@ public sealed record LedgerFacts
             Burned = machine.Burned,
             Prices = machine.Prices,
             Fees = machine.Fees,
-            Parameters = [.. GovernedParameters.All.Select(bounds => (bounds, machine.Parameter(bounds.Parameter)))],
+            Parameters =
+            [
+                .. from bounds in GovernedParameters.All
+                   where GovernedParameters.RequiredFeature(bounds.Parameter) is not { } feature || machine.IsActive(feature)
+                   select (bounds, machine.Parameter(bounds.Parameter)),
+            ],
             Proposals = [.. machine.Proposals().Select(proposal => (proposal, machine.Tally(proposal.Id)!))],
             Scheduled = machine.ScheduledChanges,
         };

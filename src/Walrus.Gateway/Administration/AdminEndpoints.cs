@@ -78,8 +78,9 @@ internal sealed class AdminEndpoints(
             Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
 
-    private static RehearsalBody ToBody(RehearsalReport report) =>
-        new(report.Blobs, report.Shards, [.. report.Failing.Select(static shard => shard.Value)], report.Lacking);
+    private static RehearsalBody ToBody(RehearsalReport report) => new(
+        report.Blobs, report.Shards, [.. report.Failing.Select(static shard => shard.Value)], report.Lacking,
+        report.NeededMs, report.AllowedMs);
 
     /// <summary>Moves the network's time up to the ledger's, if a wrong clock had written a later one.</summary>
     private async Task CatchUpAsync(HttpContext http)

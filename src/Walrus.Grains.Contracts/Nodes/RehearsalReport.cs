@@ -12,4 +12,13 @@ public sealed record RehearsalReport(
     [property: Id(0)] int Blobs,
     [property: Id(1)] int Shards,
     [property: Id(2)] ShardIndex[] Failing,
-    [property: Id(3)] BlobId[] Lacking);
+    [property: Id(3)] BlobId[] Lacking)
+{
+    /// <summary>How long the node took; null if it runs a release before 1.2.</summary>
+    [Id(4)]
+    public long? NeededMs { get; init; }
+
+    /// <summary>The time that the ledger would allow; null if the network has no challenges, or the node does not say.</summary>
+    [Id(5)]
+    public long? AllowedMs { get; init; }
+}

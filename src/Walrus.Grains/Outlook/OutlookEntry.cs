@@ -17,6 +17,9 @@ internal enum OutlookKind
     Site,
     Collection,
     Endowment,
+    Challenge,
+    Repair,
+    Handover,
 }
 
 /// <summary>One thing that can run out. Anyone may read its strings, so they name no paths, buckets or private URLs.</summary>

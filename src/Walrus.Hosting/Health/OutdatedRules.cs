@@ -24,7 +24,10 @@ internal static class OutdatedRules
         int laggingShards = lagging.Sum(node => machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0);
         if (!ShardWeights.IsQuorum(machine.Genesis.Shards - laggingShards, machine.Genesis.Shards))
             return null;
-        return $"This network lacks the rules of release {Release.OfNewRules}, so anybody who buys up an epoch can block renewals. "
+        string risk = machine.HasAdopted(Feature.AssuredRenewals)
+            ? "a node with much data can lose its shards to a deadline"
+            : "anybody who buys up an epoch can block renewals";
+        return $"This network lacks the rules of release {Release.OfNewRules}, so {risk}. "
             + (lagging.Count > 0 ? $"Upgrade {NamesOf(lagging)} first. " : "")
             + "All operators should run `walrus node adopt-rules --keys DIR` in the same epoch.";
     }

@@ -9,7 +9,9 @@ using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Slivers;
+using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Challenges;
 
@@ -22,19 +24,26 @@ public sealed class EpochAnswers(
 {
     private const int MaxReportedBlobs = 1000;
 
+    // The disks work in real time, however the network's clock is moved.
+    private static readonly TimeProvider Time = TimeProvider.System;
+
     private readonly ChallengeAnswerer _answerer = new(node.Store, committees.Current.Parameters, work);
     private readonly Lock _lock = new();
     private readonly Dictionary<byte, Task<RoundAnswers?>> _rounds = [];
     private readonly ConcurrentDictionary<(Epoch, byte), RoundQuestion> _questions = new();
     private Epoch _epoch;
 
-    /// <summary>The answers to a round of the current epoch; null when it was not opened.</summary>
+    /// <summary>How long the latest round or rehearsal took; null before the first.</summary>
+    internal ChallengeTiming? LastTiming { get; private set; }
+
+    /// <summary>The answers to a round of the current epoch; null when it was not opened, or a later round needs the disks.</summary>
     public Task<RoundAnswers?> FindAsync(byte round)
     {
         lock (_lock)
         {
             ForgetPast();
-            if (_rounds.TryGetValue(round, out Task<RoundAnswers?>? known) && known is { IsFaulted: false, IsCanceled: false })
+            if (_rounds.TryGetValue(round, out Task<RoundAnswers?>? known)
+                && (!known.IsCompleted || (known.IsCompletedSuccessfully && FindQuestion(_epoch, round) is not null)))
                 return known;
             Epoch epoch = _epoch;
             return _rounds[round] = Task.Run(() => CollectAsync(epoch, round));
@@ -44,13 +53,21 @@ public sealed class EpochAnswers(
     /// <summary>Answers a seed of its own, as if a round were opened now. Nothing is committed, and reads are not paused.</summary>
     public async Task<RehearsalReport> RehearseAsync(CancellationToken cancellation)
     {
+        long started = Time.GetTimestamp();
         ChallengeSeed seed = new(new Bytes32(RandomNumberGenerator.GetBytes(Bytes32.Length)));
-        IReadOnlyList<BlobId> blobs = replica.Read(machine => machine.BlobsAskedBy(seed));
+        (IReadOnlyList<BlobId> blobs, ulong? allowedMs) = replica.Read(machine => machine.PlanRehearsal(seed));
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        NodeAnswers found = await _answerer.AnswerAsync(Ask(seed.Bytes, blobs), shards, IsExcused, cancellation);
-        return new RehearsalReport(
-            blobs.Count, shards.Length, [.. found.ShardsLeftOut],
-            [.. found.Lacking.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)]);
+        NodeAnswers found = await AnswerAsync(Ask(seed.Bytes, blobs), shards, cancellation);
+        TimeSpan needed = Time.GetElapsedTime(started);
+        if (allowedMs is { } allowed)
+            LastTiming = new ChallengeTiming(blobs.Count, needed, TimeSpan.FromMilliseconds(allowed));
+
+        BlobId[] lacking = [.. found.Lacking.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)];
+        return new RehearsalReport(blobs.Count, shards.Length, [.. found.ShardsLeftOut], lacking)
+        {
+            NeededMs = (long)needed.TotalMilliseconds,
+            AllowedMs = (long?)allowedMs,
+        };
     }
 
     /// <summary>Answers are of use for one epoch.</summary>
@@ -72,27 +89,49 @@ public sealed class EpochAnswers(
             await answers.DisposeAsync();
     }
 
-    /// <summary>The question of a round, prepared once for all shards; null when the round was not opened, or the epoch is over.</summary>
-    internal RoundQuestion? FindQuestion(Epoch epoch, byte round)
+    /// <summary>The question of a round, once the node has read its blobs; null until then.</summary>
+    internal RoundQuestion? FindQuestion(Epoch epoch, byte round) => _questions.GetValueOrDefault((epoch, round));
+
+    /// <summary>Reads a round's blobs once for all shards. Null if the round was not opened, or has been overtaken.</summary>
+    private async Task<RoundQuestion?> ReadAsync(Epoch epoch, byte round, ImmutableArray<ShardIndex> shards)
     {
-        if (_questions.TryGetValue((epoch, round), out RoundQuestion? known))
-            return known;
-        (Bytes32 Seed, IReadOnlyList<BlobId>? Blobs) asked = replica.Read(machine =>
-            machine.Epoch == epoch && machine.Challenge.FindRound(round)?.Opening is { } opening
-                ? (opening.Seed.Bytes, machine.ChallengedBlobs(round))
-                : default);
-        return asked.Blobs is null
-            ? null
-            : _questions.GetOrAdd((epoch, round), new RoundQuestion(_answerer, Ask(asked.Seed, asked.Blobs), IsExcused));
+        long started = Time.GetTimestamp();
+        (ChallengeOpening? opening, IReadOnlyList<BlobId>? blobs) = replica.Read(machine =>
+            IsOvertaken(machine) ? default : (machine.Challenge.FindRound(round)?.Opening, machine.ChallengedBlobs(round)));
+        if (opening is null || blobs is null)
+            return null;
+
+        ChallengeQuestion question = Ask(opening.Seed.Bytes, blobs);
+        using CancellationTokenSource overtaken = new();
+        Task<NodeAnswers> answering = AnswerAsync(question, shards, overtaken.Token);
+        for (Task moved = replica.NextMove(); !answering.IsCompleted && !replica.Read(IsOvertaken); moved = replica.NextMove())
+            await Task.WhenAny(answering, moved);
+        TimeSpan allowed = TimeSpan.FromMilliseconds(opening.CommitByMs - opening.AtMs);
+        LastTiming = new ChallengeTiming(blobs.Count, Time.GetElapsedTime(started), allowed);
+        if (answering.IsCompleted)
+            return _questions[(epoch, round)] = new RoundQuestion(question, await answering);
+
+        // The node must not miss the next round too.
+        await overtaken.CancelAsync();
+        answering.Ignore();
+        return null;
+
+        bool IsOvertaken(LedgerMachine machine) => machine.Epoch != epoch || machine.RunningRound?.Number > round;
+    }
+
+    /// <summary>Only sized challenges leave the time to read large slivers whole.</summary>
+    private Task<NodeAnswers> AnswerAsync(ChallengeQuestion question, ImmutableArray<ShardIndex> shards, CancellationToken stopping)
+    {
+        bool readsWholeSlivers = replica.Read(static machine => machine.IsActive(Feature.SizedChallenges));
+        return _answerer.AnswerAsync(question, shards, IsExcused, readsWholeSlivers, stopping);
     }
 
     private async Task<RoundAnswers?> CollectAsync(Epoch epoch, byte round)
     {
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        if (FindQuestion(epoch, round)?.Question is not { } question)
+        if ((FindQuestion(epoch, round) ?? await ReadAsync(epoch, round, shards))?.Question is not { } question)
             return null;
-        ParallelOptions options = new() { MaxDegreeOfParallelism = ChallengeAnswerer.ShardsAtOnce };
-        await Parallel.ForEachAsync(shards, options, async (shard, _) =>
+        await Parallel.ForEachAsync(shards, async (shard, _) =>
             await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).AnswerAsync(epoch, round));
         ShardResponse[] responses =
             [.. shards.Order().Select(shard => node.Shards.Find(shard)?.FindResponse(epoch, round)).OfType<ShardResponse>()];
@@ -116,16 +155,16 @@ public sealed class EpochAnswers(
     private bool IsExcused(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 }
 
-/// <summary>The question of one round. The shards that answer it share one limit on the rate of reading.</summary>
-internal sealed class RoundQuestion(ChallengeAnswerer answerer, ChallengeQuestion question, Func<BlobId, bool> isExcused)
+/// <summary>The question of one round, and what the node's slivers give for it. Each shard's grain takes its part.</summary>
+internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Found)
 {
-    private readonly SliverBlocks _blocks = answerer.StartReading();
-
-    public ChallengeQuestion Question => question;
-
-    public Task<NodeAnswers> AnswerAsync(ShardIndex shard) =>
-        answerer.AnswerAsync(question, [shard], isExcused, _blocks, CancellationToken.None);
+    public Task<NodeAnswers> AnswerAsync(ShardIndex shard) => Task.FromResult(new NodeAnswers(
+        [.. Found.Shards.Where(answers => answers.Shard == shard)],
+        [.. Found.Lacking.Where(sliver => sliver.Shard == shard)]));
 }
+
+/// <summary>The time that a node needed for a sample, and the time that the ledger allows.</summary>
+internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed);
 
 /// <summary>A node's answers to one round.</summary>
 /// <param name="Question">What was asked.</param>

@@ -26,7 +26,7 @@ public readonly record struct SliverPieces(int SliverLength, int Offset, int Len
         return true;
     }
 
-    private void Gather(ReadOnlySpan<byte> sliver, Span<byte> target)
+    internal void Gather(ReadOnlySpan<byte> sliver, Span<byte> target)
     {
         for (int i = 0; i < Count; i++)
             sliver.Slice(Offset + i * Distance, Length).CopyTo(target[(i * Length)..]);

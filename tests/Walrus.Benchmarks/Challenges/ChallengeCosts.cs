@@ -7,7 +7,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Challenges;
-using Walrus.Storage;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Benchmarks.Challenges;
@@ -73,7 +72,7 @@ internal static class ChallengeCosts
     private static async Task MeasureAsync(EmbeddedSliverStore store, RedStuffParameters parameters, BlobId[] blobs, int shards)
     {
         using BoundedWork work = new();
-        ChallengeAnswerer answerer = new(store, parameters, work, new ScrubOptions { BytesPerSecond = long.MaxValue });
+        ChallengeAnswerer answerer = new(store, parameters, work);
         ChallengeQuestion question =
             answerer.Ask(Blake2b256.Hash("seed"u8), blobs, _ => throw new InvalidOperationException("A sliver is missing."));
         Cost best = new(double.MaxValue, 0, 0, 0);

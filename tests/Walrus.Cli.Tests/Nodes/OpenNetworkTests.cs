@@ -44,10 +44,11 @@ public sealed class OpenNetworkTests
         (await AdoptAsync(all)).AssertFails(1, "needs release 1.2 on every member, and still waits for node-3.");
 
         await StateAsync(network, "1.2", 3);
-        Assert.Matches(@"AssuredRenewals: 10 of 40 shards.*\s+More than two thirds", (await AdoptAsync(first.Of("."))).Out);
+        (await live.RunAsync(["node", "set-parameter", "RepairEpochs", "9", "--keys", all])).AssertFails(1, "feature DeclaredRepairs");
+        Assert.Matches(@"(\w+: 10 of 40 shards.*\s+){3}More than two thirds", (await AdoptAsync(first.Of("."))).Out);
         Assert.Matches(@"40 of 40 shards.*\s+That is enough", (await AdoptAsync(all)).Out);
         Assert.Equal(40, JsonElement.Parse((await AdoptAsync(all, "--json")).Out)[0].GetProperty("shardsInFavor").GetInt32());
-        Assert.Single(network.Ledger.Read(static machine => machine.Proposals()));
+        Assert.Equal(3, network.Ledger.Read(static machine => machine.Proposals().Count));
 
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.AssuredRenewals)));

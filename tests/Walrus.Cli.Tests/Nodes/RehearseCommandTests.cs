@@ -33,6 +33,15 @@ public sealed class RehearseCommandTests
     }
 
     [Theory]
+    [InlineData(4999, "met")]
+    [InlineData(5001, "missed")]
+    public void The_report_compares_the_time_needed_with_the_time_allowed(int needed, string deadline)
+    {
+        CliRun run = Rehearse("token", $$"""{"blobs":2,"shards":3,"failing":[],"lacking":[],"neededMs":{{needed}},"allowedMs":5000}""");
+        Assert.Equal(deadline, run.Json().GetProperty("deadline").GetString());
+    }
+
+    [Theory]
     [InlineData("token", null, "cannot be reached")]
     [InlineData("token", "<html>", "not a rehearsal report")]
     [InlineData("token", "{}", "'blobs' is missing")]

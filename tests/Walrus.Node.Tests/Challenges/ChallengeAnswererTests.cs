@@ -131,6 +131,33 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
+    public async Task Disks_are_read_at_the_same_time()
+    {
+        MemorySliverStore[] disks = [new(), new(), new()];
+        SplitStore store = new(disks);
+        await using ChallengedStore challenged = new(store, shards: 4);
+        List<BlobId> blobs = [];
+        for (byte i = 0; i < 6; i++)
+        {
+            blobs.Add(await challenged.PutAsync([i]));
+            await disks[i % 3].PutMetadataAsync(blobs[i], new byte[1], Test);
+        }
+
+        TaskCompletionSource allBusy = new();
+        int reads = 0;
+        store.Before = _ =>
+        {
+            Interlocked.Increment(ref reads);
+            return allBusy.Task;
+        };
+        Task<NodeAnswers> answering = challenged.Answerer.AnswerAsync(challenged.Ask(Seed, blobs), challenged.Shards, _ => false, Test);
+
+        await Until("each disk reads one blob", () => Volatile.Read(ref reads) == 3);
+        allBusy.SetResult();
+        Assert.Equal((4, 6), ((await answering).Shards.Length, reads));
+    }
+
+    [Fact]
     public async Task Reading_ends_when_it_is_cancelled()
     {
         WatchedStore store = new(new MemorySliverStore());
@@ -158,6 +185,12 @@ public sealed class ChallengeAnswererTests
         // Eight slivers, four of three symbols and four of two.
         Assert.Equal(840, clock.Waits.Max(static wait => wait.TotalMilliseconds));
         Assert.Equal(8, clock.Waits.Distinct().Count());
+    }
+
+    /// <summary>Its parts only say where the blobs are.</summary>
+    private sealed class SplitStore(ISliverStore[] parts) : WatchedStore(new MemorySliverStore()), ISplitStore
+    {
+        public IReadOnlyList<ISliverStore> Parts => parts;
     }
 
     /// <summary>A clock that stands still, and whose waits end at once.</summary>

@@ -52,9 +52,9 @@ public sealed class ChallengeValuesTests : IAsyncLifetime
             Assert.Equal(
                 answers.Shards[own.Value].Answers,
                 found.Select((bytes, other) => AnswerFormat.Answer(Seed, own, new ShardIndex(other), bytes)));
-            Assert.Equal(2 * _question.Blobs.Length, _reads);
+            Assert.Equal(_question.Blobs.Length, _reads);
             Assert.Equal(found[5], await values.FindAsync(own, new ShardIndex(5), Test));
-            Assert.Equal(2 * _question.Blobs.Length, _reads);
+            Assert.Equal(_question.Blobs.Length, _reads);
             await Assert.ThrowsAsync<ArgumentOutOfRangeException>(async () => await values.FindAsync(own, new ShardIndex(7), Test));
         }
 

@@ -5,7 +5,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Tests.Support;
 
 /// <summary>A node's own store, whose reads and writes of payloads first do what the test says: fail, or wait.</summary>
-internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
+internal class WatchedStore(ISliverStore inner) : ISliverStore
 {
     /// <summary>Runs before each read and write of a sliver or of metadata.</summary>
     public Func<CancellationToken, Task> Before { get; set; } = static _ => Task.CompletedTask;

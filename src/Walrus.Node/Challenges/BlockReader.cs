@@ -1,0 +1,91 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Storage;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Challenges;
+
+/// <summary>
+/// Reads challenged blocks with few seeks. A blob's slivers lie together, so each disk reads one blob after the other, in long runs.
+/// </summary>
+/// <param name="store">The node's slivers.</param>
+/// <param name="parameters">The network's parameters.</param>
+/// <param name="pace">Limits the rate; null for no limit.</param>
+internal sealed class BlockReader(ISliverStore store, RedStuffParameters parameters, ReadPace? pace)
+{
+    private const int BytesAtOnce = 16 << 20;
+    private const int MinLongSymbolBytes = 16 << 10;
+    private const int SparseReadsAtOnce = 4;
+
+    // The minimum that a disk reads for a block.
+    private const int PageSize = 4 << 10;
+
+    /// <summary>
+    /// Whether slivers with long symbols are read whole too. Reading only their blocks is faster on an SSD, but on a busy hard disk it
+    /// takes a seek for each.
+    /// </summary>
+    public bool ReadsWholeSlivers { get; init; }
+
+    /// <summary>Slivers that are missing or damaged stay unread.</summary>
+    public Task ReadAsync(IEnumerable<BlobBlocks> blobs, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ISliverStore> disks = store.ListParts();
+        ParallelOptions options = new() { MaxDegreeOfParallelism = Math.Max(disks.Count, 1), CancellationToken = cancellationToken };
+        return Parallel.ForEachAsync(blobs.GroupBy(blob => FindDisk(disks, blob.Blob.Id)), options, async (onDisk, stopping) =>
+        {
+            foreach (BlobBlocks blob in onDisk)
+            {
+                bool isSparse = !ReadsWholeSlivers && blob.Blob.SymbolSize >= MinLongSymbolBytes;
+                await (isSparse ? ReadSparselyAsync(blob, stopping) : ReadRunsAsync(blob, stopping));
+            }
+        });
+    }
+
+    private static ISliverStore? FindDisk(IReadOnlyList<ISliverStore> disks, BlobId blob) =>
+        disks is [var only] ? only : disks.FirstOrDefault(disk => disk.ContainsMetadata(blob));
+
+    private async Task ReadRunsAsync(BlobBlocks blob, CancellationToken cancellationToken)
+    {
+        // Uploads arrive in the order of pairs, so neighbors in that order are neighbors on the disk.
+        IEnumerable<SliverBlocks> ordered = blob.Slivers.OrderBy(sliver => parameters.PairOf(sliver.Key.Shard, sliver.Key.Blob).Value);
+        long pairBytes = BlobBlocks.CountSymbols(parameters, shards: 1) * blob.Blob.SymbolSize;
+        int sliversAtOnce = (int)Math.Clamp(2 * (BytesAtOnce / pairBytes), 1, blob.Slivers.Length);
+        foreach (SliverBlocks[] run in ordered.Chunk(sliversAtOnce))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            using StoredSlivers stored = await store.ReadSliversAsync([.. run.Select(static sliver => sliver.Key)], cancellationToken);
+            foreach ((int index, SliverBlocks sliver) in run.Index())
+            {
+                sliver.IsRead = stored.TryGet(index, out ReadOnlyMemory<byte> bytes) && bytes.Length == sliver.Pieces.SliverLength;
+                if (sliver.IsRead)
+                    sliver.Pieces.Gather(bytes.Span, sliver.Target.Span);
+                await KeepPaceAsync(sliver.Pieces, cancellationToken);
+            }
+        }
+    }
+
+    private Task ReadSparselyAsync(BlobBlocks blob, CancellationToken cancellationToken)
+    {
+        ParallelOptions options = new() { MaxDegreeOfParallelism = SparseReadsAtOnce, CancellationToken = cancellationToken };
+        return Parallel.ForEachAsync(blob.Slivers, options, async (sliver, stopping) =>
+        {
+            sliver.IsRead = await TryReadPiecesAsync(sliver, stopping);
+            await KeepPaceAsync(sliver.Pieces, stopping);
+        });
+    }
+
+    private async ValueTask<bool> TryReadPiecesAsync(SliverBlocks sliver, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await store.ReadPiecesAsync(sliver.Key, sliver.Pieces, sliver.Target, cancellationToken);
+        }
+        catch (SliverCorruptedException)
+        {
+            return false;
+        }
+    }
+
+    private ValueTask KeepPaceAsync(SliverPieces pieces, CancellationToken cancellationToken) =>
+        pace?.KeepAsync((long)pieces.Count * Math.Min(pieces.Distance, PageSize), cancellationToken) ?? ValueTask.CompletedTask;
+}

@@ -1,0 +1,148 @@
+using Walrus.Core.Challenges;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Core.Slivers;
+using Walrus.Grains.Challenges;
+using Walrus.Ledger.Challenges;
+using Walrus.Node.Tests.Support;
+using Walrus.Storage.Slivers;
+using Walrus.Support.Ledgers;
+using Walrus.Support.Stores;
+
+namespace Walrus.Node.Tests.Challenges;
+
+/// <summary>A real store on the model of a hard disk. The model has no cache, so the time of a sample is the sum over its blobs.</summary>
+public sealed class HardDiskChallengeTests : IAsyncLifetime
+{
+    private const ulong Tiny = 1000, S3 = 26_500_000, Largest = 101UL * 201 * 65_534;
+    private const int Shards = 301, Windows = 1024, BundleBytes = 2 << 20;
+
+    private static readonly (string Name, Func<int, ulong> SizeOf)[] Samples =
+    [
+        ("1 KB", static _ => Tiny),
+        ("26.5 MB", static _ => S3),
+        ("1.33 GB", static _ => Largest),
+        ("mixed", static window => window % 100 == 99 ? Largest : window % 2 == 1 ? S3 : Tiny),
+    ];
+
+    private readonly HardDisk _disk = new();
+    private ChallengedStore _node = null!;
+    private ulong _blobs;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() =>
+        _node = new(await EmbeddedSliverStore.OpenAsync(_disk.Mount(new SparseDevice()), null, cancellationToken: Test), Shards);
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    /// <summary>The company's nodes have twelve disks. The test assumes the worst: the whole sample lies on one of them.</summary>
+    [Theory]
+    [InlineData("10 nodes on 4 disks", 31, 3)]
+    [InlineData("4 nodes, a disk each", 76, 1)]
+    [InlineData("10 nodes, 12 disks each", 31, 1)]
+    [InlineData("30 nodes, a disk each", 11, 1)]
+    public async Task An_honest_node_needs_at_most_half_of_its_deadline(string deployment, int weight, int nodesPerDisk)
+    {
+        Dictionary<ulong, TimeSpan> times = [];
+        foreach (ulong size in (ulong[])[Tiny, S3, Largest])
+        {
+            DiskUsage usage = await ReadAsync(await StoreAsync(size, weight, BundleBytes), ShardsOf(weight));
+            // On a shared disk, another node may move the head before any read.
+            times[size] = nodesPerDisk * (usage.Elapsed + HardDisk.SeekTime * (nodesPerDisk == 1 ? 0 : usage.Reads - usage.Seeks));
+        }
+
+        string specification = Repository.Read("docs/spec/proof-of-storage.md");
+        Assert.All(Samples, sample =>
+        {
+            RoundPlan first = Plan(0, weight, nodesPerDisk, sample.SizeOf), last = Plan(2, weight, nodesPerDisk, sample.SizeOf);
+            double neededMs = Enumerable.Range(0, first.Windows).Sum(window => times[sample.SizeOf(window)].TotalMilliseconds);
+            Timing.Report($"{deployment}, {sample.Name}: percent of the deadline", 100 * neededMs / first.AllowedMs, 50);
+            Assert.InRange(neededMs, 1, first.AllowedMs / 2);
+
+            string row = $"| {deployment} | {sample.Name} | {first.AllowedMs / 1000} s | {first.Windows} | {last.Windows} "
+                + $"| {Detection(first, 0.01)} | {Detection(last, 0.01)} | {Detection(last, 0.1)} |";
+            Assert.True(specification.Contains(row, StringComparison.Ordinal), $"The specification lacks {row}");
+        });
+    }
+
+    [Fact]
+    public async Task Reading_shard_by_shard_misses_the_old_deadline_that_reading_blob_by_blob_meets()
+    {
+        TimeSpan allowed = TimeSpan.FromMicroseconds(Shards * 250);
+        BlobId blob = await StoreAsync(1_000_000, weight: 76, BundleBytes);
+        TimeSpan byShard = TimeSpan.Zero;
+        foreach (ShardIndex shard in ShardsOf(76))
+            byShard += (await ReadAsync(blob, [shard])).Elapsed;
+
+        DiskUsage byBlob = await ReadAsync(blob, ShardsOf(76));
+
+        Timing.Report("a blob of 1 MB, shard by shard", byShard, allowed);
+        Timing.Report("a blob of 1 MB, all shards at once", byBlob.Elapsed, allowed);
+        Assert.True(byShard > 10 * allowed && byBlob.Elapsed < allowed / 2);
+        Assert.Equal(1, byBlob.Seeks);
+    }
+
+    [Theory]
+    [InlineData(Tiny)]
+    [InlineData(S3)]
+    public async Task Slivers_that_were_uploaded_one_by_one_fit_the_last_round(ulong size)
+    {
+        DiskUsage usage = await ReadAsync(await StoreAsync(size, weight: 76, bundleBytes: 0), ShardsOf(76));
+
+        RoundPlan last = Plan(2, weight: 76, nodesPerDisk: 1, _ => size);
+        Assert.Equal(2 * 76, usage.Seeks);
+        Assert.InRange(last.Windows * usage.Elapsed.TotalMilliseconds, 1, 0.8 * last.AllowedMs);
+    }
+
+    private static ShardIndex[] ShardsOf(int weight) => [.. Enumerable.Range(0, weight).Select(static shard => new ShardIndex(shard))];
+
+    private static string Detection(RoundPlan plan, double lost) => $"{Math.Min(99, (int)(100 - 100 * Math.Exp(-plan.Windows * lost)))} %";
+
+    private static RoundPlan Plan(int round, int weight, int nodesPerDisk, Func<int, ulong> sizeOf)
+    {
+        ChallengeSettings settings = new(Shards, TestLedger.DayMs) { BytesPerSecond = (ulong)(HardDisk.BytesPerSecond / nodesPerDisk) };
+        ChallengeBudget budget = new(new ChallengeSchedule(settings, EpochStartMs: 0), weight);
+        return budget.Fit(round, Enumerable.Range(0, Windows).Select(window => new[] { sizeOf(window) }));
+    }
+
+    private async Task<DiskUsage> ReadAsync(BlobId blob, ShardIndex[] shards)
+    {
+        ChallengeQuestion question = _node.Ask(default, blob);
+        _disk.Reset();
+        NodeAnswers answers = await _node.Answerer.AnswerAsync(question, shards, _ => false, readsWholeSlivers: true, Test);
+        Assert.Equal(shards.Length, answers.Shards.Length);
+        return _disk.Usage;
+    }
+
+    /// <summary>Stores slivers of zeros as a busy node gets them: in bundles, with other uploads in between.</summary>
+    private async Task<BlobId> StoreAsync(ulong size, int weight, int bundleBytes)
+    {
+        RedStuffParameters encoding = _node.Parameters;
+        BlobId blob = Make.Blob(++_blobs, size);
+        byte[] zeros = new byte[LengthOf(Axis.Primary)], other = new byte[100_000];
+        List<SliverPayload> bundle = [];
+        foreach (ShardIndex shard in ShardsOf(weight).OrderBy(shard => encoding.PairOf(shard, blob).Value))
+        {
+            foreach (Axis axis in (Axis[])[Axis.Primary, Axis.Secondary])
+            {
+                if (bundle.Count > 0 && bundle.Sum(static sliver => sliver.Bcs.Length) + LengthOf(axis) > bundleBytes)
+                    await SendAsync();
+                bundle.Add(new SliverPayload(shard, axis, zeros.AsMemory(0, LengthOf(axis))));
+            }
+        }
+
+        await SendAsync();
+        await _node.Store.FlushAsync(Test);
+        return blob;
+
+        int LengthOf(Axis axis) => Sliver.BcsLength(encoding.SliverLength(axis, (long)size));
+
+        async Task SendAsync()
+        {
+            await _node.Store.PutSliversAsync(blob, default, bundle, Test);
+            await _node.Store.PutMetadataAsync(Make.Blob(++_blobs, 1), other, Test);
+            bundle.Clear();
+        }
+    }
+}

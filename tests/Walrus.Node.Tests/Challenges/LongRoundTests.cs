@@ -1,0 +1,136 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Payments;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Development;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger.Challenges;
+using Walrus.Node.Challenges;
+using Walrus.Node.Tests.Support;
+using Walrus.Sdk;
+using Walrus.Storage.Slivers;
+using Walrus.Support.Ledgers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Challenges;
+
+/// <summary>A test network's clock stands still, so a round lasts until the test moves it.</summary>
+public sealed class LongRoundTests
+{
+    private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 13, Seed = 29 };
+    private static readonly byte[] Content = TestBlob.BytesOf(29, 50_000);
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task With_one_operator_no_read_is_held()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2 });
+        await network.Nodes[3].InjectAsync(new NodeFault(NodeFaultKind.StaySilent));
+        BlobId blob = await StoreAndPauseAsync(network);
+        Assert.Equal(Content, await network.Gateway.GetByteArrayAsync(UrlOf(blob), Test));
+
+        await network.Clock.AdvanceAsync(TimeUntil(network, static schedule => schedule.RevealMs(0) + 1), Test);
+
+        Assert.Equal([blob], network.Ledger.Read(static machine => machine.ChallengedBlobs(0)));
+        Assert.Equal(Content, await network.Gateway.GetByteArrayAsync(UrlOf(blob), Test));
+        Assert.True(PauseOf(network).IsOn);
+    }
+
+    [Fact]
+    public async Task With_several_operators_reads_are_held()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
+        BlobId blob = await StoreAndPauseAsync(network);
+        using CancellationTokenSource stop = new();
+
+        Task read = PauseOf(network).WaitAsync(blob, stop.Token).AsTask();
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => read);
+    }
+
+    [Fact, Suite(Suite.Epochs)]
+    public async Task No_read_of_our_clients_fails_during_a_round_of_two_minutes()
+    {
+        await using WalrusNetwork sole = await WalrusNetwork.StartAsync(Options);
+        await using WalrusNetwork open = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
+        await StoreAndPauseAsync(sole);
+        BlobId blob = await StoreAndPauseAsync(open);
+        using WalrusClient verifying = open.CreateClient(open.CreateVerifyingOptions() with { MaxAttempts = 2 });
+        using MemoryStream copy = new();
+        Task<byte[]>[] reads = [open.Walrus.ReadAllBytesAsync(blob, Test), verifying.ReadAllBytesAsync(blob, Test)];
+        Task copying = new ReadPayer(open.Gateway, Make.Account(1), new() { Limit = 0 }).ReadAsync(blob, copy, Test);
+
+        // Each refusal takes ten seconds.
+        for (int i = 0; i < 12; i++)
+        {
+            using HttpResponseMessage refusal = await open.Gateway.GetAsync(UrlOf(blob), Test);
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.StatusCode);
+            Assert.NotNull(refusal.Headers.RetryAfter);
+            Assert.Equal(Content, await sole.Gateway.GetByteArrayAsync(UrlOf(blob), Test));
+            Assert.True(PauseOf(sole).IsOn);
+            Assert.All([.. reads, copying], static read => Assert.False(read.IsCompleted, read.Exception?.ToString()));
+        }
+
+        await open.Clock.AdvanceAsync(TimeSpan.FromMinutes(1), Test);
+        await copying;
+        Assert.All([.. await Task.WhenAll(reads), copy.ToArray()], static bytes => Assert.Equal(Content, bytes));
+    }
+
+    [Fact]
+    public async Task A_node_that_is_still_reading_gives_the_round_up_for_the_next()
+    {
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(Options with { CreateStore = static () => new WatchedStore(new MemorySliverStore()) });
+        await StoreAndPauseAsync(network);
+        ILedgerOrderer orderer = network.Services(0).GetRequiredService<ILedgerOrderer>();
+        int reads = 0;
+        ((WatchedStore)network.StoreOf(3)).Before =
+            stop => Interlocked.Increment(ref reads) == 1 ? Task.Delay(Timeout.InfiniteTimeSpan, stop) : Task.CompletedTask;
+        await orderer.AdvanceClockAsync(TimeUntil(network, static schedule => schedule.RevealMs(0)));
+        await Until("one node hangs", () => Volatile.Read(ref reads) == 1 && Challenge().Answered.Count == 3);
+
+        await orderer.AdvanceClockAsync(TimeUntil(network, static schedule => schedule.RevealMs(1)));
+
+        await Until("it answers the second round", () => Challenge().Answered.GetValueOrDefault(network.Nodes[3].Id) == 1);
+        ChallengeOutlook outlook = network.Services(0).GetServices<IOutlookSource>().OfType<ChallengeOutlook>().Single();
+        Assert.Matches(@"^1 blob took .* of the 5\.1 s allowed", Assert.Single(await outlook.ReadOutlookAsync(Test)).State);
+
+        EpochChallenge Challenge() => network.Ledger.Read(static machine => machine.Challenge);
+    }
+
+    [Theory]
+    [InlineData(50, 150_000_000UL, null)]
+    [InlineData(80, null, "walrus node adopt-rules --keys DIR")]
+    [InlineData(200, 150_000_000UL, "walrus node set-parameter ChallengeBytesPerSecond 37000000 --keys DIR")]
+    public void The_outlook_warns_before_a_deadline_is_missed(int seconds, ulong? speed, string? command)
+    {
+        ChallengeTiming timing = new(Blobs: 9, TimeSpan.FromSeconds(seconds), Allowed: TimeSpan.FromSeconds(100));
+
+        OutlookEntry entry = ChallengeOutlook.Describe("node-0", timing, speed);
+
+        Assert.Equal((command is not null, command), (entry.IsAtRisk, entry.Command));
+    }
+
+    private static Uri UrlOf(BlobId blob) => new($"/v1/blobs/{blob}", UriKind.Relative);
+
+    private static ReadPause PauseOf(WalrusNetwork network) => network.Services(0).GetRequiredService<ReadPause>();
+
+    private static TimeSpan TimeUntil(WalrusNetwork network, Func<ChallengeSchedule, ulong> instant)
+    {
+        ulong instantMs = network.Ledger.Read(machine => instant(machine.ChallengeSchedule!));
+        return DateTimeOffset.FromUnixTimeMilliseconds((long)instantMs) - network.Clock.Read().Now;
+    }
+
+    private static async Task<BlobId> StoreAndPauseAsync(WalrusNetwork network)
+    {
+        BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
+        await Until("all nodes hold it", () => network.Nodes.All(node => node.Store.ListSlivers(blob).Count == 2 * node.Weight));
+        await network.Clock.AdvanceAsync(TimeUntil(network, static schedule => schedule.PauseMs(0)), Test);
+        Assert.True(PauseOf(network).IsOn);
+        return blob;
+    }
+}
