@@ -77,18 +77,19 @@ public static class LedgerInvariants
         LiveSpace live = state.Renewals.Space.Value;
         if (live.Bytes > state.System.Value.UsedCapacity)
             yield return $"Renewals 1: {live.Bytes} bytes are live, but only {state.System.Value.UsedCapacity} are sold";
-        foreach (IGrouping<Epoch, Occupancy> ending in LiveSpace.ListOccupancies(state).GroupBy(static space => space.Storage.End))
+        IEnumerable<KeyValuePair<Epoch, ulong>> bytesByEnd = LiveSpace.ListOccupancies(state)
+            .AggregateBy(static space => space.Storage.End, 0UL, static (sum, space) => sum + space.LiveBytes);
+        foreach ((Epoch end, ulong bytes) in bytesByEnd)
         {
-            ulong bytes = ending.Aggregate(0UL, static (sum, space) => sum + space.LiveBytes);
-            if (bytes > live.EndingAt(ending.Key))
-                yield return $"Renewals 1: {bytes} bytes end at epoch {ending.Key}, but only {live.EndingAt(ending.Key)} are counted";
+            if (bytes > live.EndingAt(end))
+                yield return $"Renewals 1: {bytes} bytes end at epoch {end}, but only {live.EndingAt(end)} are counted";
         }
     }
 
     // S6, and the aggregates of 5.6
     private static IEnumerable<string> Blobs(LedgerState state)
     {
-        foreach ((_, LedgerObject item) in state.Objects.Sorted())
+        foreach ((_, LedgerObject item) in state.Objects.Ascending())
         {
             BlobObject? blob = item as BlobObject ?? (item as SharedBlob)?.Blob;
             if (blob is null)
@@ -99,7 +100,7 @@ public static class LedgerInvariants
                 yield return $"S6: blob object {blob.Id} was certified in epoch {certified}, outside its life";
         }
 
-        foreach ((_, BlobInfo info) in state.Blobs.Sorted())
+        foreach ((_, BlobInfo info) in state.Blobs.Ascending())
         {
             if (BlobInfoCheck.Differs(info))
                 yield return $"5.6: the counts of blob {info.BlobId} differ from its objects";

@@ -25,7 +25,7 @@ public sealed partial class LedgerMachine
             ? []
             : [.. copies.Select(copy => FindObject(copy.Id)).OfType<BlobObject>().Where(copy => copy.Owner == owner && Fits(copy))];
         SharedBlob? kept = copies
-            .Select(copy => _indexes.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
+            .Select(copy => _state.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
             .OfType<SharedBlob>()
             .Where(shared => Keeping.IsKept(shared) && Fits(shared.Blob))
             .MaxBy(Keeping.Of(this).FundedUntil);
@@ -36,7 +36,7 @@ public sealed partial class LedgerMachine
     /// <summary>The certified permanent copy that ends last, among those that anyone can extend.</summary>
     internal SharedBlob? FindSharedCopy(BlobId blob) => FindBlob(blob)?.Objects.Values
         .Where(copy => copy is { CertifiedEpoch: not null, Deletable: false } && copy.End > Epoch)
-        .Select(copy => _indexes.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
+        .Select(copy => _state.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
         .OfType<SharedBlob>()
         .Where(shared => Fits(shared.Blob))
         .MaxBy(static shared => shared.Blob.End);

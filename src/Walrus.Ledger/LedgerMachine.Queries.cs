@@ -1,3 +1,4 @@
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Accounts;
@@ -82,19 +83,8 @@ public sealed partial class LedgerMachine
     /// <summary>
     /// The objects of a blob that have not ended, inside shared blobs and storage pools too, each with the attributes that it has.
     /// </summary>
-    public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob)
-    {
-        if (FindBlob(blob) is not { } info)
-            return [];
-        IEnumerable<BlobObject> objects =
-            info.Objects.Keys.Select(id => FindBlobObject(_indexes.FindShared(id) ?? id)).OfType<BlobObject>();
-        IEnumerable<PooledBlob> pooled =
-            info.Pooled.Values.Select(item => FindStoragePool(item.Pool)?.Blobs.GetValueOrDefault(blob)).OfType<PooledBlob>();
-        return
-        [
-            .. objects.Select(static item => (item.Size, item.Attributes)), .. pooled.Select(static item => (item.Size, item.Attributes)),
-        ];
-    }
+    public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob) =>
+        FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info)] : [];
 
     /// <summary>The storage node, or null.</summary>
     public StorageNode? FindNode(ObjectId id) => _state.Nodes.Find(id);
@@ -106,7 +96,8 @@ public sealed partial class LedgerMachine
     public ulong StakeOf(ObjectId node) => _state.ActiveSet.Value.StakeOf(node);
 
     /// <summary>Effects of a transaction that has not expired, or null.</summary>
-    public TransactionEffects? FindEffects(TransactionDigest digest) => _recent.Read(digest);
+    public TransactionEffects? FindEffects(TransactionDigest digest) =>
+        _recent.Find(digest) is { IsEmpty: false } bytes ? BcsFormat.FromBytes<TransactionEffects>(bytes) : null;
 
     /// <summary>BCS of the effects of a transaction that has not expired; empty if there is none.</summary>
     public ReadOnlySpan<byte> FindEffectsBytes(TransactionDigest digest) => _recent.Find(digest);
@@ -115,7 +106,11 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<LedgerEvent> Events(ulong position, int limit) => _events.From(position, limit);
 
     /// <summary>The ledger's record of a blob id, or null.</summary>
-    public BlobInfo? FindBlob(BlobId blob) => _state.Blobs.Find(blob);
+    public BlobInfo? FindBlob(BlobId blob)
+    {
+        BlobLookups++;
+        return _state.Blobs.Find(blob);
+    }
 
     /// <summary>Whether an object of the blob has not ended, and the id is not invalid.</summary>
     public bool IsRegistered(BlobId blob) => FindBlob(blob)?.IsRegistered(Epoch) ?? false;
@@ -138,24 +133,37 @@ public sealed partial class LedgerMachine
     /// <summary>How many blobs are certified.</summary>
     public long CertifiedCount => _state.Certified.Value.Count;
 
+    /// <summary>The unencoded bytes of the certified blobs. One whose objects were burned may count as 0.</summary>
+    internal ulong CertifiedBytes => _indexes.CertifiedBytes;
+
+    /// <summary>How many blobs queries have looked up or listed. Exact only if they run one at a time.</summary>
+    internal long BlobLookups { get; private set; }
+
     /// <summary>Up to <paramref name="limit"/> certified blobs in ascending order, after <paramref name="after"/>.</summary>
-    public IReadOnlyList<BlobId> CertifiedBlobs(BlobId? after, int limit) => [.. _indexes.CertifiedAfter(after).Take(limit)];
+    public IReadOnlyList<BlobId> CertifiedBlobs(BlobId? after, int limit) => ListBlobs(_indexes.CertifiedAfter(after), limit);
 
     /// <summary>
     /// Up to <paramref name="limit"/> certified blobs in the order of the events that certified them, from
     /// <paramref name="position"/> on. Continue after the position of the last.
     /// </summary>
     public IReadOnlyList<CertifiedBlob> CertifiedBlobs(ulong position, int limit) =>
-        [.. _indexes.CertifiedFrom(position).Take(limit).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob))];
+        ListBlobs(_indexes.CertifiedFrom(position).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob)), limit);
 
     /// <summary>Up to <paramref name="limit"/> certified blobs, those certified last first.</summary>
-    public IReadOnlyList<BlobId> NewestBlobs(int limit) => [.. _indexes.NewestCertified().Take(limit)];
+    public IReadOnlyList<BlobId> NewestBlobs(int limit) => ListBlobs(_indexes.NewestCertified(), limit);
 
     /// <summary>As the other overload, of those that were certified by an event before <paramref name="position"/>.</summary>
     public IReadOnlyList<CertifiedBlob> NewestBlobs(ulong position, int limit) =>
-        [.. _indexes.CertifiedBefore(position).Take(limit).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob))];
+        ListBlobs(_indexes.CertifiedBefore(position).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob)), limit);
 
     /// <summary>A blob's entry under the head's availability root, with its Merkle path.</summary>
     public AvailabilityEvidence ProveAvailability(BlobId blob) =>
         new(blob, AvailabilityValue.Of(_state, FindBlob(blob)), _availability.Prove(blob.Bytes));
+
+    private T[] ListBlobs<T>(IEnumerable<T> blobs, int limit)
+    {
+        T[] page = [.. blobs.Take(limit)];
+        BlobLookups += page.Length;
+        return page;
+    }
 }

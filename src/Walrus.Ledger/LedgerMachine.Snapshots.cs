@@ -2,20 +2,26 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Availability;
+using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Queries;
 using Walrus.Ledger.Snapshots;
 using Walrus.Ledger.State;
+using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger;
 
 /// <content>Snapshots: taken between two blocks, written while blocks are appended, and read back.</content>
 public sealed partial class LedgerMachine
 {
-    // While a snapshot is written, its state is frozen, and changes go to a layer over it.
+    private const int LeavesAtATime = 4096;
+
+    // While a snapshot is written, a state in memory is frozen, and changes go to a layer over it. A store gives a view instead.
     private LedgerState? _frozen;
+    private IStateView? _view;
 
     /// <summary>Whether a snapshot is being written.</summary>
-    public bool IsSnapshotOpen => _frozen is not null;
+    public bool IsSnapshotOpen => _frozen is not null || _view is not null;
 
     /// <summary>
     /// The ledger as it is now. Until <see cref="EndSnapshot"/> it stays so, even as blocks are appended. No block may be prepared
@@ -24,11 +30,13 @@ public sealed partial class LedgerMachine
     /// <exception cref="InvalidOperationException">Another snapshot is open.</exception>
     public LedgerSnapshot BeginSnapshot()
     {
-        if (_frozen is not null)
+        if (IsSnapshotOpen)
             throw new InvalidOperationException("One snapshot is taken at a time.");
+        if (_session is not null)
+            return BeginSnapshot(_session);
         _frozen = _state;
         _state = _frozen.Fork();
-        return new LedgerSnapshot(Head, _frozen, RememberedEffects.Of(_recent));
+        return new LedgerSnapshot(Head, _frozen, _recent.List());
     }
 
     /// <summary>
@@ -36,8 +44,12 @@ public sealed partial class LedgerMachine
     /// </summary>
     public void EndSnapshot()
     {
-        if (_frozen is null)
+        if (!IsSnapshotOpen)
             throw new InvalidOperationException("No snapshot is open.");
+        _view?.Dispose();
+        _view = null;
+        if (_frozen is null)
+            return;
         _state.Commit();
         _state = _frozen;
         _frozen = null;
@@ -57,15 +69,21 @@ public sealed partial class LedgerMachine
     {
         ArgumentNullException.ThrowIfNull(frames);
         LedgerMachine machine = new(genesis, verifier, options);
+        header = machine.Load(frames);
+        return machine;
+    }
+
+    private SnapshotHeader Load(IEnumerable<ReadOnlyMemory<byte>> frames)
+    {
         using IEnumerator<ReadOnlyMemory<byte>> source = frames.GetEnumerator();
-        header = source.MoveNext()
+        SnapshotHeader header = source.MoveNext()
             ? BcsFormat.FromBytes<SnapshotHeader>(source.Current.Span)
             : throw new InvalidSnapshotException("it is empty");
-        if (header.Head.Network != machine.Network)
-            throw new InvalidSnapshotException($"it is of network {header.Head.Network}, not {machine.Network}");
+        if (header.Head.Network != Network)
+            throw new InvalidSnapshotException($"it is of network {header.Head.Network}, not {Network}");
         try
         {
-            machine.Load(header, new ValueSource(source));
+            Load(header, new ValueSource(source));
         }
         catch (Exception beyond) when (beyond is ArithmeticException or ArgumentException)
         {
@@ -73,34 +91,37 @@ public sealed partial class LedgerMachine
             throw new InvalidSnapshotException($"it holds a value that no ledger has: {beyond.Message}");
         }
 
-        return machine;
+        return header;
     }
 
     private void Load(SnapshotHeader header, ValueSource source)
     {
-        _state = StateFormat.Read(source, _state.Rules, header.HasChallenge);
+        _state = StateFormat.Read(source, _state.Rules, header.HasChallenge, _session);
         Bytes32 hash = source.StateHash();
         RememberedEffects.Read(source, _recent);
         Bytes32 claimed = source.Next(static (ref BcsReader r) => r.Bytes32());
         if (hash != claimed || !source.IsAtEnd())
             throw new InvalidSnapshotException($"its state has the hash {hash}, not {claimed}");
-        _availability = AvailabilityOf(_state);
+        foreach (SparseMerkleChange[] leaves in ListLeaves(_state).Chunk(LeavesAtATime))
+            _availability = _availability.With([.. leaves]).Commit();
         if (_availability.Root != header.Head.AvailabilityRoot)
             throw new InvalidSnapshotException("its blobs are not those of its head");
-        _indexes.Build(_state);
-        _events.StartAt(NextEventPosition);
-        Head = HeadOf(header.Head);
+        _state.Indexes = _indexes = LedgerIndexes.Build(_state, _session);
+        ResumeAt(header.Head);
     }
 
-    private static SparseMerkleMap AvailabilityOf(LedgerState state)
+    private void ResumeAt(BlockHeader header)
     {
-        List<SparseMerkleChange> changes = [];
-        foreach ((BlobId blob, Blobs.BlobInfo info) in state.Blobs.Sorted())
+        _events.StartAt(NextEventPosition);
+        Head = HeadOf(header);
+    }
+
+    private static IEnumerable<SparseMerkleChange> ListLeaves(LedgerState state)
+    {
+        foreach ((BlobId blob, Blobs.BlobInfo info) in state.Blobs.Ascending())
         {
             if (AvailabilityValue.Of(state, info) is { } value)
-                changes.Add(new SparseMerkleChange(blob.Bytes, value.ComputeHash()));
+                yield return new SparseMerkleChange(blob.Bytes, value.ComputeHash());
         }
-
-        return SparseMerkleMap.Empty.With(changes);
     }
 }

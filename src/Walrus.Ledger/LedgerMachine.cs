@@ -11,6 +11,7 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.State;
+using Walrus.Ledger.Stores;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
@@ -23,11 +24,11 @@ namespace Walrus.Ledger;
 public sealed partial class LedgerMachine
 {
     private readonly LedgerVerifiers _verifiers;
-    private readonly LedgerIndexes _indexes = new();
-    private readonly RecentTransactions _recent = new();
     private readonly RecentEvents _events;
     private readonly BlockRoots _roots = new();
     private LedgerState _state;
+    private LedgerIndexes _indexes;
+    private IRecentTransactions _recent = new RecentTransactions();
 
     // The layer of the block before, which is empty again: its tables have the room that the next block wants.
     private LedgerState? _idle;
@@ -39,16 +40,22 @@ public sealed partial class LedgerMachine
     /// <param name="options">How it is run.</param>
     /// <exception cref="LedgerException">No network can start from this genesis.</exception>
     public LedgerMachine(Genesis genesis, ICertificateVerifier verifier, LedgerOptions? options = null)
+        : this(genesis, verifier, options, isGenesisChecked: false)
+    {
+    }
+
+    private LedgerMachine(Genesis genesis, ICertificateVerifier verifier, LedgerOptions? options, bool isGenesisChecked)
     {
         ArgumentNullException.ThrowIfNull(genesis);
         ArgumentNullException.ThrowIfNull(verifier);
         options ??= new LedgerOptions();
-        GenesisCheck.Require(genesis, options.Possession);
+        if (!isGenesisChecked)
+            GenesisCheck.Require(genesis, options.Possession);
         _verifiers = new LedgerVerifiers(verifier, options.Possession);
         Genesis = genesis;
         Network = genesis.ComputeNetworkId();
         _state = GenesisState.Create(genesis, Network);
-        _indexes.Build(_state);
+        _state.Indexes = _indexes = LedgerIndexes.Build(_state, session: null);
         _events = new RecentEvents(options.RetainedBlocks, options.RetainedEvents);
         GenesisBlock = OpenFirstEpoch();
         Head = HeadOf(GenesisBlock.Header);
@@ -101,6 +108,7 @@ public sealed partial class LedgerMachine
     public void Commit(PreparedBlock block)
     {
         ArgumentNullException.ThrowIfNull(block);
+        _session?.RequireIntact();
         if (!ReferenceEquals(block.Parent, Head) || !ReferenceEquals(block.Base, _state))
             throw new InvalidOperationException($"The block was prepared on another state than that at height {Head.Height}.");
         Append(block.Draft, block.Produced.Block.Header, block.Availability, block.Produced.Events);
@@ -113,6 +121,7 @@ public sealed partial class LedgerMachine
     public ImmutableArray<TransactionEffects> Apply(Block block)
     {
         ArgumentNullException.ThrowIfNull(block);
+        _session?.RequireIntact();
         RequireKnownRules();
         RequireSuccessor(block.Header);
         BlockDraft draft = Draft(TakeLayer(), block.Header.TimestampMs, block.Transactions.Length);
@@ -189,13 +198,14 @@ public sealed partial class LedgerMachine
 
     private LedgerState TakeLayer()
     {
+        _session?.RequireIntact();
         LedgerState? idle = _idle;
         _idle = null;
         return ReferenceEquals(idle?.Parent, _state) ? idle! : _state.Fork();
     }
 
     private TransactionOutcome Run(BlockDraft draft, SignedTransaction signed) =>
-        _recent.Read(signed.Digest) is { } before ? TransactionOutcome.Repeated(before) : draft.Add(signed);
+        FindEffects(signed.Digest) is { } before ? TransactionOutcome.Repeated(before) : draft.Add(signed);
 
     private void RequireSuccessor(BlockHeader header)
     {
@@ -209,11 +219,27 @@ public sealed partial class LedgerMachine
 
     private void Append(BlockDraft draft, BlockHeader header, SparseMerkleMap availability, ImmutableArray<LedgerEvent> events)
     {
+        try
+        {
+            Advance(draft, header, availability, events);
+            if (_session is not null)
+                StoredHead.Save(_session, header);
+        }
+        catch (Exception failure) when (_session is not null)
+        {
+            _session.Abandon(failure);
+            throw;
+        }
+    }
+
+    private void Advance(BlockDraft draft, BlockHeader header, SparseMerkleMap availability, ImmutableArray<LedgerEvent> events)
+    {
         bool epochChanged = draft.State.Now > _state.Now;
+        _indexes.Marks.Sweep(_state, draft.State);
         _indexes.Follow(_state, draft.State);
         draft.State.Commit();
         _idle = draft.State;
-        _availability = availability;
+        _availability = availability.Commit();
         for (int i = 0; i < draft.Transactions.Count; i++)
             _recent.Add(draft.Transactions[i].Transaction.Expiry, draft.Effects[i]);
         _events.Add(events);

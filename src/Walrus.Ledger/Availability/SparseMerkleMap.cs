@@ -7,13 +7,14 @@ namespace Walrus.Ledger.Availability;
 /// The availability map: a binary tree over the 256 bits of a key in which a subtree with a single leaf is that leaf
 /// (ledger format 4). Immutable: changes rebuild the nodes on their paths, each once, and share the rest.
 /// </summary>
-internal sealed class SparseMerkleMap
+internal sealed partial class SparseMerkleMap
 {
-    public static readonly SparseMerkleMap Empty = new(null);
+    public static readonly SparseMerkleMap Empty = new(root: null, pages: null);
 
     private readonly Node? _root;
+    private readonly Pages? _pages;
 
-    private SparseMerkleMap(Node? root) => _root = root;
+    private SparseMerkleMap(Node? root, Pages? pages) => (_root, _pages) = (root, pages);
 
     /// <summary>The root that headers carry; zero for an empty map.</summary>
     public Bytes32 Root => HashOf(_root);
@@ -27,8 +28,9 @@ internal sealed class SparseMerkleMap
     /// <summary>With changes, whose keys must ascend.</summary>
     public SparseMerkleMap With(List<SparseMerkleChange> changes)
     {
-        Node? root = Change(_root, CollectionsMarshal.AsSpan(changes), 0);
-        return ReferenceEquals(root, _root) ? this : new SparseMerkleMap(root);
+        SparseMerkleMap draft = _pages is null ? this : new(_root, _pages with { Table = new(_pages.Table) });
+        Node? root = draft.Change(_root, CollectionsMarshal.AsSpan(changes), 0);
+        return ReferenceEquals(root, _root) ? this : new SparseMerkleMap(root, draft._pages);
     }
 
     /// <summary>The proof that <paramref name="key"/> has its value, or none.</summary>
@@ -36,7 +38,7 @@ internal sealed class SparseMerkleMap
     {
         List<Bytes32> siblings = [];
         Node? node = _root;
-        while (node is Inner inner)
+        while (Load(node, key, siblings.Count) is Inner inner)
         {
             bool right = key.Bit(siblings.Count);
             siblings.Add(HashOf(right ? inner.Left : inner.Right));
@@ -48,10 +50,22 @@ internal sealed class SparseMerkleMap
 
     private static Bytes32 HashOf(Node? node) => node?.Hash ?? default;
 
-    private static Node? Change(Node? node, ReadOnlySpan<SparseMerkleChange> changes, int depth)
+    private Node? Change(Node? node, ReadOnlySpan<SparseMerkleChange> changes, int depth)
     {
         if (changes.IsEmpty)
             return node;
+        if (_pages is null)
+            return ChangeLoaded(node, changes, depth);
+        Bytes32 key = changes[0].Key;
+        Node? before = Load(node, key, depth);
+        Node? after = ChangeLoaded(before, changes, depth);
+        if (node is Link && after is not Inner)
+            _pages.Table.Remove(PlaceOf(key, depth));
+        return ReferenceEquals(after, before) ? node : Store(after, key, depth);
+    }
+
+    private Node? ChangeLoaded(Node? node, ReadOnlySpan<SparseMerkleChange> changes, int depth)
+    {
         if (node is Inner inner)
         {
             int rights = FirstRight(changes, depth);
@@ -62,7 +76,7 @@ internal sealed class SparseMerkleMap
     }
 
     /// <summary>A subtree of at most one leaf, after a change of one key.</summary>
-    private static Node? ChangeOne(Leaf? leaf, SparseMerkleChange change, int depth)
+    private Node? ChangeOne(Leaf? leaf, SparseMerkleChange change, int depth)
     {
         if (change.ValueHash is not { } hash)
             return leaf?.Key == change.Key ? null : leaf;
@@ -72,7 +86,7 @@ internal sealed class SparseMerkleMap
     }
 
     /// <summary>A subtree of at most one leaf, after changes of several keys: it goes to the side its key says.</summary>
-    private static Node? Grow(Leaf? leaf, ReadOnlySpan<SparseMerkleChange> changes, int depth)
+    private Node? Grow(Leaf? leaf, ReadOnlySpan<SparseMerkleChange> changes, int depth)
     {
         int rights = FirstRight(changes, depth);
         bool isRight = leaf?.Key.Bit(depth) == true;
@@ -82,12 +96,12 @@ internal sealed class SparseMerkleMap
             Change(isRight ? leaf : null, changes[rights..], depth + 1));
     }
 
-    private static Inner Split(Leaf first, Leaf second, int depth)
+    private Inner Split(Leaf first, Leaf second, int depth)
     {
         (bool firstRight, bool secondRight) = (first.Key.Bit(depth), second.Key.Bit(depth));
         if (firstRight != secondRight)
             return firstRight ? new Inner(second, first) : new Inner(first, second);
-        Inner below = Split(first, second, depth + 1);
+        Node? below = Store(Split(first, second, depth + 1), first.Key, depth + 1);
         return firstRight ? new Inner(null, below) : new Inner(below, null);
     }
 

@@ -1,5 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
@@ -17,6 +19,23 @@ internal static class BlobRegistry
         BlobInfo info = Get(state, blob);
         LedgerException.Require(info.Denied is null, Reason.EBlobDenied);
         return info;
+    }
+
+    /// <summary>The objects of a blob that still exist, inside shared blobs and pools too.</summary>
+    public static IEnumerable<(ulong Size, BlobAttributes? Attributes)> Registrations(LedgerState state, BlobInfo blob)
+    {
+        foreach (ObjectId id in blob.Objects.Keys)
+        {
+            LedgerObject? item = state.Objects.Find(state.FindShared(id) ?? id);
+            if ((item is SharedBlob shared ? shared.Blob : item) is BlobObject copy)
+                yield return (copy.Size, copy.Attributes);
+        }
+
+        foreach (PooledObjectInfo item in blob.Pooled.Values)
+        {
+            if ((state.Objects.Find(item.Pool) as StoragePool)?.Blobs.GetValueOrDefault(blob.BlobId) is { } copy)
+                yield return (copy.Size, copy.Attributes);
+        }
     }
 
     public static void Put(LedgerState state, BlobInfo info)

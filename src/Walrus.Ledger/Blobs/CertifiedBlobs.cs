@@ -1,3 +1,4 @@
+using Walrus.Core.Bcs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.State;
 
@@ -35,6 +36,14 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
         }
 
         return new CertifiedBlobs(count, eligible);
+    }
+
+    public static CertifiedBlobs Read(ref BcsReader reader) => new((long)reader.U64(), (long)reader.U64());
+
+    public void Write(BcsWriter writer)
+    {
+        writer.U64((ulong)Count);
+        writer.U64((ulong)Eligible);
     }
 
     /// <summary>Blobs that are certified at the selection are eligible; after that the set only shrinks.</summary>

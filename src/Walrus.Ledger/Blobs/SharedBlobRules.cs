@@ -6,6 +6,7 @@ using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
+using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
@@ -19,6 +20,7 @@ internal static class SharedBlobRules
         SharedBlob shared = new(context.NewObjectId(), wrapped, Funds: 0);
         context.Remove(blob.Id);
         context.Put(shared);
+        context.State.Wrappers.Set(blob.Id, new Wrapper(shared.Id));
         context.Emit(new BlobShared(context.Now, blob.BlobId, blob.Id, shared.Id));
     }
 

@@ -135,7 +135,7 @@ internal static class EpochChange
     {
         foreach (BlobId blob in state.Expiry.Due(now))
         {
-            if (state.Blobs.Find(blob) is { } info)
+            if (state.Blobs.Find(blob) is { } info && info.Objects.Values.Any(copy => copy.End <= now))
                 BlobRegistry.Put(state, info.ExpiredAt(now));
         }
     }

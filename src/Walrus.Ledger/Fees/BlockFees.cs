@@ -16,7 +16,6 @@ namespace Walrus.Ledger.Fees;
 internal sealed class BlockFees(LedgerState block, TransactionExecutor executor, ulong previousMs, ulong nowMs)
 {
     private readonly Tariff _tariff = new(block);
-    private readonly Epoch _epoch = block.Now;
     private readonly HashSet<Address> _failedDuty = [];
     private readonly HashSet<BlobId> _countedCopies = [];
     private ulong _dutyUnits;
@@ -47,8 +46,6 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
             _tariff.Units.ExcessAfter(previousMs, nowMs, WithOverhead(PaidUnits)),
             _tariff.State.ExcessAfter(previousMs, nowMs, _stateBytes),
             _tariff.Renewals.ExcessAfter(previousMs, nowMs, WithOverhead(_renewalBytes)));
-        if (block.Now > _epoch)
-            Renewals.ForgetPastMarks(block);
     }
 
     // Otherwise a sender with one small transaction in each block would fill the journal with headers.

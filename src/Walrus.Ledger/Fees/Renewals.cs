@@ -72,12 +72,6 @@ internal static class Renewals
         }
     }
 
-    public static void ForgetPastMarks(LedgerState state)
-    {
-        foreach ((ObjectId id, _) in state.Fees.Renewed.Unordered().Where(entry => entry.Value.Until <= state.Now).ToList())
-            state.Fees.Renewed.Remove(id);
-    }
-
     private static Extension? Find(LedgerState state, Transaction transaction, Command command)
     {
         return command switch

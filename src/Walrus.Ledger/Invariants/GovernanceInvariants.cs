@@ -32,7 +32,7 @@ internal static class GovernanceInvariants
     private static IEnumerable<string> CheckPrincipals(LedgerState state)
     {
         SortedDictionary<ObjectId, ulong> active = [];
-        foreach ((_, LedgerObject item) in state.Objects.Sorted())
+        foreach ((_, LedgerObject item) in state.Objects.Ascending())
         {
             if (item is StakedWal position && ProposalRules.IsActive(position, state.Now))
                 active[position.Node] = active.GetValueOrDefault(position.Node) + position.Principal;

@@ -11,7 +11,7 @@ internal static class PoolInvariants
     public static IEnumerable<string> Check(LedgerState state)
     {
         int live = 0;
-        foreach ((_, LedgerObject item) in state.Objects.Sorted())
+        foreach ((_, LedgerObject item) in state.Objects.Ascending())
         {
             if (item is BlobBucket bucket && state.Objects.Find(bucket.Pool) is not StoragePool { Owner: null })
                 yield return $"1.8: bucket {bucket.Id} wraps no pool";
@@ -50,7 +50,7 @@ internal static class PoolInvariants
 
     private static IEnumerable<string> CheckAggregates(LedgerState state)
     {
-        foreach ((_, BlobInfo info) in state.Blobs.Sorted())
+        foreach ((_, BlobInfo info) in state.Blobs.Ascending())
         {
             foreach (PooledObjectInfo item in info.Pooled.Values)
             {

@@ -11,7 +11,7 @@ internal static class StakeInvariants
     /// <summary>A sentence for every violation.</summary>
     public static IEnumerable<string> Check(LedgerState state)
     {
-        ILookup<ObjectId, StakedWal> positions = state.Objects.Sorted()
+        ILookup<ObjectId, StakedWal> positions = state.Objects.Ascending()
             .Select(static entry => entry.Value).OfType<StakedWal>().ToLookup(static position => position.Node);
         foreach (IGrouping<ObjectId, StakedWal> orphans in positions.Where(group => state.Pools.Find(group.Key) is null))
             yield return $"K7: {orphans.Count()} positions are staked with node {orphans.Key}, which has no pool";

@@ -27,7 +27,7 @@ internal static class PooledBlobRules
         PooledBlob blob = new(
             context.NewObjectId(), context.Now, command.BlobId, command.Size, EncodingType.RS2, CertifiedEpoch: null,
             command.Deletable, Attributes: null);
-        context.Put(pool.With(blob) with { UsedBytes = pool.UsedBytes + encodedSize });
+        Put(context, pool with { UsedBytes = pool.UsedBytes + encodedSize }, blob);
         EventPlace place = context.Emit(new PooledBlobRegistered(
             context.Now, blob.BlobId, blob.Size, command.EncodingType, blob.Deletable, blob.Id, pool.Id));
         BlobRegistry.Put(context.State, info.PooledRegistered(blob.Id, pool.Id, context.Now, blob.Deletable, place));
@@ -44,7 +44,7 @@ internal static class PooledBlobRules
         LedgerException.Require(message.Persistence.IsDeletable == blob.Deletable, Reason.EInvalidBlobPersistenceType);
         LedgerException.Require(!blob.Deletable || message.Persistence.DeletableObject == blob.Id, Reason.EInvalidBlobObject);
 
-        context.Put(pool.With(blob with { CertifiedEpoch = context.Now }));
+        Put(context, pool, blob with { CertifiedEpoch = context.Now });
         EventPlace place = context.Emit(new PooledBlobCertified(context.Now, blob.BlobId, blob.Deletable, blob.Id, pool.Id));
         BlobInfo info = BlobRegistry.Get(context.State, blob.BlobId);
         BlobRegistry.Put(context.State, info.PooledCertifiedAt(blob.Id, context.Now, place));
@@ -56,7 +56,7 @@ internal static class PooledBlobRules
         PoolAccess.RequireUnexpired(context, pool);
         PooledBlob blob = Find(pool, command.BlobId);
         LedgerException.Require(blob.Deletable, Reason.EBlobNotDeletable);
-        context.Put(pool.Without(blob, EncodedSize(context, blob)));
+        Remove(context, pool, blob);
         LiveSpace.Remove(context.State, pool.End, EncodedSize(context, blob));
         context.Emit(new PooledBlobDeleted(context.Now, blob.BlobId, blob.Id, blob.CertifiedEpoch is not null, pool.Id));
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).PooledGone(blob.Id));
@@ -68,7 +68,7 @@ internal static class PooledBlobRules
         StoragePool pool = context.Owned<StoragePool>(command.Pool);
         LedgerException.Require(context.Now >= pool.End, Reason.EInvalidEpochsAhead);
         PooledBlob blob = Find(pool, command.BlobId);
-        context.Put(pool.Without(blob, EncodedSize(context, blob)));
+        Remove(context, pool, blob);
         context.Emit(new PooledBlobBurned(context.Now, blob.BlobId, blob.Id, pool.Id));
     }
 
@@ -77,8 +77,20 @@ internal static class PooledBlobRules
     {
         StoragePool pool = context.Owned<StoragePool>(command.Pool);
         PooledBlob blob = Find(pool, command.BlobId);
-        context.Put(pool.With(blob with { Attributes = change(blob.Attributes) }));
+        Put(context, pool, blob with { Attributes = change(blob.Attributes) });
         context.Emit(new BlobAttributesChanged(context.Now, blob.BlobId, blob.Id));
+    }
+
+    private static void Put(TransactionContext context, StoragePool pool, PooledBlob blob)
+    {
+        context.Put(pool with { Blobs = pool.Blobs.SetItem(blob.BlobId, blob) });
+        context.State.Markets.PoolChanges.Add(pool.Id, blob.BlobId, blob);
+    }
+
+    private static void Remove(TransactionContext context, StoragePool pool, PooledBlob blob)
+    {
+        context.Put(pool with { Blobs = pool.Blobs.Remove(blob.BlobId), UsedBytes = pool.UsedBytes - EncodedSize(context, blob) });
+        context.State.Markets.PoolChanges.Add(pool.Id, blob.BlobId, blob: null);
     }
 
     private static PooledBlob Find(StoragePool pool, BlobId blob) =>

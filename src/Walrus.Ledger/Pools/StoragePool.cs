@@ -27,11 +27,6 @@ public sealed record StoragePool(
     /// <summary>Encoded bytes that are free.</summary>
     public ulong Unused => Storage.Size - UsedBytes;
 
-    internal StoragePool With(PooledBlob blob) => this with { Blobs = Blobs.SetItem(blob.BlobId, blob) };
-
-    internal StoragePool Without(PooledBlob blob, ulong encodedBytes) =>
-        this with { Blobs = Blobs.Remove(blob.BlobId), UsedBytes = UsedBytes - encodedBytes };
-
     internal StoragePool Resized(ulong capacity) => this with { Storage = Storage with { Size = capacity } };
 
     private protected override void WriteFields(BcsWriter writer)

@@ -1,73 +1,68 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
 using Walrus.Ledger.State;
+using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>Orders that queries need and rules do not; derived from the state, block by block.</summary>
+/// <summary>Orders that queries and storage challenges need; derived from the state, block by block.</summary>
 internal sealed class LedgerIndexes
 {
-    private static readonly BlobId LastOfAll = new(new Bytes32(Enumerable.Repeat(byte.MaxValue, Bytes32.Length).ToArray()));
+    // The key includes the size, because the objects that state it may be gone before the blob is.
+    private readonly SortedKeys<(BlobId Blob, ulong Size)> _certified;
+    private readonly SortedKeys<(ulong Position, BlobId Blob)> _certifiedByPosition;
+    private readonly Cell<Total> _certifiedBytes = new(new Total(0));
 
-    private readonly SortedSet<BlobId> _certified = [];
-    private readonly SortedSet<(ulong Position, BlobId Blob)> _certifiedByPosition = [];
-    private readonly Dictionary<ObjectId, ObjectId> _shared = [];
+    /// <summary>Indexes in a store, or in memory if <paramref name="session"/> is null.</summary>
+    public LedgerIndexes(StoreSession? session)
+    {
+        _certified = new(session, Section.Certified, KeyFormats.BlobId.Then(KeyFormats.U64));
+        _certifiedByPosition = new(session, Section.CertifiedByPosition, KeyFormats.U64.Then(KeyFormats.BlobId));
+        Owned = new(session, Section.Owned);
+        Reservations = new(session, Section.Reservations);
+        Published = new(session);
+        Marks = new(session);
+        session?.Mirror(Section.CertifiedBytes, _certifiedBytes, Total.Format);
+    }
 
     /// <summary>All objects that have an owner.</summary>
-    public OwnedIds Owned { get; } = new();
+    public OwnedIds Owned { get; }
 
     /// <summary>The reservations of storage among them.</summary>
-    public OwnedIds Reservations { get; } = new();
+    public OwnedIds Reservations { get; }
 
-    public PublishedObjects Published { get; private set; } = new();
+    public PublishedObjects Published { get; }
+
+    public MarkSweeper Marks { get; }
+
+    public ulong CertifiedBytes => _certifiedBytes.Value.Value;
 
     /// <summary>Certified blobs after <paramref name="after"/>, by id.</summary>
-    public IEnumerable<BlobId> CertifiedAfter(BlobId? after)
-    {
-        if (after is not { } last)
-            return _certified;
-        return _certified.Count == 0 || _certified.Max <= last
-            ? []
-            : _certified.GetViewBetween(last, _certified.Max).SkipWhile(blob => blob == last);
-    }
+    public IEnumerable<BlobId> CertifiedAfter(BlobId? after) =>
+        CertifiedBetween(after ?? default, KeyFormats.BlobId.Last).SkipWhile(blob => blob == after);
 
     /// <summary>Certified blobs in a window of a storage challenge.</summary>
     public IEnumerable<BlobId> CertifiedWithin(ChallengeWindow window)
     {
         (BlobId first, BlobId last) = (new BlobId(window.First), new BlobId(window.Last));
-        if (!window.RunsOver)
-            return _certified.GetViewBetween(first, last);
-        return _certified.GetViewBetween(default, last).Concat(_certified.GetViewBetween(first, LastOfAll));
+        return window.RunsOver
+            ? CertifiedBetween(default, last).Concat(CertifiedBetween(first, KeyFormats.BlobId.Last))
+            : CertifiedBetween(first, last);
     }
 
     /// <summary>Certified blobs by the position of the event that certified them, from <paramref name="position"/> on.</summary>
-    public IEnumerable<(ulong Position, BlobId Blob)> CertifiedFrom(ulong position)
-    {
-        (ulong, BlobId) from = (position, default);
-        return _certifiedByPosition.Count == 0 || _certifiedByPosition.Max.CompareTo(from) < 0
-            ? []
-            : _certifiedByPosition.GetViewBetween(from, _certifiedByPosition.Max);
-    }
+    public IEnumerable<(ulong Position, BlobId Blob)> CertifiedFrom(ulong position) => _certifiedByPosition.From((position, default));
 
-    /// <summary>Certified blobs, from the last event that certified one back.</summary>
-    public IEnumerable<BlobId> NewestCertified() => _certifiedByPosition.Reverse().Select(static entry => entry.Blob);
+    /// <summary>Certified blobs, newest first.</summary>
+    public IEnumerable<BlobId> NewestCertified() => CertifiedBefore(ulong.MaxValue).Select(static entry => entry.Blob);
 
-    /// <summary>
-    /// Certified blobs by the position of the event that certified them, from the last before <paramref name="position"/> back.
-    /// </summary>
-    public IEnumerable<(ulong Position, BlobId Blob)> CertifiedBefore(ulong position)
-    {
-        (ulong, BlobId) end = (position, default);
-        return _certifiedByPosition.Count == 0 || _certifiedByPosition.Min.CompareTo(end) > 0
-            ? []
-            : _certifiedByPosition.GetViewBetween(_certifiedByPosition.Min, end).Reverse();
-    }
-
-    /// <summary>The shared blob that wraps a blob object, or null.</summary>
-    public ObjectId? FindShared(ObjectId wrapped) => _shared.TryGetValue(wrapped, out ObjectId shared) ? shared : null;
+    /// <summary>The blobs that were certified by an event before <paramref name="position"/>, newest first.</summary>
+    public IEnumerable<(ulong Position, BlobId Blob)> CertifiedBefore(ulong position) =>
+        _certifiedByPosition.Between(default, (position, default), descending: true);
 
     /// <summary>Follows what the layer <paramref name="next"/> changes over <paramref name="head"/>, before it is committed.</summary>
     public void Follow(LedgerState head, LedgerState next)
@@ -75,83 +70,50 @@ internal sealed class LedgerIndexes
         foreach (ObjectId id in next.Objects.ChangedKeys)
             Follow(head.Objects.Find(id), next.Objects.Find(id));
         foreach (BlobId blob in next.Blobs.ChangedKeys)
-            Follow(blob, head.Blobs.Find(blob), next.Blobs.Find(blob));
+            Follow(next, head.Blobs.Find(blob), next.Blobs.Find(blob));
     }
 
-    /// <summary>Takes up everything in the bottom layer.</summary>
-    public void Build(LedgerState state)
+    /// <summary>Indexes a whole state.</summary>
+    public static LedgerIndexes Build(LedgerState state, StoreSession? session)
     {
-        Owned.Clear();
-        Reservations.Clear();
-        _shared.Clear();
-        Published = new PublishedObjects();
-        foreach ((_, LedgerObject item) in state.Objects.Sorted())
-            Follow(null, item);
-        foreach ((BlobId blob, BlobInfo info) in state.Blobs.Sorted())
-            Follow(blob, null, info);
+        LedgerIndexes indexes = new(session);
+        foreach ((_, LedgerObject item) in state.Objects.Ascending())
+            indexes.Follow(null, item);
+        foreach ((_, BlobInfo info) in state.Blobs.Ascending())
+            indexes.Follow(state, null, info);
+        foreach ((ObjectId id, RenewalMark mark) in state.Fees.Renewed.Unordered())
+            indexes.Marks.Add(id, mark);
+        return indexes;
     }
+
+    private IEnumerable<BlobId> CertifiedBetween(BlobId first, BlobId last) =>
+        _certified.Between((first, 0), (last, ulong.MaxValue)).Select(static entry => entry.Blob);
 
     private void Follow(LedgerObject? before, LedgerObject? after)
     {
         Owned.Follow(before, after);
         Reservations.Follow(before as StorageReservation, after as StorageReservation);
         Published.Follow(before, after);
-        if (before is SharedBlob former)
-            _shared.Remove(former.Blob.Id);
-        if (after is SharedBlob shared)
-            _shared.Add(shared.Blob.Id, shared.Id);
     }
 
-    private void Follow(BlobId blob, BlobInfo? before, BlobInfo? after)
+    private void Follow(LedgerState state, BlobInfo? before, BlobInfo? after)
     {
         if (before?.CertifiedPosition == after?.CertifiedPosition)
             return;
-        if (before?.CertifiedPosition is { } former)
+        if (before is { CertifiedPosition: { } former, BlobId: var blob })
         {
-            _certified.Remove(blob);
-            _certifiedByPosition.Remove((former, blob));
+            ulong size = _certified.Between((blob, 0), (blob, ulong.MaxValue)).FirstOrDefault().Size;
+            _certified.Replace((blob, size), null);
+            _certifiedByPosition.Replace((former, blob), null);
+            _certifiedBytes.Value = new Total(unchecked(CertifiedBytes - size));
         }
 
-        if (after?.CertifiedPosition is not { } position)
-            return;
-        _certified.Add(blob);
-        _certifiedByPosition.Add((position, blob));
-    }
-}
-
-/// <summary>Ids of objects by the account that owns them, each account's in ascending order.</summary>
-internal sealed class OwnedIds
-{
-    private readonly Dictionary<Address, SortedSet<ObjectId>> _byOwner = [];
-
-    public IEnumerable<ObjectId> Of(Address owner) => _byOwner.TryGetValue(owner, out SortedSet<ObjectId>? ids) ? ids : [];
-
-    /// <summary>Those after <paramref name="after"/>.</summary>
-    public IEnumerable<ObjectId> Of(Address owner, ObjectId? after)
-    {
-        if (!_byOwner.TryGetValue(owner, out SortedSet<ObjectId>? ids) || after is not { } last)
-            return Of(owner);
-        return ids.Max.CompareTo(last) <= 0 ? [] : ids.GetViewBetween(last, ids.Max).SkipWhile(id => id == last);
-    }
-
-    /// <summary>Follows an object as it comes, goes or changes hands.</summary>
-    public void Follow(LedgerObject? before, LedgerObject? after)
-    {
-        if (before?.Owner == after?.Owner)
-            return;
-        if (before?.Owner is { } former && _byOwner.TryGetValue(former, out SortedSet<ObjectId>? ids))
+        if (after?.CertifiedPosition is { } position)
         {
-            ids.Remove(before.Id);
-            if (ids.Count == 0)
-                _byOwner.Remove(former);
+            ulong size = BlobRegistry.Registrations(state, after).FirstOrDefault().Size;
+            _certified.Replace(null, (after.BlobId, size));
+            _certifiedByPosition.Replace(null, (position, after.BlobId));
+            _certifiedBytes.Value = new Total(unchecked(CertifiedBytes + size));
         }
-
-        if (after?.Owner is not { } owner)
-            return;
-        if (!_byOwner.TryGetValue(owner, out SortedSet<ObjectId>? owned))
-            _byOwner.Add(owner, owned = []);
-        owned.Add(after.Id);
     }
-
-    public void Clear() => _byOwner.Clear();
 }

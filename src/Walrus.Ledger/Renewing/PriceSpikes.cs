@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Networks;
@@ -70,17 +71,24 @@ internal static class PriceSpikes
     {
         RenewalState renewals = state.Renewals;
         renewals.Prices.Value = renewals.Prices.Value.Append(state.System.Value.Prices.Storage);
-        if (IsOn(state))
-            return;
-        foreach ((ObjectId id, _) in renewals.SpikeMarks.Unordered().ToList())
-            renewals.SpikeMarks.Remove(id);
+        if (!IsOn(state))
+            renewals.SpikeMarks.RemoveAll();
     }
 }
 
 /// <summary>A blob's first extension during a price spike.</summary>
 /// <param name="At">When it was extended.</param>
 /// <param name="FormerEnd">Its end before that.</param>
-internal sealed record SpikeMark(Epoch At, Epoch FormerEnd);
+internal sealed record SpikeMark(Epoch At, Epoch FormerEnd)
+{
+    public static SpikeMark Read(ref BcsReader reader) => new(new Epoch(reader.U32()), new Epoch(reader.U32()));
+
+    public void Write(BcsWriter writer)
+    {
+        writer.U32(At.Value);
+        writer.U32(FormerEnd.Value);
+    }
+}
 
 /// <summary>The storage prices with which the last epochs began, oldest first. Immutable.</summary>
 internal sealed class PriceHistory(ImmutableArray<ulong> prices)
@@ -93,6 +101,20 @@ internal sealed class PriceHistory(ImmutableArray<ulong> prices)
     public ulong Median { get; } = prices.Order().ElementAt(Length / 2);
 
     public static PriceHistory Steady(ulong price) => new([.. Enumerable.Repeat(price, Length)]);
+
+    public static PriceHistory Read(ref BcsReader reader)
+    {
+        ulong[] read = new ulong[Length];
+        for (int i = 0; i < read.Length; i++)
+            read[i] = reader.U64();
+        return new PriceHistory([.. read]);
+    }
+
+    public void Write(BcsWriter writer)
+    {
+        foreach (ulong price in Prices)
+            writer.U64(price);
+    }
 
     public PriceHistory Append(ulong price) => new([.. Prices.Skip(1), price]);
 }

@@ -54,15 +54,12 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
     public IEnumerable<int> Write(BcsWriter writer)
     {
         Space.Value.Write(writer);
-        foreach (ulong price in Prices.Value.Prices)
-            writer.U64(price);
-        IReadOnlyList<KeyValuePair<ObjectId, SpikeMark>> marks = SpikeMarks.Sorted();
-        writer.U32((uint)marks.Count);
-        foreach ((ObjectId id, SpikeMark mark) in marks)
+        Prices.Value.Write(writer);
+        writer.U32((uint)SpikeMarks.Count());
+        foreach ((ObjectId id, SpikeMark mark) in SpikeMarks.Ascending())
         {
             writer.Value(id);
-            writer.U32(mark.At.Value);
-            writer.U32(mark.FormerEnd.Value);
+            mark.Write(writer);
             yield return writer.Written.Length;
         }
     }
@@ -71,12 +68,11 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
     public void Read(ValueSource source)
     {
         Space.Value = source.Next(LiveSpace.Read);
-        IEnumerable<ulong> prices = Enumerable.Range(0, PriceHistory.Length).Select(_ => source.Next(static (ref BcsReader r) => r.U64()));
-        Prices.Value = new PriceHistory([.. prices]);
+        Prices.Value = source.Next(PriceHistory.Read);
         foreach ((ObjectId id, SpikeMark mark) in source.Table(ReadMark))
             SpikeMarks.Set(id, mark);
     }
 
     private static KeyValuePair<ObjectId, SpikeMark> ReadMark(ref BcsReader reader) =>
-        new(ObjectId.Read(ref reader), new SpikeMark(new Epoch(reader.U32()), new Epoch(reader.U32())));
+        new(ObjectId.Read(ref reader), SpikeMark.Read(ref reader));
 }

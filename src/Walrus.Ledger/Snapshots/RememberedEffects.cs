@@ -7,19 +7,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Snapshots;
 
 /// <summary>Effects of the transactions that expire with one epoch, as they were at one moment.</summary>
-internal sealed class RememberedEffects
+internal sealed record RememberedEffects(Epoch Expiry, int Count, IEnumerable<ReadOnlyMemory<byte>> Effects)
 {
     private const int FrameBytes = 1 << 20;
-
-    private readonly Epoch _expiry;
-    private readonly int _count;
-    private readonly IEnumerable<ReadOnlyMemory<byte>> _effects;
-
-    private RememberedEffects(Epoch expiry, EffectsArchive archive) =>
-        (_expiry, _count, _effects) = (expiry, archive.Count, archive.View());
-
-    public static IReadOnlyList<RememberedEffects> Of(RecentTransactions recent) =>
-        [.. recent.ByExpiry.Select(static entry => new RememberedEffects(entry.Key, entry.Value))];
 
     public static IEnumerable<ReadOnlyMemory<byte>> Write(IReadOnlyList<RememberedEffects> remembered)
     {
@@ -27,9 +17,9 @@ internal sealed class RememberedEffects
         writer.U32((uint)remembered.Count);
         foreach (RememberedEffects epoch in remembered)
         {
-            writer.U32(epoch._expiry.Value);
-            writer.U32((uint)epoch._count);
-            foreach (ReadOnlyMemory<byte> effects in epoch._effects)
+            writer.U32(epoch.Expiry.Value);
+            writer.U32((uint)epoch.Count);
+            foreach (ReadOnlyMemory<byte> effects in epoch.Effects)
             {
                 writer.Fixed(effects.Span);
                 if (writer.Written.Length < FrameBytes)
@@ -43,7 +33,7 @@ internal sealed class RememberedEffects
             yield return writer.Written;
     }
 
-    public static void Read(ValueSource source, RecentTransactions recent)
+    public static void Read(ValueSource source, IRecentTransactions recent)
     {
         for (uint left = source.Next(static (ref BcsReader r) => r.U32()); left > 0; left--)
         {

@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.State;
 
@@ -12,8 +13,13 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
     private readonly SortedDictionary<Epoch, List<BlobId>> _byEnd = [];
     private readonly List<(Epoch End, BlobId Blob)> _added = [];
 
+    /// <summary>A store's exact index of each blob's first end. A bottom layer that has it needs no hints.</summary>
+    public SortedKeys<(Epoch End, BlobId Blob)>? Index { get; set; }
+
     public void Add(Epoch end, BlobId blob)
     {
+        if (Index is not null)
+            return;
         if (parent is not null)
         {
             _added.Add((end, blob));
@@ -28,6 +34,8 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
     /// <summary>Blobs with an object that ends at or before <paramref name="epoch"/>, in ascending order.</summary>
     public SortedSet<BlobId> Due(Epoch epoch)
     {
+        if (Index is not null)
+            return [.. Index.Between(default, (epoch, KeyFormats.BlobId.Last)).Select(static entry => entry.Blob)];
         SortedSet<BlobId> due = parent?.Due(epoch)
             ?? [.. _byEnd.TakeWhile(entry => entry.Key <= epoch).SelectMany(static entry => entry.Value)];
         due.UnionWith(_added.Where(entry => entry.End <= epoch).Select(static entry => entry.Blob));

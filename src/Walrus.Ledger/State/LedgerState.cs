@@ -8,6 +8,7 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Queries;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 
@@ -35,6 +36,7 @@ internal sealed class LedgerState
         Pools = Own(new Table<ObjectId, StakingPool>());
         Slashings = Own(new Table<ObjectId, SlashingProposal>());
         Blobs = Own(new Table<BlobId, BlobInfo>());
+        Wrappers = Own(new Table<ObjectId, Wrapper>());
         Expiry = Own(new ExpiryQueue());
         Markets = Own(markets ?? new MarketState());
         Challenge = Own(new Cell<EpochChallenge>(EpochChallenge.None));
@@ -58,6 +60,7 @@ internal sealed class LedgerState
         Pools = Own(new Table<ObjectId, StakingPool>(parent.Pools));
         Slashings = Own(new Table<ObjectId, SlashingProposal>(parent.Slashings));
         Blobs = Own(new Table<BlobId, BlobInfo>(parent.Blobs));
+        Wrappers = Own(new Table<ObjectId, Wrapper>(parent.Wrappers));
         Expiry = Own(new ExpiryQueue(parent.Expiry));
         Markets = Own(new MarketState(parent.Markets));
         Challenge = Own(new Cell<EpochChallenge>(parent.Challenge));
@@ -95,6 +98,12 @@ internal sealed class LedgerState
 
     public Table<BlobId, BlobInfo> Blobs { get; }
 
+    /// <summary>By the id of the wrapped blob object. Follows from the objects, and so is in no hash.</summary>
+    public Table<ObjectId, Wrapper> Wrappers { get; }
+
+    /// <summary>The indexes of the head. Only the bottom layer of a running ledger has them.</summary>
+    public LedgerIndexes? Indexes { get; set; }
+
     public ExpiryQueue Expiry { get; }
 
     /// <summary>Pools, deny lists, event blobs, subsidies, read channels and governance.</summary>
@@ -125,6 +134,13 @@ internal sealed class LedgerState
     /// <summary>Whether governance has switched a feature on.</summary>
     public bool IsActive(Feature feature) => Markets.Governance.Value.Features.ContainsKey(feature);
 
+    /// <summary>The shared blob that wraps a blob object, or null.</summary>
+    public ObjectId? FindShared(ObjectId wrapped) => Wrappers.Find(wrapped)?.Id;
+
+    /// <summary>Includes every certified blob of a window. Order, duplicates and uncertified blobs may differ between replicas.</summary>
+    public IEnumerable<BlobId> CertifiedWithin(ChallengeWindow window) => Indexes?.CertifiedWithin(window)
+        ?? Blobs.ChangedKeys.Where(blob => window.Contains(blob.Bytes)).Concat(Parent?.CertifiedWithin(window) ?? []);
+
     /// <summary>A layer on top of this one.</summary>
     public LedgerState Fork() => new(this);
 
@@ -140,3 +156,6 @@ internal sealed class LedgerState
         return part;
     }
 }
+
+/// <summary>The shared blob around a blob object.</summary>
+internal sealed record Wrapper(ObjectId Id);

@@ -16,6 +16,8 @@ internal sealed class MarketState(MarketState? parent = null) : ILayer
     /// <summary>Which storage pools end when.</summary>
     public Table<Epoch, PoolSchedule> PoolEnds { get; } = new(parent?.PoolEnds);
 
+    public PoolChanges PoolChanges { get; } = new(parent?.PoolChanges);
+
     /// <summary>Each node's latest attestations; a node without an entry has made none.</summary>
     public Table<ObjectId, CapabilityState> Capabilities { get; } = new(parent?.Capabilities);
 
@@ -36,7 +38,8 @@ internal sealed class MarketState(MarketState? parent = null) : ILayer
     public Cell<GovernanceState> Governance { get; } =
         parent is null ? new(GovernanceState.Create([])) : new(parent.Governance);
 
-    private ILayer[] Parts => _parts ??= [PoolEnds, Capabilities, Channels, Proposals, Principals, EventBlobs, Subsidies, Governance];
+    private ILayer[] Parts =>
+        _parts ??= [PoolEnds, PoolChanges, Capabilities, Channels, Proposals, Principals, EventBlobs, Subsidies, Governance];
 
     public void Commit()
     {

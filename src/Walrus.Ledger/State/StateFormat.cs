@@ -11,6 +11,7 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
+using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.State;
 
@@ -42,16 +43,24 @@ internal static class StateFormat
     /// <param name="source">Its values.</param>
     /// <param name="rules">The network's rules.</param>
     /// <param name="hasChallenge">Whether a storage challenge follows the tables. The bytes have no flag for it.</param>
-    public static LedgerState Read(ValueSource source, NetworkRules rules, bool hasChallenge)
+    /// <param name="session">The empty store to fill; null to keep the state in memory.</param>
+    public static LedgerState Read(ValueSource source, NetworkRules rules, bool hasChallenge, StoreSession? session)
     {
         LedgerState state = new(rules, source.Next(SystemState.Read), source.Next(EpochState.Read), source.Next(MarketFormat.Read));
+        if (session is not null)
+            StateLayout.Attach(session, state);
         state.ActiveSet.Value = source.Next(ActiveSet.Read);
         if (state.IsActive(Feature.OpenNetwork))
             state.Attendance.Value = source.Next(Attendance.Read);
         foreach ((Address address, Account account) in source.Table(ReadAccount))
             state.Accounts.Set(address, account);
         foreach (LedgerObject item in source.Table(LedgerObject.Read))
+        {
             state.Objects.Set(item.Id, item);
+            if (item is SharedBlob shared)
+                state.Wrappers.Set(shared.Blob.Id, new Wrapper(shared.Id));
+        }
+
         foreach (StorageNode node in source.Table(StorageNode.Read))
         {
             state.Nodes.Set(node.Id, node);
@@ -105,7 +114,7 @@ internal static class StateFormat
             .Concat(WriteTable(state.Slashings, writer, static (w, _, proposal) => proposal.Write(w)))
             .Concat(WriteTable(state.Blobs, writer, static (w, _, info) => info.Write(w)))
             .Concat(WriteChallenge(state.Challenge.Value, writer))
-            .Concat(Tariff.Applies(state) ? state.Fees.Write(writer) : [])
+            .Concat(Tariff.Applies(state) ? state.Fees.Write(writer, state.Now) : [])
             .Concat(state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Write(writer) : []);
     }
 
@@ -123,9 +132,8 @@ internal static class StateFormat
         where TKey : notnull, IComparable<TKey>
         where TValue : class
     {
-        IReadOnlyList<KeyValuePair<TKey, TValue>> entries = table.Sorted();
-        writer.U32((uint)entries.Count);
-        foreach ((TKey key, TValue value) in entries)
+        writer.U32((uint)table.Count());
+        foreach ((TKey key, TValue value) in table.Ascending())
         {
             write(writer, key, value);
             yield return writer.Written.Length;

@@ -1,8 +1,10 @@
+using Walrus.Ledger.Stores;
+
 namespace Walrus.Ledger.State;
 
 /// <summary>
 /// Keyed part of the state. A child sees its parent through its own changes, and hands them over whole or not at all;
-/// values are immutable, so a reader of the parent never sees half a change.
+/// values are immutable, so a reader of the parent never sees half a change. The bottom layer is in memory, or in a store.
 /// </summary>
 internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : ILayer
     where TKey : notnull, IComparable<TKey>
@@ -14,52 +16,69 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
     private const int SparsestKept = 8;
 
     private Dictionary<TKey, TValue?>? _own;
+    private StoredTable<TKey, TValue>? _stored;
+    private bool _hidesParent;
 
     /// <summary>Keys this layer wrote or removed, in no order: sort before anything depends on it.</summary>
     public IReadOnlyCollection<TKey> ChangedKeys => _own?.Keys ?? (IReadOnlyCollection<TKey>)[];
 
+    public Table<TKey, TValue>? Parent { get; } = parent;
+
+    /// <summary>Called with each key that a bottom layer in memory sets or removes.</summary>
+    public Action<TKey>? Changed { get; set; }
+
+    private Table<TKey, TValue>? Below => _hidesParent ? null : Parent;
+
     public TValue? Find(TKey key)
     {
-        for (Table<TKey, TValue>? layer = this; layer is not null; layer = layer.Parent)
+        for (Table<TKey, TValue>? layer = this; layer is not null; layer = layer.Below)
         {
             if (layer._own is { } own && own.TryGetValue(key, out TValue? value))
                 return value;
+            if (layer._stored is { } stored)
+                return stored.Find(key);
         }
 
         return null;
     }
 
-    public Table<TKey, TValue>? Parent { get; } = parent;
+    public void Set(TKey key, TValue value) => Change(key, value);
 
-    public void Set(TKey key, TValue value) => (_own ??= [])[key] = value;
+    public void Remove(TKey key) => Change(key, null);
 
-    public void Remove(TKey key)
+    /// <summary>Removes every entry at once. Neither <see cref="ChangedKeys"/> nor <see cref="Changed"/> reports them.</summary>
+    public void RemoveAll()
     {
-        if (Parent is null)
-            _own?.Remove(key);
-        else
-            (_own ??= [])[key] = null;
+        _stored?.RemoveAll();
+        _own = null;
+        _hidesParent = true;
+    }
+
+    /// <summary>From now on, this bottom layer keeps its entries in a store.</summary>
+    public void MoveTo(StoredTable<TKey, TValue> stored)
+    {
+        foreach ((TKey key, TValue? value) in _own ?? [])
+            stored.Set(key, value);
+        (_own, _stored) = (null, stored);
     }
 
     /// <summary>Hands this layer's changes to the parent, and is as new afterwards.</summary>
     public void Commit()
     {
+        if (_hidesParent)
+            Parent!.RemoveAll();
+        _hidesParent = false;
         if (_own is null)
             return;
         foreach ((TKey key, TValue? value) in _own)
-        {
-            if (value is null)
-                Parent!.Remove(key);
-            else
-                Parent!.Set(key, value);
-        }
-
+            Parent!.Change(key, value);
         Clear();
     }
 
     /// <summary>Undoes this layer's changes.</summary>
     public void Clear()
     {
+        _hidesParent = false;
         if (_own is null || _own.Count == 0)
             return;
         if (_own.Capacity > Math.Max(AlwaysKept, _own.Count * SparsestKept))
@@ -68,35 +87,47 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
             _own.Clear();
     }
 
+    /// <summary>Only the bottom layer knows it without counting.</summary>
+    public long Count() => Parent is null ? _stored?.Count ?? _own?.Count ?? 0 : Unordered().LongCount();
+
     /// <summary>Every entry, in no order: for sums and the like, in which none shows.</summary>
     public IEnumerable<KeyValuePair<TKey, TValue>> Unordered()
     {
-        for (Table<TKey, TValue>? layer = this; layer is not null; layer = layer.Parent)
+        if (_own is not null)
         {
-            foreach ((TKey key, TValue? value) in layer._own ?? [])
+            foreach ((TKey key, TValue? value) in _own)
             {
-                if (value is not null && !IsChangedAbove(layer, key))
+                if (value is not null)
                     yield return new KeyValuePair<TKey, TValue>(key, value);
             }
         }
-    }
 
-    private bool IsChangedAbove(Table<TKey, TValue> layer, TKey key)
-    {
-        for (Table<TKey, TValue> above = this; above != layer; above = above.Parent!)
+        foreach (KeyValuePair<TKey, TValue> entry in _stored?.Ascending() ?? Below?.Unordered() ?? [])
         {
-            if (above._own?.ContainsKey(key) == true)
-                return true;
+            if (_own?.ContainsKey(entry.Key) != true)
+                yield return entry;
         }
-
-        return false;
     }
 
-    /// <summary>Every entry in ascending order of keys. Costs a copy of the keys: for hashes, checks and tests.</summary>
+    /// <summary>Every entry in ascending order of keys. A bottom layer in a store streams them.</summary>
+    public IEnumerable<KeyValuePair<TKey, TValue>> Ascending() => _stored?.Ascending() ?? Sorted();
+
+    /// <summary>A copy of every entry in ascending order of keys: for small tables.</summary>
     public IReadOnlyList<KeyValuePair<TKey, TValue>> Sorted()
     {
         List<KeyValuePair<TKey, TValue>> entries = [.. Unordered()];
         entries.Sort(static (left, right) => left.Key.CompareTo(right.Key));
         return entries;
+    }
+
+    private void Change(TKey key, TValue? value)
+    {
+        if (_stored is not null)
+            _stored.Set(key, value);
+        else if (value is null && Parent is null)
+            _own?.Remove(key);
+        else
+            (_own ??= [])[key] = value;
+        Changed?.Invoke(key);
     }
 }

@@ -51,6 +51,8 @@ public sealed class RenewalTests
         Assert.Equal(Lane.Paid, LaneOf(ledger, ledger.Developer, extension));
         ledger.NextEpoch();
         Assert.Equal(Lane.Renewal, LaneOf(ledger, ledger.Developer, extension));
+        Assert.Empty(Make.Restored(ledger.Machine.Genesis, ledger.Machine.BeginSnapshot()).State.Fees.Renewed.Sorted());
+        ledger.Produce();
         Assert.Empty(ledger.Machine.State.Fees.Renewed.Sorted());
         ledger.CheckReplay();
     }

@@ -1,0 +1,33 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Pools;
+
+/// <summary>The pooled blobs that a layer has changed, so that a store need not compare whole pools. No rule reads it.</summary>
+internal sealed class PoolChanges(PoolChanges? parent) : ILayer
+{
+    private Dictionary<(ObjectId Pool, BlobId Id), PooledBlob?>? _changes;
+
+    /// <summary>Called for each change that reaches the bottom layer, which keeps none.</summary>
+    public Action<ObjectId, BlobId, PooledBlob?>? Committed { get; set; }
+
+    /// <summary>The blob is null if it was removed.</summary>
+    public void Add(ObjectId pool, BlobId id, PooledBlob? blob)
+    {
+        if (parent is null)
+            Committed?.Invoke(pool, id, blob);
+        else
+            (_changes ??= [])[(pool, id)] = blob;
+    }
+
+    public void Commit()
+    {
+        if (_changes is null)
+            return;
+        foreach (((ObjectId pool, BlobId id), PooledBlob? blob) in _changes)
+            parent!.Add(pool, id, blob);
+        Clear();
+    }
+
+    public void Clear() => _changes = null;
+}

@@ -1,0 +1,38 @@
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Stores;
+
+/// <summary>Small parts of the state stay in memory. The store has a copy of each, which is read only when the ledger is opened.</summary>
+internal static class Mirrors
+{
+    public static void Mirror<T>(this StoreSession session, Section section, Cell<T> cell, ValueFormat<T> format) where T : class
+    {
+        byte[] key = [(byte)section];
+        T? saved = null;
+        if (!session.IsNew)
+            cell.Value = saved = session.Get(key, format);
+        session.Saving += () =>
+        {
+            if (!ReferenceEquals(cell.Value, saved))
+                session.Put(key, cell.Value, format);
+            saved = cell.Value;
+        };
+    }
+
+    public static void Mirror<TKey, TValue>(
+        this StoreSession session, Section section, Table<TKey, TValue> table, KeyFormat<TKey> keys, ValueFormat<TValue> format)
+        where TKey : notnull, IComparable<TKey>
+        where TValue : class
+    {
+        HashSet<TKey> unsaved = [.. table.ChangedKeys];
+        foreach ((TKey key, byte[] value) in session.IsNew ? [] : session.Scan(section, keys))
+            table.Set(key, session.Decode(value, format));
+        table.Changed = key => unsaved.Add(key);
+        session.Saving += () =>
+        {
+            foreach (TKey key in unsaved)
+                session.Put(keys.Encode(section, key), table.Find(key), format);
+            unsaved.Clear();
+        };
+    }
+}

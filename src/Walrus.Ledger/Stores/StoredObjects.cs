@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Stores;
+
+/// <summary>Keeps the objects in a store. Each blob of a pool has its own row, so that changing it does not rewrite the others.</summary>
+internal sealed class StoredObjects(StoreSession session)
+{
+    private static readonly KeyFormat<(ObjectId Pool, BlobId Blob)> PooledKeys = KeyFormats.ObjectId.Then(KeyFormats.BlobId);
+    private static readonly ValueFormat<PooledBlob> PooledValues = new(PooledBlob.Read, static (blob, w) => blob.Write(w));
+
+    public void Attach(LedgerState state)
+    {
+        state.Objects.MoveTo(new(session, Section.Objects, KeyFormats.ObjectId, new(Read, Write), CacheShare.Large)
+        {
+            Follow = Follow,
+            IsPinned = static item => item is StoragePool { Blobs.Count: > StateLayout.MaxUnpinnedItems },
+        });
+        state.Markets.PoolChanges.Committed = Put;
+    }
+
+    private static void Write(LedgerObject item, BcsWriter writer)
+    {
+        if (item is not StoragePool pool)
+        {
+            item.Write(writer);
+            return;
+        }
+
+        (pool with { Blobs = pool.Blobs.Clear() }).Write(writer);
+        writer.U32((uint)pool.Blobs.Count);
+    }
+
+    private LedgerObject Read(ref BcsReader reader)
+    {
+        LedgerObject item = LedgerObject.Read(ref reader);
+        if (item is not StoragePool pool)
+            return item;
+        ImmutableSortedDictionary<BlobId, PooledBlob> blobs = session
+            .Scan(Section.PooledBlobs, PooledKeys, (pool.Id, default), (pool.Id, KeyFormats.BlobId.Last))
+            .Select(row => session.Decode(row.Value, PooledValues))
+            .ToImmutableSortedDictionary(static blob => blob.BlobId, static blob => blob);
+        return blobs.Count == reader.U32() ? pool with { Blobs = blobs } : throw session.Unusable($"pool {pool.Id} is damaged");
+    }
+
+    // A pool from a snapshot arrives with its blobs. Only an empty pool can be destroyed.
+    private void Follow(LedgerObject? before, LedgerObject? after)
+    {
+        if (before is not null || after is not StoragePool pool)
+            return;
+        foreach ((BlobId id, PooledBlob blob) in pool.Blobs)
+            Put(pool.Id, id, blob);
+    }
+
+    private void Put(ObjectId pool, BlobId id, PooledBlob? blob)
+    {
+        session.Put(PooledKeys.Encode(Section.PooledBlobs, (pool, id)), blob, PooledValues);
+        session.CountChange();
+    }
+}
