@@ -1,7 +1,6 @@
 using CsCheck;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Snapshots;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
 

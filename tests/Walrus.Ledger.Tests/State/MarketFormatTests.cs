@@ -4,7 +4,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.State;

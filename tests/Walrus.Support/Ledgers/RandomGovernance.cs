@@ -8,9 +8,8 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Random votes, proposals, deny lists and event blobs; most make sense, some do not.</summary>
 internal static class RandomGovernance

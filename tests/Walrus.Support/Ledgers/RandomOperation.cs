@@ -8,9 +8,8 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Three numbers that become some command on whatever the ledger holds; most make sense, some do not.</summary>
 public sealed record RandomOperation(int Kind, int First, int Second, int Third)

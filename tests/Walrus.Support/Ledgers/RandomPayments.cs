@@ -5,9 +5,8 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Reads;
 using Walrus.Ledger.Subsidies;
 using Walrus.Ledger.Transactions;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Random commands on subsidies and on channels of readers; most make sense, some do not.</summary>
 internal static class RandomPayments

@@ -1,8 +1,7 @@
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Random commands of pools, payments and governance.</summary>
 internal static class RandomMarkets

@@ -4,9 +4,8 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.Transactions;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Random commands on storage pools, buckets and what they hold; most make sense, some do not.</summary>
 internal static class RandomPools

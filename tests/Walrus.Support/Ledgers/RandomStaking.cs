@@ -4,9 +4,8 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
-using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests.Support;
+namespace Walrus.Support.Ledgers;
 
 /// <summary>Random commands on stake, nodes, votes and the phases of an epoch; most make sense, some do not.</summary>
 internal static class RandomStaking

@@ -1,0 +1,97 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Stores;
+using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
+
+namespace Walrus.Ledger.Tests.Stores;
+
+/// <summary>Counts the work of a store at two sizes that differ by a factor of ten.</summary>
+public sealed class StoreCostTests
+{
+    [Fact]
+    public void Opening_storing_queries_and_epoch_changes_do_not_visit_every_blob()
+    {
+        Dictionary<string, long> small = CountReads(blobs: 300), large = CountReads(blobs: 3000);
+
+        // The larger availability map is a page or two deeper.
+        Assert.All(large, step => Assert.InRange(step.Value, 1, small[step.Key] + 6));
+    }
+
+    [Fact]
+    public void A_change_in_a_pool_neither_reads_nor_writes_its_other_blobs() => Assert.Equal(ChangePool(100), ChangePool(1000));
+
+    [Fact]
+    public void The_cache_keeps_what_is_used_and_drops_the_rest()
+    {
+        ValueCache<int, string> cache = new(capacityBytes: 100_000);
+        for (int key = 0; key < 1000; key++)
+        {
+            cache.Set(key, "value", encodedLength: 250, isPinned: false);
+            Assert.True(cache.TryFind(0, out _));
+        }
+
+        Assert.InRange(Enumerable.Range(0, 1000).Reverse().Count(key => cache.TryFind(key, out _)), 40, 100);
+    }
+
+    private static Dictionary<string, long> CountReads(int blobs)
+    {
+        TestLedger ledger = FeeBench.Closed();
+        List<ObjectId> ids = ledger.StoreAll(Enumerable.Range(1, blobs).Select(static root => (ulong)root), epochs: 3);
+        ledger.SwitchOnOpenNetwork();
+        MemoryStateStore store = new();
+        LedgerMachine machine = ledger.CopyTo(store);
+        Assert.InRange(store.LargestBatch, 1, 8300);
+        Dictionary<string, long> reads = [];
+        Count("open", () => machine = ledger.OpenOn(store));
+        Count("proof", () => machine.ProveAvailability(Make.Blob(1, 1000)));
+        Count("owner's page", () => machine.OwnedObjects(FeeBench.Stranger.Address, ids.Min()).Take(10).ToList());
+        Count("reservations", () => machine.OwnedReservations(FeeBench.Stranger.Address).ToList());
+        Count("newest", () => machine.NewestBlobs(10));
+        Count("store", () => ledger.Store(ledger.Developer, root: 0, epochs: 5));
+
+        foreach (ObjectId[] batch in ids.Chunk(50))
+            ledger.Ok(FeeBench.Stranger, batch.Select(static id => new ExtendBlob(id, 5)));
+        ledger.EndVoting();
+        ledger.NowMs += FeeBench.DayMs;
+        Assert.Equal(blobs, machine.Follow(ledger).State.Fees.Renewed.Count());
+        Assert.Empty(ledger.Machine.Prepare([ledger.Sign(ledger.Treasury, new InitiateEpochChange())], ledger.NowMs)
+            .Draft.State.Blobs.ChangedKeys);
+        Count("epoch change", () => ledger.Ok(ledger.Treasury, new InitiateEpochChange()));
+        Assert.Equal(ledger.Machine.StateHash(), machine.StateHash());
+        Count("sweep of past marks", () => ledger.Produce());
+
+        for (int block = 0; block < blobs / 256; block++)
+            ledger.Produce();
+        machine.Follow(ledger);
+        Assert.Empty(store.In(Section.RenewalMarks).Concat(store.In(Section.MarkQueue)));
+        return reads;
+
+        void Count(string name, Func<object> step)
+        {
+            long before = store.Reads;
+            step();
+            machine.Follow(ledger);
+            reads[name] = store.Reads - before;
+        }
+    }
+
+    private static (long Reads, long WrittenBytes) ChangePool(ulong blobs)
+    {
+        TestLedger ledger = new();
+        ObjectId pool = ledger.CreatePool(ledger.Developer, capacity: 200_000_000, epochs: 2).Id;
+        for (ulong root = 1; root <= blobs; root++)
+            ledger.RegisterPooled(ledger.Developer, pool, root);
+        MemoryStateStore store = new();
+        LedgerMachine machine = ledger.CopyTo(store);
+        (long reads, long written) = (store.Reads, store.WrittenBytes);
+
+        ledger.Register(ledger.Developer, root: 0);
+        ledger.RegisterPooled(ledger.Developer, pool, root: 0);
+        machine.Follow(ledger);
+
+        (long, long) cost = (store.Reads - reads, store.WrittenBytes - written);
+        Assert.Equal(ledger.Machine.StateHash(), ledger.OpenOn(store).StateHash());
+        return cost;
+    }
+}
