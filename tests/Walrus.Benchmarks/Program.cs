@@ -1,5 +1,6 @@
 using BenchmarkDotNet.Running;
 using Walrus.Benchmarks;
+using Walrus.Benchmarks.Aged;
 using Walrus.Benchmarks.Challenges;
 using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
@@ -23,5 +24,7 @@ if (args is ["cluster", ..])
     return await ClusterCost.RunAsync(args[1..]);
 if (args is ["s3", ..])
     return await S3Benchmark.RunAsync(args[1..]);
+if (args is ["aged", ..])
+    return await AgedBenchmark.RunAsync(args[1..]);
 BenchmarkSwitcher.FromAssembly(typeof(InProcessConfig).Assembly).Run(args, new InProcessConfig());
 return 0;

@@ -56,10 +56,10 @@ public sealed class KillTests
         await rig.UntilReadyAsync();
         await rig.UntilAsync(await rig.StoreAsync([3]), "settled");
         Assert.True((await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!.PaidUntil > quote.Until);
-        Assert.Equal(
-            (3, 2, 3UL),
-            (await rig.CountEventsAsync("BlobRegistered"), await rig.CountEventsAsync("SharedBlobFunded"),
-                await rig.CountTransactionsAsync()));
+        Assert.Equal((3, 3UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));
+
+        // An extension emits this event too, and each endowed blob needs one.
+        Assert.Equal(3 + 2, await rig.CountEventsAsync("BlobCertified"));
     }
 
     /// <summary>The chain is out of reach until the process is ready, so that it cannot die before.</summary>

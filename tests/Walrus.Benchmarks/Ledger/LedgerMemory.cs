@@ -22,7 +22,7 @@ internal static class LedgerMemory
     public static int Run(int blobs)
     {
         BenchmarkNetwork network = new(Accounts);
-        LedgerMachine machine = new(network.Genesis, new Trusting(), new LedgerOptions { RetainedBlocks = 1 });
+        LedgerMachine machine = new(network.Genesis, new TrustingVerifier(), new LedgerOptions { RetainedBlocks = 1 });
         long before = Live();
         for (int done = 0; done < blobs; done += BlockSize)
             Store(machine, network, done, Math.Min(BlockSize, blobs - done));
@@ -39,7 +39,7 @@ internal static class LedgerMemory
     public static (BenchmarkNetwork Network, LedgerMachine Machine, Block Last) Fill(int blobs)
     {
         BenchmarkNetwork network = new(Accounts);
-        LedgerMachine machine = new(network.Genesis, new Trusting(), new LedgerOptions { RetainedBlocks = 1 });
+        LedgerMachine machine = new(network.Genesis, new TrustingVerifier(), new LedgerOptions { RetainedBlocks = 1 });
         for (int done = 0; done < blobs; done += BlockSize)
             Store(machine, network, done, Math.Min(BlockSize, blobs - done));
         return (network, machine, ChangeEpoch(machine, network));
@@ -57,7 +57,7 @@ internal static class LedgerMemory
         for (int done = 0; done < changed; done += BlockSize)
             Store(machine, network, blobs + done, BlockSize);
         Cost end = Cost.Of(machine.EndSnapshot);
-        Cost read = Cost.Of(() => LedgerMachine.Restore(network.Genesis, new Trusting(), frames, out _));
+        Cost read = Cost.Of(() => LedgerMachine.Restore(network.Genesis, new TrustingVerifier(), frames, out _));
         Console.WriteLine(
             $"snapshot: {frames.Sum(static frame => (long)frame.Length) / blobs:N0} bytes a blob; "
                 + $"{written.Cpu.TotalMilliseconds:N0} ms CPU to write, "
@@ -130,11 +130,4 @@ internal static class LedgerMemory
             nowMs);
 
     private static long Live() => GC.GetTotalMemory(forceFullCollection: true);
-
-    /// <summary>Takes every certificate for what it says: pairings are no matter of memory.</summary>
-    private sealed class Trusting : ICertificateVerifier
-    {
-        public CertifiedMessage Verify(Certificate certificate, CertifyingCommittee committee, IntentType expected) =>
-            new(ProtocolMessage.Parse(certificate.Message.Span), [], committee.Shards);
-    }
 }

@@ -20,7 +20,8 @@ internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+    // The first start of an aged network imports millions of blobs.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
     private readonly ProcessStartInfo _start;
     private readonly ConcurrentQueue<string> _said = new();
@@ -49,10 +50,17 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
         string scheme = certificate is null ? "http" : "https";
         Gateway = new HttpClient(handler) { BaseAddress = new Uri($"{scheme}://127.0.0.1:{port}"), Timeout = Timeout };
+        Dashboard = new Uri($"{scheme}://127.0.0.1:{port + 1 + nodes}");
         Folder = folder;
     }
 
     public HttpClient Gateway { get; }
+
+    public Uri Dashboard { get; }
+
+    public AnonymousMemory Memory { get; private set; } = null!;
+
+    public TimeSpan CpuTime => _process.TotalProcessorTime;
 
     public string Folder { get; }
 
@@ -83,10 +91,23 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>Replaces the process by one that has seen none of the stored blobs, and does not start by scrubbing them.</summary>
     public async Task RestartAsync()
     {
-        await KillAsync();
         if (!_start.ArgumentList.Contains("--scrub-rate"))
             Array.ForEach(["--scrub-rate", "0"], _start.ArgumentList.Add);
+        await RelaunchAsync();
+    }
+
+    /// <summary>Kills the process if it still runs, and starts another with the same options.</summary>
+    public async Task RelaunchAsync()
+    {
+        await KillAsync();
         await LaunchAsync();
+    }
+
+    /// <summary>Sends SIGTERM, and waits for the process to end.</summary>
+    public async Task StopAsync()
+    {
+        using Process kill = Process.Start("kill", Text(_process.Id));
+        await _process.WaitForExitAsync().WaitAsync(Timeout);
     }
 
     /// <summary>
@@ -161,6 +182,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         _process.Exited += (_, _) => ready.TrySetException(new InvalidOperationException("The server ended by itself."));
         long start = Stopwatch.GetTimestamp();
         _process.Start();
+        Memory = new AnonymousMemory(_process.Id);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
         try
@@ -188,6 +210,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
             _process.Kill();
         await _process.WaitForExitAsync();
         _process.Dispose();
+        Memory.Dispose();
     }
 
     /// <summary>The first of so many free ports in a row, below the range that the system hands out by itself.</summary>

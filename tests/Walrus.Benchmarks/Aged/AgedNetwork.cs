@@ -1,0 +1,125 @@
+using Walrus.Benchmarks.Network;
+using Walrus.Benchmarks.S3;
+using Walrus.Client.Founding;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Committees;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Benchmarks.Aged;
+
+/// <summary>
+/// The data folder of a server with millions of blobs. A real server founds the network. Then the blobs are written straight into its
+/// journal, its sliver stores and S3's database.
+/// </summary>
+internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Program)
+{
+    public const int Nodes = 4, Shards = 10;
+    public const string Bucket = "aged";
+
+    /// <summary>So many of S3's blobs were once due at <see cref="FormerEnd"/>. As many others end at <see cref="Expiry"/>.</summary>
+    public const int Cohort = 40_000;
+
+    public static readonly Epoch FormerEnd = new(3), Expiry = new(4);
+
+    /// <summary>The end of S3's blobs. They are due for renewal one epoch after <see cref="Expiry"/>.</summary>
+    public static readonly Epoch End = new(31);
+
+    private const int BlobsPerBlock = 1000, SegmentBytes = 1 << 20;
+
+    /// <summary>The epochs are long, so that a folder can be kept for weeks.</summary>
+    public Task<ServerUnderTest> StartAsync() => ServerUnderTest.StartAsync(Program, Folder, Nodes, Shards, Port, "--epoch", "30d");
+
+    public ThinS3Client CreateS3Client() => new(S3UnderTest.ReadVariables(Folder));
+
+    public async Task BuildAsync()
+    {
+        await FoundAsync();
+        await using AgedLedger ledger = await AgedLedger.OpenAsync(Path.Combine(Folder, "ledger"));
+        List<BlobId> ids = await RegisterAsync(ledger);
+        await ledger.WriteSnapshotAsync();
+
+        // The stores' indexes fill much faster in the order of their keys.
+        await WriteSliversAsync(ledger.Machine, Enumerable.Range(0, ids.Count).OrderBy(number => ids[number]));
+    }
+
+    private static IEnumerable<AgedBlob[]> Encode(IEnumerable<int> numbers, string purpose)
+    {
+        int done = 0;
+        foreach (int[] block in numbers.Chunk(BlobsPerBlock))
+        {
+            yield return Array.ConvertAll(block, static number => new AgedBlob(number));
+            done += block.Length;
+            if (done % 100_000 == 0)
+                Console.WriteLine($"{DateTime.UtcNow:T} {purpose}: {done:N0} blobs");
+        }
+    }
+
+    private async Task FoundAsync()
+    {
+        await using ServerUnderTest server = await StartAsync();
+        using ThinS3Client s3 = CreateS3Client();
+        await s3.PutAsync($"/{Bucket}");
+        (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
+        await server.StopAsync();
+    }
+
+    /// <summary>Fills the ledger and S3's database. Returns the id of each blob, by its number.</summary>
+    private async Task<List<BlobId>> RegisterAsync(AgedLedger ledger)
+    {
+        KeyRing keys = new(Path.Combine(Folder, "keys"), seed: null);
+        using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
+        using AgedCatalog catalog = new(Folder);
+        List<BlobId> ids = [];
+        foreach (AgedBlob[] blobs in Encode(Enumerable.Range(0, Blobs), "ledger"))
+        {
+            bool isRenewed = blobs[0].Number < Cohort;
+            await ledger.StoreAsync(s3, blobs, isRenewed ? FormerEnd : End);
+            if (isRenewed)
+                await ledger.ExtendAsync(s3, blobs, End.Value - FormerEnd.Value);
+            Array.ForEach(blobs, blob => catalog.Add(blob, End));
+            ids.AddRange(blobs.Select(static blob => blob.Id));
+        }
+
+        catalog.Commit();
+        using Ed25519Account other = keys.Account(NetworkFounder.DevelopmentAccount);
+        foreach (AgedBlob[] blobs in Encode(Enumerable.Range(Blobs, Cohort), "ledger"))
+        {
+            await ledger.StoreAsync(other, blobs, Expiry);
+            ids.AddRange(blobs.Select(static blob => blob.Id));
+        }
+
+        return ids;
+    }
+
+    private async Task WriteSliversAsync(LedgerMachine ledger, IEnumerable<int> numbers)
+    {
+        Dictionary<CommitteeMember, EmbeddedSliverStore> stores = [];
+        foreach (CommitteeMember member in ledger.CurrentCommittee.Members)
+        {
+            string folder = Path.Combine(Folder, "slivers", ledger.FindNode(member.Node)!.Name);
+            stores[member] = await EmbeddedSliverStore.OpenAsync(folder, new EmbeddedStoreOptions { SegmentBytes = SegmentBytes });
+        }
+
+        foreach (AgedBlob[] blobs in Encode(numbers, "slivers"))
+            await Task.WhenAll(stores.Select(node => PutAsync(node.Value, node.Key, blobs)));
+        foreach (EmbeddedSliverStore store in stores.Values)
+            await store.DisposeAsync();
+    }
+
+    private async Task PutAsync(EmbeddedSliverStore store, CommitteeMember member, AgedBlob[] blobs)
+    {
+        List<Task> writes = [];
+        foreach (AgedBlob blob in blobs)
+        {
+            byte[] metadata = BcsFormat.ToBytes(blob.Metadata.Metadata);
+            writes.Add(store.PutSliversAsync(blob.Id, metadata, blob.SliversOf(member.Shards)).AsTask());
+        }
+
+        await Task.WhenAll(writes);
+        await Task.WhenAll(blobs.Select(blob => store.SetEndAsync(blob.Id, blob.Number < Blobs ? End : Expiry).AsTask()));
+        await store.FlushAsync();
+    }
+}
