@@ -110,7 +110,7 @@ public sealed partial class WalrusNetwork
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts
         {
-            Founding = new LedgerFounding(_genesis, Signatures),
+            Founding = new LedgerFounding(_genesis, _options.Signatures ?? Signatures),
             Journal = owner?.Journal ?? _journal,
             Consensus = new() { IsDevelopment = true, Device = owner?.Device ?? new(static () => new MemoryDevice()) },
             Following = _options.StartsWithOneOrderer && number > 0

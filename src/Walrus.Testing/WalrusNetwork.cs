@@ -291,6 +291,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
 
     internal ISliverStore StoreOf(int node) => _stores[node];
 
+    /// <summary>Gives a node another store from the next start of its silo on.</summary>
+    internal void ReplaceStore(int node, ISliverStore store) => _stores[node] = store;
+
     internal KeyRing Keys => _keys;
 
     internal AccountSubmitter SubmitterOf(Ed25519Account account) => Services(0).GetRequiredService<AccountSubmitters>().For(account);

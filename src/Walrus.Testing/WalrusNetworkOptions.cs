@@ -1,3 +1,4 @@
+using Walrus.Core.Messages;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
@@ -78,6 +79,9 @@ public sealed record WalrusNetworkOptions
 
     /// <summary>Creates the disk of each node.</summary>
     internal Func<ISliverStore> CreateStore { get; init; } = static () => new MemorySliverStore();
+
+    /// <summary>Checks certificates in place of the real verifier, for tests with very many blobs.</summary>
+    internal IAggregateVerifier? Signatures { get; init; }
 
     /// <summary>A PostgreSQL database for the S3 catalog, instead of SQLite.</summary>
     internal string? S3Connection { get; init; }

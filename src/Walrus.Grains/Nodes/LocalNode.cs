@@ -62,6 +62,8 @@ public sealed class LocalNode
     /// <summary>Blobs that have ended but may not be deleted yet, with the block and the epoch in which the node saw that.</summary>
     internal ConcurrentDictionary<BlobId, (ulong Height, Epoch Epoch)> Ended { get; } = new();
 
+    internal RunningDeletions Deletions { get; } = new();
+
     /// <summary>Why it does not follow the ledger; null while it does.</summary>
     internal string? FollowingFailure { get; set; }
 

@@ -25,4 +25,7 @@ internal sealed class NodeMemory
 
     /// <summary>How far it has checked its shards: a serialized repair cursor. Null if it has to check every blob.</summary>
     [Id(5)] public byte[]? Repair { get; set; }
+
+    /// <summary>Its other cursors, serialized, and the ledger and the stores for which they all count.</summary>
+    [Id(10)] public byte[]? Cursors { get; set; }
 }

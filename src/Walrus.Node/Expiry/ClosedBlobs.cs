@@ -1,5 +1,4 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Events;
@@ -7,43 +6,49 @@ using Walrus.Ledger.Events;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Drops what the node holds of blobs that their owners delete, that the ledger declares invalid (control plane 6.3), or that are denied
-/// network-wide (1.10). The sweep finds what happened before the first look.
+/// Nominates the blobs that their owners delete, that the ledger declares invalid (control plane 6.3), or that are denied network-wide
+/// (1.10). Others may still pay for such a blob, or may have registered it again.
 /// </summary>
-internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica)
+internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica, LedgerHistory history, BlobReview review, StoreAudit audit)
 {
-    private const int PageSize = 256;
+    private const int EventsPerPage = 2048;
 
-    // Others may have the node prove what it answered about them.
-    private readonly HashSet<BlobId> _shown = [];
-    private ulong? _cursor;
+    /// <summary>The position of the next event.</summary>
+    public ulong Cursor { get; set; }
 
-    /// <summary>
-    /// Deals with the events since the last look. Returns the blobs that were dropped, or null when events were missed: then the whole
-    /// store has to be swept.
-    /// </summary>
-    public async Task<IReadOnlyList<BlobId>?> FollowAsync()
+    /// <summary>Deals with one page of events, and returns whether there are more.</summary>
+    public async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
-        (ulong first, ulong next) = replica.Read(static machine => (machine.FirstRetainedEvent, machine.NextEventPosition));
-        ulong cursor = _cursor ?? next;
-        _cursor = next;
-        if (cursor < first)
-            return null;
-        HashSet<BlobId> closed = [.. _shown];
-        while (cursor < next && replica.Read(machine => machine.Events(cursor, PageSize)) is { Count: > 0 } page)
+        (ulong retained, ulong head) = replica.Read(static machine => (machine.FirstRetainedEvent, machine.NextEventPosition));
+        if (Cursor >= head)
+            return false;
+        try
         {
-            closed.UnionWith(page.Select(static entry => ClosedBy(entry.Body)).OfType<BlobId>());
-            cursor = page[^1].Position + 1;
+            (HashSet<BlobId> closed, ulong next) = Collect(await history.ReadAsync(Cursor, EventsPerPage, cancellationToken));
+            await review.ReviewAsync(node.Store, closed, wereClosed: true, cancellationToken);
+            Cursor = next;
+        }
+        catch (Exception missed) when (missed is EventsNotKeptException or EventsUnreadableException)
+        {
+            audit.Request();
+            Cursor = Math.Max(Cursor, retained);
         }
 
-        _cursor = Math.Max(cursor, next);
-        // Others may still pay for the blob, or have registered it again; and a network may know an event without its consequence.
-        closed.RemoveWhere(blob => replica.Read(machine => machine.FindEnd(blob) is not null));
-        _shown.Clear();
-        _shown.UnionWith(closed.Where(blob => replica.Read(machine => machine.IsShown(blob))));
-        closed.ExceptWith(_shown);
-        await DropAsync(closed);
-        return [.. closed];
+        return Cursor < head;
+    }
+
+    private (HashSet<BlobId> Closed, ulong Next) Collect(IReadOnlyList<LedgerEvent> events)
+    {
+        HashSet<BlobId> closed = [];
+        ulong next = Cursor;
+        foreach (LedgerEvent entry in events.TakeWhile(_ => closed.Count < BlobReview.PageSize))
+        {
+            if (ClosedBy(entry.Body) is { } blob)
+                closed.Add(blob);
+            next = entry.Position + 1;
+        }
+
+        return (closed, next);
     }
 
     private static BlobId? ClosedBy(EventBody body) => body switch
@@ -54,16 +59,4 @@ internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica)
         DenyListBlobDeleted denied => denied.BlobId,
         _ => null,
     };
-
-    private async Task DropAsync(HashSet<BlobId> closed)
-    {
-        // Should the process end before these may go, the next one's sweep knows that they have ended.
-        Epoch now = replica.Read(static machine => machine.Epoch);
-        foreach (BlobId blob in _shown.Where(blob => node.Store.FindEnd(blob) > now))
-            await node.Store.SetEndAsync(blob, now);
-        foreach (BlobId blob in closed)
-            await node.DropAsync(replica, blob);
-        if (closed.Count > 0)
-            await node.Store.FlushAsync();
-    }
 }

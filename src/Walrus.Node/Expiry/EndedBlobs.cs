@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
@@ -6,35 +7,46 @@ using Walrus.Ledger;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// The one place where a node deletes a blob. If others order the ledger, the blob waits until <see cref="LedgerRetention"/> allows it.
-/// The list of those that wait is in memory: after a start, the first sweep finds them again.
+/// The one place where a node deletes a blob. A blob waits while a storage challenge may still ask for it, and, if others order the
+/// ledger, until <see cref="LedgerRetention"/> allows it. The waiting list is in memory: after a start, the index nominates them again.
 /// </summary>
 internal static class EndedBlobs
 {
     /// <summary>Deletes a blob that has ended, now or later. The caller flushes the store.</summary>
     public static async ValueTask DropAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
     {
-        if (replica.Retention is null)
-            await node.Store.DeleteBlobAsync(blob);
-        else
-            node.Ended.TryAdd(blob, replica.Read(machine => (machine.Head.Height, IsBanned(machine, blob) ? default : machine.Epoch)));
-    }
-
-    /// <summary>Deletes the blobs that have waited long enough.</summary>
-    public static async Task DropDueAsync(this LocalNode node, LedgerReplica replica, LedgerRetention retention)
-    {
-        bool hasDropped = false;
-        foreach ((BlobId blob, (ulong height, Epoch epoch)) in node.Ended)
+        if (replica.Retention is null && !replica.Read(machine => machine.IsShown(blob)))
         {
-            if (!retention.Allows(height, epoch))
-                continue;
-            if (replica.Read(machine => machine.FindEnd(blob) is null))
-                await node.Store.DeleteBlobAsync(blob);
-            hasDropped |= node.Ended.TryRemove(blob, out _);
+            await node.DeleteUnlessLiveAsync(replica, blob);
+            return;
         }
 
-        if (hasDropped)
-            await node.Store.FlushAsync();
+        (ulong height, Epoch now, bool isBanned) = replica.Read(machine => (machine.Head.Height, machine.Epoch, IsBanned(machine, blob)));
+        node.Ended.TryAdd(blob, (height, isBanned ? default : now));
+        if (node.Store.FindEnd(blob) > now)
+            await node.Store.SetEndAsync(blob, now);
+    }
+
+    /// <summary>The blobs that have waited long enough.</summary>
+    public static IEnumerable<BlobId> ListDue(this LocalNode node, LedgerReplica replica) =>
+        from waiting in node.Ended
+        where replica.Retention?.Allows(waiting.Value.Height, waiting.Value.Epoch) ?? true
+        where !replica.Read(machine => machine.IsShown(waiting.Key))
+        select waiting.Key;
+
+    /// <summary>Asks the ledger a last time, and deletes the blob.</summary>
+    public static async ValueTask DeleteUnlessLiveAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
+    {
+        node.Deletions.Add(blob);
+        try
+        {
+            if (replica.Read(machine => machine.FindEnd(blob) is null))
+                await node.Store.DeleteBlobAsync(blob);
+        }
+        finally
+        {
+            node.Deletions.Remove(blob);
+        }
     }
 
     /// <summary>Whether a blob that the ledger no longer has is still served, because its epoch ended early.</summary>
@@ -43,5 +55,5 @@ internal static class EndedBlobs
             && retention.IsEarly(node.Ended.TryGetValue(blob, out var ended) ? ended.Epoch : machine.Epoch));
 
     /// <summary>Invalid and denied blobs go whatever the time: that takes the signatures of the committee.</summary>
-    private static bool IsBanned(LedgerMachine machine, BlobId blob) => machine.FindBlob(blob)?.IsClosed == true;
+    public static bool IsBanned(LedgerMachine machine, BlobId blob) => machine.FindBlob(blob)?.IsClosed == true;
 }

@@ -6,7 +6,7 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// A blob may end, or be declared invalid, while the node writes something of it. So every write looks at the ledger once more when it is
-/// done: it drops what has ended, and notes the end of what has not, for the sweep that follows it.
+/// done: it drops what has ended, and notes the end of what has not, so that the index nominates it then.
 /// </summary>
 public static class LateWrites
 {

@@ -37,13 +37,16 @@ internal sealed partial class FollowedLedger(
         // A follower's journal may still be filling.
         if (replica.IsRefilled && last?.Network == head.Network && head.Height < last.Height)
             return false;
-        _isOurs = last is null || (await archive.FindAsync(last.Height))?.Header == last
-            || (last.Network == head.Network && await archive.IsSkippedAsync(last.Height));
+        _isOurs = last is null || await HasAsync(last);
         node.HasForeignSlivers = _isOurs == false;
         if (node.HasForeignSlivers)
             Log.Foreign(logger, node.Name, last!.Height, last.Network);
         return _isOurs.Value;
     }
+
+    /// <summary>Whether the ledger has this block, or has started from a snapshot after it.</summary>
+    public async Task<bool> HasAsync(BlockHeader block) => (await archive.FindAsync(block.Height))?.Header == block
+        || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
     /// Moves the bookmark to the replica's head, now and then, and always when an epoch begins or <paramref name="now"/> is set.

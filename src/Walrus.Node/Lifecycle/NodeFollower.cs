@@ -11,6 +11,7 @@ using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
@@ -20,25 +21,22 @@ namespace Walrus.Node.Lifecycle;
 /// </summary>
 internal sealed partial class NodeFollower(
     LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
-    NodeHealer healer, AccountSubmitters submitters, FollowedLedger ledger, TimeProvider time, ILogger logger)
+    NodeHealer healer, NodeUpkeep upkeep, AccountSubmitters submitters, FollowedLedger ledger, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
-
-    private readonly StoreSweeper _sweeper = new(node, replica);
-    private readonly ClosedBlobs _closed = new(node, replica);
+    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, upkeep, replica, time);
     private readonly NodeRepair _repair = healer.Repair;
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
     private readonly NodeStanding _standing = new(() => memory.State);
     private NodeEpoch _epoch = NodeEpoch.None;
     // Still set after a failure, so that the next wake enters the epoch again.
     private bool _isEntering;
-    private long _savedAt;
     // The block at which the node entered the epoch, while its old shards wait to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
-    public string Status => _standing.Text;
+    public string Status =>
+        memory.State.StoreId != Guid.Empty && HasOtherStore() ? nameof(NodeStatusKind.RecoveryCatchUp) : _standing.Text;
 
     /// <summary>Certified blobs that it lacks something of.</summary>
     public int Backlog => healer.Backlog;
@@ -52,47 +50,53 @@ internal sealed partial class NodeFollower(
     /// <summary>Records that the node is stopped, and misses the writes of this time.</summary>
     public void NoteAbsence() => _repair.NoteAbsence();
 
-    /// <summary>Continues from the saved cursor. A restored ledger has other blobs at its positions.</summary>
-    public void Resume() => _repair.Resume(node.LedgerWasRestored ? null : memory.State.Repair);
+    /// <summary>Gives the repair its saved cursor. The first look at the ledger decides whether that still counts.</summary>
+    public void Resume()
+    {
+        _repair.Resume(memory.State.Repair);
+        upkeep.NeedsWake = () => HasOtherStore() || _cursors.Stores.HasChanged || _cursors.HasMoved;
+    }
 
     /// <summary>Deals with what the ledger says since the last time.</summary>
     public async Task FollowAsync()
     {
         if (!await ledger.IsOursAsync())
             return;
-        await FollowClosedAsync();
-        if (_epoch.Epoch < replica.Read(static machine => machine.Epoch) || HasOtherStore() || _isEntering)
+        if (!_cursors.IsResumed)
+            await _cursors.ResumeAsync(ledger);
+        if (_epoch.Epoch < replica.Read(static machine => machine.Epoch) || HasOtherStore() || _cursors.Stores.HasChanged || _isEntering)
             await EnterAsync();
+        if (!upkeep.HasMore)
+            await upkeep.ExpireAsync(CancellationToken.None);
         await FollowRetentionAsync();
         await _repair.FollowAsync();
         if (IsHere() && (_standing.HaveMetadata() || _standing.Recover()))
-            await SaveCursorAsync();
+            await _cursors.SaveAsync();
         if (IsHere() && !_epoch.Plan.Owned.IsEmpty)
             await _attester.AttestAsync(_epoch.Epoch);
-        if (time.GetElapsedTime(_savedAt) >= SaveInterval && node.DiskFailure is null && !_repair.Save().SequenceEqual(memory.State.Repair))
-            await SaveCursorAsync();
+        if (_cursors.IsSaveDue)
+            await _cursors.SaveAsync();
         await ledger.KeepAsync();
     }
 
     private async Task EnterAsync()
     {
-        bool isFirst = _epoch == NodeEpoch.None;
-        bool isRestored = isFirst && node.LedgerWasRestored;
-        if (isRestored)
-            memory.State.Restored = replica.Read(static machine => machine.Epoch);
-        await SweepAsync(isRestored);
         ShardIndex[] held = [.. Enumerable.Range(0, committees.Current.Parameters.Shards)
             .Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
-        bool lostStore = RecognizeStore(out Guid store);
-        _standing.Enter(_epoch, lostStore);
+        if (_cursors.Stores.HasChanged)
+            await upkeep.RecheckAsync();
+        StoreContinuity continuity = RecognizeStore(out Guid store);
+        _standing.Enter(_epoch, lostStore: continuity == StoreContinuity.Lost);
         _repair.Enter(_epoch, isFilling: _standing.Status.Kind != NodeStatusKind.Active);
-        if (lostStore)
+        if (continuity == StoreContinuity.Lost)
             _repair.StartOver();
+        else if (continuity == StoreContinuity.Doubtful)
+            _repair.Recheck();
 
         // The old cursor must not be saved with the new store's id, or speak for a shard that is deleted.
-        await SaveCursorAsync(store);
+        await _cursors.SaveAsync(store);
         if (replica.Retention is null)
             await ReleaseOldShardsAsync();
         else
@@ -102,34 +106,29 @@ internal sealed partial class NodeFollower(
 
     private bool HasOtherStore() => memory.State.StoreId != node.Store.StoreId;
 
-    /// <summary>Returns whether the store was wiped or exchanged, now or while the node was away (interfaces 8.2).</summary>
-    private bool RecognizeStore(out Guid found)
+    /// <summary>Finds out what has happened to the store, now or while the node was away (interfaces 8.2).</summary>
+    private StoreContinuity RecognizeStore(out Guid found)
     {
         found = node.Store.StoreId;
-        bool isLost = memory.State.StoreId != Guid.Empty && memory.State.StoreId != found;
-        if (isLost)
+        StoreContinuity continuity = _cursors.Stores.Accept();
+        if (memory.State.StoreId != Guid.Empty && memory.State.StoreId != found)
+        {
             Log.ForeignStore(logger, node.Name, memory.State.StoreId, found);
-        return isLost;
+            return StoreContinuity.Lost;
+        }
+
+        if (continuity == StoreContinuity.Lost)
+            Log.OldStore(logger, node.Name);
+        return continuity;
     }
 
-    private async Task SaveCursorAsync(Guid? store = null)
-    {
-        byte[]? cursor = _repair.Save();
-        await node.Store.FlushAsync();
-        memory.State.Repair = cursor;
-        memory.State.StoreId = store ?? memory.State.StoreId;
-        await memory.WriteStateAsync();
-        _savedAt = time.GetTimestamp();
-    }
-
-    /// <summary>Deletes the blobs and shards that had to wait for a checkpoint, or for the node's own clock.</summary>
+    /// <summary>Deletes the shards that had to wait for a checkpoint, or for the node's own clock.</summary>
     private async Task FollowRetentionAsync()
     {
         if (replica.Retention is not { } retention || retention.SignedHeight == _signedHeight)
             return;
         ulong signed = retention.SignedHeight;
         await retention.LoadAsync();
-        await node.DropDueAsync(replica, retention);
         if (_releaseAt is { } height && retention.Allows(height, replica.Read(static machine => machine.Epoch)))
         {
             await ReleaseOldShardsAsync();
@@ -154,29 +153,10 @@ internal sealed partial class NodeFollower(
     /// <summary>Whether everything is here that the node was given, and that it owed from before.</summary>
     private bool IsHere() => _repair.IsComplete && !HasOtherStore();
 
-    private async Task FollowClosedAsync()
-    {
-        IReadOnlyList<BlobId>? blobs = await _closed.FollowAsync();
-        if (blobs is null)
-            await SweepAsync(restored: false);
-        foreach (BlobId blob in blobs ?? [])
-            await Task.WhenAll(node.Shards.Lacking(blob).Select(shard => Shard(shard).AsReference<ISliverGrain>().ForgetAsync(blob)));
-    }
-
-    private async Task SweepAsync(bool restored)
-    {
-        int unknown = await _sweeper.SweepAsync(restored);
-        if (unknown > 0)
-            Log.Unknown(logger, node.Name, unknown);
-    }
-
     private static partial class Log
     {
-        [LoggerMessage(
-            2, LogLevel.Warning,
-            "Node {Node} holds slivers that belong to no blob of the ledger (blobs: {Count}). "
-            + "It keeps them for two epochs, in case a newer ledger comes back.")]
-        public static partial void Unknown(ILogger logger, string node, int count);
+        [LoggerMessage(3, LogLevel.Warning, "Node {Node} has an older copy of its store, and is rebuilding what is missing.")]
+        public static partial void OldStore(ILogger logger, string node);
 
         [LoggerMessage(
             1, LogLevel.Warning, "Node {Node} has a different store (was {Known}, now {Found}), and is rebuilding its data.")]

@@ -12,6 +12,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
+using Walrus.Node.Expiry;
 using Walrus.Node.Lifecycle;
 
 namespace Walrus.Grains.Nodes;
@@ -39,7 +40,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        CheckpointSigner checkpoints, ChallengeMembers challenges,
+        NodeUpkeeps upkeeps, CheckpointSigner checkpoints, ChallengeMembers challenges,
         LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
@@ -47,8 +48,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _healer = healers.For(_node);
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
-        _follower =
-            new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, submitters, _ledger, clock.Underlying, logger);
+        _follower = new NodeFollower(
+            _node, memory, replica, committees, GrainFactory, _healer, upkeeps.For(_node), submitters, _ledger, clock.Underlying, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -71,7 +72,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
                 _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
             if (refusal != ConfirmationRefusal.None)
                 return new ConfirmationReply(refusal, null, null);
-            if (!_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
+            if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
                 return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
             // The signature is computed while the disk syncs. It leaves the node only afterwards.
             ValueTask flush = _node.Store.FlushAsync();

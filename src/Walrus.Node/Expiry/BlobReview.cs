@@ -1,0 +1,143 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Expiry;
+
+/// <summary>
+/// Decides about nominated blobs (control plane 5.6). The index, an event or the audit only nominates a blob: a ledger that has caught up
+/// confirms each deletion. A blob that the ledger does not know may belong to a ledger that comes back, and is kept for two epochs.
+/// </summary>
+internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, ILogger logger)
+{
+    /// <summary>Blobs between two flushes. Uploads wait while the store erases so many, with a seek for each.</summary>
+    public const int PageSize = 64;
+
+    private const uint EpochsUnknown = 2;
+    private const int MaxWaiting = 32 << 10;
+
+    private int _unknown;
+    private bool _hasWritten;
+
+    /// <summary>The epoch in which the ledger was last restored, or zero. The noted ends may be older than what it has lost.</summary>
+    public Epoch Restored { get; set; }
+
+    /// <summary>Whether a full or read-only disk has refused a change, which was skipped.</summary>
+    public bool HasSkipped { get; set; }
+
+    /// <summary>Whether so many blobs wait for their deletion that no more should be nominated.</summary>
+    public bool IsFull => node.Ended.Count >= MaxWaiting;
+
+    /// <summary>Deletes those of the blobs that have ended, and corrects the noted ends of the others.</summary>
+    /// <param name="store">The node's store, or the part of it that holds them.</param>
+    /// <param name="blobs">The nominated blobs.</param>
+    /// <param name="wereClosed">Whether events name them, so that the ledger is known to have had them.</param>
+    /// <param name="cancellationToken">Stops waiting for the ledger.</param>
+    /// <exception cref="LedgerBehindException">Nothing was deleted.</exception>
+    public async Task ReviewAsync(ISliverStore store, IEnumerable<BlobId> blobs, bool wereClosed, CancellationToken cancellationToken)
+    {
+        List<BlobId> absent = [];
+        foreach (BlobId blob in blobs)
+        {
+            if (!await KeepIfLiveAsync(store, blob) && !node.Ended.ContainsKey(blob))
+                absent.Add(blob);
+        }
+
+        // With a retention they only join the waiting list, and the ledger has to catch up when they are due.
+        if (absent.Count > 0 && replica.Retention is null)
+            await replica.RequireCaughtUpAsync(cancellationToken);
+        foreach (BlobId blob in absent)
+        {
+            if (!await KeepIfLiveAsync(store, blob) && (wereClosed || !await KeepIfUnknownAsync(store, blob)))
+                await WriteAsync(() => node.DropAsync(replica, blob));
+        }
+
+        await FlushAsync();
+    }
+
+    /// <summary>Deletes one page of the blobs that have waited long enough, and returns whether there may be more.</summary>
+    /// <exception cref="LedgerBehindException">Nothing was deleted.</exception>
+    public async Task<bool> DeleteDueAsync(CancellationToken cancellationToken)
+    {
+        if (replica.Retention is { } retention)
+            await retention.LoadAsync();
+        if (node.Ended.IsEmpty || !node.ListDue(replica).Any())
+            return false;
+
+        await replica.RequireCaughtUpAsync(cancellationToken);
+        int deleted = 0;
+        foreach (BlobId blob in node.ListDue(replica).Take(PageSize))
+        {
+            await WriteAsync(() => node.DeleteUnlessLiveAsync(replica, blob));
+            node.Ended.TryRemove(blob, out _);
+            deleted++;
+        }
+
+        await FlushAsync();
+        return deleted == PageSize;
+    }
+
+    /// <summary>Logs how many unknown blobs were kept since the last call.</summary>
+    public void ReportUnknown()
+    {
+        if (_unknown > 0)
+            LogUnknown(logger, node.Name, _unknown);
+        _unknown = 0;
+    }
+
+    private async ValueTask<bool> KeepIfLiveAsync(ISliverStore store, BlobId blob)
+    {
+        if (replica.Read(machine => (machine.FindEnd(blob), machine.Epoch)) is not ({ } end, var now))
+            return false;
+        node.Ended.TryRemove(blob, out _);
+        // An end that is too early does no harm, so a renewal is noted only when the old end has come.
+        Epoch? noted = store.FindEnd(blob);
+        if (noted is null || noted <= now || noted > end)
+            await WriteAsync(() => store.SetEndAsync(blob, end));
+        return true;
+    }
+
+    /// <summary>The noted end is the ledger's own word, or that of an earlier review that did not find the blob on it.</summary>
+    private async ValueTask<bool> KeepIfUnknownAsync(ISliverStore store, BlobId blob)
+    {
+        (Epoch now, bool isBanned) = replica.Read(machine => (machine.Epoch, EndedBlobs.IsBanned(machine, blob)));
+        Epoch? noted = store.FindEnd(blob);
+        uint earliest = Restored.Value == 0 ? 0 : Restored.Value + EpochsUnknown;
+        Epoch end = new(Math.Max(earliest, Math.Min(noted?.Value ?? uint.MaxValue, now.Value + EpochsUnknown)));
+        if (isBanned || end <= now)
+            return false;
+        _unknown++;
+        if (noted != end)
+            await WriteAsync(() => store.SetEndAsync(blob, end));
+        return true;
+    }
+
+    private async ValueTask FlushAsync()
+    {
+        if (_hasWritten)
+            await WriteAsync(() => node.Store.FlushAsync());
+        _hasWritten = false;
+    }
+
+    private async ValueTask WriteAsync(Func<ValueTask> write)
+    {
+        try
+        {
+            await write();
+            _hasWritten = true;
+        }
+        catch (StoreUnwritableException)
+        {
+            // The health check reports the disk. Other disks still work, and a later deletion may make room on this one.
+            HasSkipped = true;
+        }
+    }
+
+    [LoggerMessage(
+        2, LogLevel.Warning,
+        "Node {Node} holds slivers that belong to no blob of the ledger (blobs: {Count}). "
+        + "It keeps them for two epochs, in case a newer ledger comes back.")]
+    private static partial void LogUnknown(ILogger logger, string node, int count);
+}

@@ -1,0 +1,51 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Expiry;
+
+/// <summary>
+/// Nominates the blobs whose noted end has come, once an epoch for each disk. It saves no cursor, because a reviewed blob is deleted or
+/// gets a later end.
+/// </summary>
+internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobReview review)
+{
+    private readonly Dictionary<Guid, NotedEnd?> _cursors = [];
+    private readonly HashSet<Guid> _finished = [];
+    private Epoch _epoch;
+
+    /// <summary>Starts again at the earliest end.</summary>
+    public void Restart()
+    {
+        _cursors.Clear();
+        _finished.Clear();
+    }
+
+    /// <summary>Deals with one page of each disk, and returns whether there are more.</summary>
+    public async Task<bool> StepAsync(CancellationToken cancellationToken)
+    {
+        Epoch now = replica.Read(static machine => machine.Epoch);
+        if (now != _epoch)
+            Restart();
+        _epoch = now;
+
+        bool hasMore = false;
+        foreach (ISliverStore part in node.Store.ListParts().Where(part => !_finished.Contains(part.StoreId)))
+            hasMore |= await StepAsync(part, cancellationToken);
+        return hasMore;
+    }
+
+    private async Task<bool> StepAsync(ISliverStore part, CancellationToken cancellationToken)
+    {
+        Guid id = part.StoreId;
+        IReadOnlyList<NotedEnd> page = part.FindEnded(_epoch, _cursors.GetValueOrDefault(id), BlobReview.PageSize);
+        await review.ReviewAsync(part, page.Select(static noted => noted.Blob), wereClosed: false, cancellationToken);
+        bool hasMore = page.Count == BlobReview.PageSize;
+        if (hasMore)
+            _cursors[id] = page[^1];
+        else
+            _finished.Add(id);
+        return hasMore;
+    }
+}

@@ -1,0 +1,149 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Expiry;
+
+/// <summary>Where a node's upkeep continues after a start.</summary>
+internal sealed record UpkeepCursor(ulong NextEvent, AuditCursor Held, AuditCursor Owed);
+
+/// <summary>
+/// Deletes what has ended at one node, and audits its store. It works in short steps, one at a time, outside the node's grain. The
+/// follower takes a step when the ledger moves, and <see cref="ExpiryJob"/> and <see cref="AuditJob"/> take the rest.
+/// </summary>
+internal sealed class NodeUpkeep : IDisposable
+{
+    private readonly SemaphoreSlim _lock = new(1, 1);
+    private readonly LedgerReplica _replica;
+    private readonly ReadPause _pause;
+    private readonly BlobReview _review;
+    private readonly ClosedBlobs _closed;
+    private readonly ExpiredBlobs _expired;
+    private readonly StoreAudit _audit;
+    private volatile UpkeepCursor? _cursor;
+
+    public NodeUpkeep(LocalNode node, NodeHealer healer, LedgerReplica replica, LedgerHistory history, ReadPause pause, ILogger logger)
+    {
+        (Node, _replica, _pause) = (node, replica, pause);
+        _review = new BlobReview(node, replica, logger);
+        _audit = new StoreAudit(node, replica, healer, _review);
+        _closed = new ClosedBlobs(node, replica, history, _review, _audit);
+        _expired = new ExpiredBlobs(node, replica, _review);
+    }
+
+    public LocalNode Node { get; }
+
+    /// <summary>Null until the follower has made sure of the ledger. Nothing is deleted before that.</summary>
+    public UpkeepCursor? Cursor => _cursor;
+
+    /// <summary>Whether the last step left work for the next.</summary>
+    public bool HasMore { get; private set; }
+
+    public bool IsAuditing => _audit.IsRunning;
+
+    /// <summary>Whether the follower has something to do although the ledger has not moved. The follower sets this.</summary>
+    public Func<bool> NeedsWake { get; set; } = static () => false;
+
+    /// <summary>Starts from a saved cursor, or else with an audit.</summary>
+    public Task ResumeAsync(UpkeepCursor? saved, Epoch restored) => ChangeAsync(() =>
+    {
+        (ulong head, Epoch now) = _replica.Read(static machine => (machine.NextEventPosition, machine.Epoch));
+        // Without a cursor, the repair checks what the node owes.
+        AuditCursor later = new(now.Plus(StoreAudit.EpochsBetweenPasses));
+        (_closed.Cursor, _audit.Held, _audit.Owed) = saved ?? new UpkeepCursor(head, Held: new(now), Owed: later);
+        _review.Restored = restored;
+    });
+
+    /// <summary>Checks everything that the store holds, after a disk or an index has changed.</summary>
+    public Task RecheckAsync() => ChangeAsync(Recheck);
+
+    /// <summary>Deals with one page of ended blobs. With nothing else to do, it begins an audit that is due.</summary>
+    public Task ExpireAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: false, cancellationToken);
+
+    /// <summary>The same, but it also continues a running audit.</summary>
+    public Task AuditAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: true, cancellationToken);
+
+    public void Dispose() => _lock.Dispose();
+
+    private Task StepAsync(bool continuesAudit, CancellationToken cancellationToken)
+    {
+        return _cursor is null ? Task.CompletedTask : RunAloneAsync(TryWorkAsync, cancellationToken);
+
+        async Task TryWorkAsync()
+        {
+            try
+            {
+                HasMore = !Node.Stopped && await WorkAsync(continuesAudit, cancellationToken);
+            }
+            catch (LedgerBehindException)
+            {
+                // The health checks of the ledger report why. The next step repeats this page.
+                HasMore = false;
+            }
+        }
+    }
+
+    private async Task<bool> WorkAsync(bool continuesAudit, CancellationToken cancellationToken)
+    {
+        if (_review.HasSkipped && Node.Store.ListParts().All(static part => part.GetStatistics().Unwritable is null))
+            Recheck();
+        if (_pause.IsOn)
+            return false;
+
+        bool hasMore = false;
+        if (!_review.IsFull)
+        {
+            hasMore |= await _closed.StepAsync(cancellationToken);
+            hasMore |= await _expired.StepAsync(cancellationToken);
+            if (!hasMore && (continuesAudit || !_audit.IsRunning))
+                await _audit.StepAsync(cancellationToken);
+        }
+
+        return await _review.DeleteDueAsync(cancellationToken) || hasMore;
+    }
+
+    private void Recheck()
+    {
+        _review.HasSkipped = false;
+        _expired.Restart();
+        _audit.Request();
+    }
+
+    private Task ChangeAsync(Action change) => RunAloneAsync(() => Task.Run(change), CancellationToken.None);
+
+    private async Task RunAloneAsync(Func<Task> work, CancellationToken cancellationToken)
+    {
+        await _lock.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        try
+        {
+            await work();
+            _cursor = new UpkeepCursor(_closed.Cursor, _audit.Held, _audit.Owed);
+        }
+        finally
+        {
+            _lock.Release();
+        }
+    }
+}
+
+/// <summary>One upkeep for each storage node of this process.</summary>
+internal sealed class NodeUpkeeps(
+    NodeHealers healers, LedgerReplica replica, LedgerHistory history, ReadPause pause, ILogger<NodeUpkeep> logger) : IDisposable
+{
+    private readonly ConcurrentDictionary<LocalNode, NodeUpkeep> _upkeeps = new();
+
+    public ICollection<NodeUpkeep> All => _upkeeps.Values;
+
+    public NodeUpkeep For(LocalNode node) =>
+        _upkeeps.GetOrAdd(node, _ => new NodeUpkeep(node, healers.For(node), replica, history, pause, logger));
+
+    public void Dispose()
+    {
+        foreach (NodeUpkeep upkeep in All)
+            upkeep.Dispose();
+    }
+}

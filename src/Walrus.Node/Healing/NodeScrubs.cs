@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Watching;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Node.Healing;
+using Walrus.Storage;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Hosting.Nodes;
+
+/// <summary>
+/// Runs the scrubs of this process's nodes, and has damage healed. Stores that share a budget take turns, a segment at a time. Each
+/// budget has a task of its own, so that a slow disk holds up no other. A step of the job starts these tasks and reports failures.
+/// </summary>
+internal sealed partial class NodeScrubs(
+    ScrubPlan plan, LocalNodes nodes, NodeHealers healers, ReadPause pause, NetworkClock clock, IMeterFactory meters,
+    ILogger<NodeScrub> logger) : IJob, IHostedService
+{
+    private readonly ConcurrentDictionary<LocalNode, NodeScrub> _scrubs = new();
+    private readonly ConcurrentDictionary<string, Task> _running = new();
+    private readonly Counter<long> _read =
+        meters.Create(WalrusTelemetry.Name).CreateCounter<long>("walrus.node.scrubbed", "By", "Bytes that the scrub has read.");
+
+    public JobOptions Options { get; } = new("node_scrub") { StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public string? Progress => Parts.Select(static part => part.Scrub.Cursor.Pass).OfType<ScrubPass>().ToArray() is [_, ..] passes
+        ? $"{passes.Sum(static pass => pass.Totals.Bytes) >> 20} MiB read"
+        : null;
+
+    private IEnumerable<ScrubbedPart> Parts => nodes.All.Where(static node => !node.Stopped).SelectMany(node => Of(node).Parts);
+
+    /// <summary>The scrub of a node of this process.</summary>
+    public NodeScrub Of(LocalNode node) => _scrubs.GetOrAdd(node, _ => new NodeScrub(node, plan, clock.Underlying));
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        foreach (IDiskStore store in nodes.All.SelectMany(static node => node.Store.ListParts()).OfType<IDiskStore>())
+            store.IsPaused = pause.IsOn;
+        foreach ((string budget, Task ended) in _running.Where(static entry => entry.Value.IsCompleted))
+        {
+            _running.TryRemove(budget, out _);
+            await ended;
+        }
+
+        foreach (ScrubbedPart part in Parts.Where(part => part.Scrub.HasWork && !_running.ContainsKey(part.Budget)))
+            _running[part.Budget] = Task.Run(() => RunAsync(part.Budget, cancellationToken), cancellationToken);
+        return StepResult.FailedIf(Parts.Select(DescribeFailure).FirstOrDefault(static failure => failure is not null));
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>The runner has cancelled the tasks. They must end before the stores are closed.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken) =>
+        await Task.WhenAll(_running.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private static string? DescribeFailure(ScrubbedPart part) =>
+        part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
+
+    private async Task RunAsync(string budget, CancellationToken stopping)
+    {
+        ScrubPace pace = new(new ScrubOptions { BytesPerSecond = plan.BytesPerSecond, Time = clock.Underlying }, () => pause.IsOn);
+        await pace.KeepAsync(bytes: 0, stopping);
+        while (Parts.Where(part => part.Budget == budget && part.Scrub.HasWork).ToArray() is [_, ..] due)
+        {
+            stopping.ThrowIfCancellationRequested();
+            foreach ((LocalNode node, _, StoreScrub scrub) in due)
+            {
+                if (await scrub.StepAsync(CallbacksOf(node, pace), stopping) is { Damaged: > 0 } totals)
+                    LogDamaged(logger, node.Name, totals.Damaged, totals.Entries);
+            }
+        }
+    }
+
+    private ScrubCallbacks CallbacksOf(LocalNode node, ScrubPace pace) => new(
+        OnRead: (bytes, stopping) =>
+        {
+            _read.Add(bytes, new KeyValuePair<string, object?>("node", node.Name));
+            return pace.KeepAsync(bytes, stopping);
+        },
+        OnDamaged: (damage, _) =>
+        {
+            healers.For(node).Add(damage.Blob);
+            return ValueTask.CompletedTask;
+        });
+
+    [LoggerMessage(
+        1, LogLevel.Warning, "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and has them rebuilt from its peers.")]
+    private static partial void LogDamaged(ILogger logger, string node, long damaged, long entries);
+}

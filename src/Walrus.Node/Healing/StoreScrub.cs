@@ -1,0 +1,86 @@
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>The scrub of one node's store on one disk: when it is due, and how far it is. One caller at a time takes steps.</summary>
+internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvider time)
+{
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
+
+    private readonly IScrubWalk _walk = SliverScrub.WalkOf(store);
+    private volatile ScrubCursor? _cursor;
+    private volatile bool _isRequested;
+    private long _failedAt;
+    private long _savedAt;
+
+    public ScrubCursor Cursor => _cursor ?? new ScrubCursor();
+
+    /// <summary>Why the last step failed; null if it did not.</summary>
+    public string? Failure { get; private set; }
+
+    public bool IsRunning => _isRequested || _cursor?.Pass is not null;
+
+    public bool HasWork => (_cursor is null || IsRunning || IsDue) && !IsBackingOff;
+
+    private bool IsScheduled => pause != Timeout.InfiniteTimeSpan;
+
+    // A pass that ended far in the future was dated by a wrong clock.
+    private bool IsDue => IsScheduled && (_cursor?.Ended is not { } ended || (time.GetUtcNow() - ended).Duration() >= pause);
+
+    private bool IsBackingOff => Failure is not null && time.GetElapsedTime(_failedAt) < PauseAfterFailure;
+
+    /// <summary>Starts the next pass now, or as soon as the current one is done.</summary>
+    public void Request() => _isRequested = true;
+
+    /// <summary>Returns the totals of the pass if this step completed it. A failed step is repeated a minute later.</summary>
+    public async Task<ScrubReport?> StepAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _cursor ??= await LoadAsync(cancellationToken);
+            ScrubReport? totals = IsRunning || IsDue ? await AdvanceAsync(callbacks, cancellationToken) : null;
+            Failure = null;
+            return totals;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            (_failedAt, Failure) = (time.GetTimestamp(), failure.Message);
+            return null;
+        }
+    }
+
+    /// <summary>An operator who turns the scrub off does not want an interrupted pass to continue.</summary>
+    private async Task<ScrubCursor> LoadAsync(CancellationToken cancellationToken)
+    {
+        ScrubCursor saved = await _walk.LoadAsync(cancellationToken);
+        return IsScheduled ? saved : saved with { Pass = null };
+    }
+
+    private async Task<ScrubReport?> AdvanceAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
+    {
+        if (Cursor.Pass is null)
+            (_cursor, _isRequested) = (Cursor with { Pass = new ScrubPass() }, false);
+        ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);
+        ScrubCursor next = pass.IsComplete ? new ScrubCursor { Ended = time.GetUtcNow(), Last = pass.Totals } : Cursor with { Pass = pass };
+        if (pass.IsComplete || time.GetElapsedTime(_savedAt) >= SaveInterval)
+            await TrySaveAsync(next);
+        _cursor = next;
+        return pass.IsComplete ? pass.Totals : null;
+    }
+
+    private async Task<bool> TrySaveAsync(ScrubCursor cursor)
+    {
+        _savedAt = time.GetTimestamp();
+        try
+        {
+            await _walk.SaveAsync(cursor);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // A full or read-only disk has a health check of its own, and must still be scrubbed. A restart only repeats some work.
+            return false;
+        }
+    }
+}

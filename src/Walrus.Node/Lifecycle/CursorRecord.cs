@@ -1,0 +1,59 @@
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blocks;
+using Walrus.Node.Expiry;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Lifecycle;
+
+/// <summary>Is saved with the repair's cursor, and names the ledger and the stores for which a node's cursors are true.</summary>
+/// <param name="Head">The ledger's newest block.</param>
+/// <param name="Stores">A mark for each disk.</param>
+/// <param name="Upkeep">The cursor of expiry and audit.</param>
+internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, UpkeepCursor Upkeep)
+{
+    private const byte Version = 1;
+
+    /// <summary>Null if nothing was saved, or another version saved it.</summary>
+    public static CursorRecord? FromBytes(byte[]? bytes)
+    {
+        if (bytes is not [Version, ..])
+            return null;
+        BcsReader reader = new(bytes.AsSpan(1));
+        BlockHeader head = reader.Value<BlockHeader>();
+        StoreMark[] stores = reader.Vector(ReadMark);
+        return new CursorRecord(head, stores, new UpkeepCursor(reader.U64(), ReadAudit(ref reader), ReadAudit(ref reader)));
+    }
+
+    public byte[] ToBytes()
+    {
+        BcsWriter writer = new();
+        writer.U8(Version);
+        writer.Value(Head);
+        writer.Vector(Stores, WriteMark);
+        writer.U64(Upkeep.NextEvent);
+        WriteAudit(writer, Upkeep.Held);
+        WriteAudit(writer, Upkeep.Owed);
+        return writer.ToArray();
+    }
+
+    private static StoreMark ReadMark(ref BcsReader reader) =>
+        new(new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), reader.U64());
+
+    private static void WriteMark(BcsWriter writer, StoreMark mark)
+    {
+        writer.Fixed(mark.Store.ToByteArray());
+        writer.Fixed(mark.Index.ToByteArray());
+        writer.Fixed(mark.Opening.ToByteArray());
+        writer.U64(mark.Durable);
+    }
+
+    private static AuditCursor ReadAudit(ref BcsReader reader) =>
+        new(new Epoch(reader.U32()), reader.Option(static (ref BcsReader r) => new BlobId(r.Bytes32())));
+
+    private static void WriteAudit(BcsWriter writer, AuditCursor cursor)
+    {
+        writer.U32(cursor.Due.Value);
+        writer.Option(cursor.After, static (w, blob) => w.Bytes32(blob.Bytes));
+    }
+}

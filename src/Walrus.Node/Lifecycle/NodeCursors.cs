@@ -1,0 +1,59 @@
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger.Blocks;
+using Walrus.Node.Expiry;
+using Walrus.Node.Healing;
+
+namespace Walrus.Node.Lifecycle;
+
+/// <summary>
+/// Saves how far a node's repair and upkeep have come, so that a start need not visit every blob. The cursors count only with the ledger
+/// and the stores that they were saved for. They are kept in the grain's state, which an old copy of a store does not bring back.
+/// </summary>
+internal sealed class NodeCursors(
+    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeUpkeep upkeep, LedgerReplica replica, TimeProvider time)
+{
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+
+    private (byte[]? Repair, UpkeepCursor? Upkeep) _saved;
+    private long _savedAt;
+
+    public KnownStores Stores { get; } = new(node.Store);
+
+    public bool IsResumed { get; private set; }
+
+    public bool IsSaveDue => time.GetElapsedTime(_savedAt) >= SaveInterval && HasMoved;
+
+    /// <summary>Whether there is something to save, and the disk can be flushed. Any thread may ask.</summary>
+    public bool HasMoved => (upkeep.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
+
+    /// <summary>Continues from what was saved. A restored ledger has other blobs at the saved positions.</summary>
+    public async Task ResumeAsync(FollowedLedger ledger)
+    {
+        CursorRecord? saved = CursorRecord.FromBytes(memory.State.Cursors);
+        if (node.LedgerWasRestored || (saved is not null && !await ledger.HasAsync(saved.Head)))
+        {
+            memory.State.Restored = replica.Read(static machine => machine.Epoch);
+            repair.Resume(saved: null);
+            saved = null;
+        }
+
+        Stores.Resume(saved?.Stores);
+        await upkeep.ResumeAsync(saved?.Upkeep, memory.State.Restored);
+        IsResumed = true;
+    }
+
+    /// <summary>Writes the grain's state. The cursors are read before the flush, so they speak only for what is durable.</summary>
+    /// <param name="store">The id of a store that the node has just accepted.</param>
+    public async Task SaveAsync(Guid? store = null)
+    {
+        (byte[]? Repair, UpkeepCursor Upkeep) cursors = (repair.Save(), upkeep.Cursor!);
+        await node.Store.FlushAsync();
+        BlockHeader head = replica.Read(static machine => machine.Head.Header);
+        memory.State.Cursors = new CursorRecord(head, Stores.Advance(), cursors.Upkeep).ToBytes();
+        memory.State.Repair = cursors.Repair;
+        memory.State.StoreId = store ?? memory.State.StoreId;
+        await memory.WriteStateAsync();
+        (_saved, _savedAt) = (cursors, time.GetTimestamp());
+    }
+}

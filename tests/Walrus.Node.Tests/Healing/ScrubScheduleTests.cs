@@ -1,0 +1,87 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Hosting.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Storage;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Healing;
+
+/// <summary>When the scrub runs, and whose rate it shares.</summary>
+public sealed class ScrubScheduleTests
+{
+    private readonly FakeTimeProvider _time = new();
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_crash_neither_restarts_a_pass_nor_shortens_the_month_after_it()
+    {
+        const int Segments = 5;
+        MemoryDevice disk = new();
+        await using (EmbeddedSliverStore store = await OpenAsync(disk))
+        {
+            for (int seed = 0; seed < Segments; seed++)
+                await store.PutMetadataAsync(new BlobId(Content.Of(seed, 32)), new byte[600], Test);
+        }
+
+        int reads = 0;
+        ScrubCallbacks counting = new((_, _) => new ValueTask(Task.FromResult(reads++)), (damage, _) => throw damage);
+        for (int start = 0; start < Segments; start++)
+            Assert.Null(await StepAndCrashAsync());
+        Assert.Equal(Segments, (await StepAndCrashAsync())!.Entries);
+
+        _time.Advance(TimeSpan.FromDays(29));
+        await StepAndCrashAsync();
+        Assert.Equal(Segments, reads);
+        _time.Advance(TimeSpan.FromDays(1));
+        await StepAndCrashAsync();
+        Assert.Equal(Segments + 1, reads);
+
+        async Task<ScrubReport?> StepAndCrashAsync()
+        {
+            await using EmbeddedSliverStore store = await OpenAsync(disk);
+            ScrubReport? totals = await new StoreScrub(store, ScrubPlan.Default.Pause, _time).StepAsync(counting, Test);
+            disk = disk.Copy();
+            return totals;
+        }
+    }
+
+    [Fact]
+    public async Task It_waits_during_a_challenge_and_does_not_hurry_afterwards()
+    {
+        bool isChallenged = true;
+        ScrubPace pace = new(new ScrubOptions { BytesPerSecond = 1 << 20, Time = _time }, () => isChallenged);
+        Task waiting = pace.KeepAsync(bytes: 0, Test).AsTask();
+        _time.Advance(TimeSpan.FromHours(1));
+        Assert.False(waiting.IsCompleted);
+
+        isChallenged = false;
+        await Until("it continues", () =>
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            return waiting.IsCompleted;
+        });
+        Assert.False(pace.KeepAsync(bytes: 1 << 30, Test).AsTask().IsCompleted);
+    }
+
+    [Fact]
+    public async Task Nodes_on_one_disk_share_the_default_rate_but_not_a_given_one()
+    {
+        Queue<ISliverStore> stores = new([await OpenAsync(new MemoryDevice()), await OpenAsync(new MemoryDevice())]);
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, CreateStore = stores.Dequeue });
+
+        Assert.Equal((1, 2), (CountBudgets(ScrubPlan.Default), CountBudgets(new ScrubPlan(ScrubPlan.DefaultBytesPerSecond))));
+
+        int CountBudgets(ScrubPlan plan) => network.Services(0).GetRequiredService<LocalNodes>().All
+            .SelectMany(node => new NodeScrub(node, plan, _time).Parts).DistinctBy(static part => part.Budget).Count();
+    }
+
+    private static ValueTask<EmbeddedSliverStore> OpenAsync(MemoryDevice disk) =>
+        EmbeddedSliverStore.OpenAsync(disk, null, new() { SegmentBytes = 1000 }, Test);
+}

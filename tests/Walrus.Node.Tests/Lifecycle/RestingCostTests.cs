@@ -1,0 +1,96 @@
+using Walrus.Grains.Jobs;
+using Walrus.Hosting.Nodes;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Transactions;
+using Walrus.Node.Expiry;
+using Walrus.Node.Tests.Support;
+using Walrus.Storage.Devices;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Lifecycle;
+
+/// <summary>A full node costs what an empty one does. Audits and scrubs are paced, and have finished before anything is counted.</summary>
+public sealed class RestingCostTests
+{
+    private static readonly WalrusNetworkOptions OneNode = new() { Nodes = 1, Shards = 4, Scrub = ScrubPlan.Default };
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    private sealed record Cost(string Subject, long StoreOperations, long LedgerLookups);
+
+    [Fact]
+    public Task Ten_times_the_blobs_cost_at_most_twice_as_much() => CompareAsync(blobs: 300, idleSeconds: 2);
+
+    [Fact, Suite(Suite.Scale)]
+    public Task The_same_holds_from_20000_to_200000_blobs() => CompareAsync(blobs: 20_000, idleSeconds: 60);
+
+    [Fact]
+    public async Task Uploads_are_confirmed_while_an_epochs_blobs_are_renewed_and_deleted()
+    {
+        await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
+        var blobs = await resting.FillAsync(1000, epochs: 1);
+        foreach (var renewed in blobs[..500].Chunk(TransactionLimits.MaxCommands))
+            await resting.Network.Holder.SubmitAsync(renewed.Select(static blob => new ExtendBlob(blob.Object, 5)));
+        using ManualResetEventSlim confirmed = new();
+        resting.OnCall = call =>
+        {
+            // The second half of the work has a slow disk.
+            if (call.Kind == DeviceOperationKind.Write && resting.Store.GetStatistics().Blobs < 750)
+                confirmed.Wait(TimeSpan.FromMilliseconds(50), Test);
+        };
+
+        await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
+        Assert.NotNull((await resting.Grain.ConfirmAsync(blobs[0].Blob, blobs[0].Object)).Signature);
+        Assert.InRange(resting.Store.GetStatistics().Blobs, 501, 999);
+        confirmed.Set();
+
+        await Until("the job has done the rest", () => resting.Store.GetStatistics().Blobs == 500 && !resting.Upkeep.HasMore);
+        Assert.All(blobs[..500], blob => Assert.Equal(7u, resting.Store.FindEnd(blob.Blob)!.Value.Value));
+        resting.OnCall = null;
+    }
+
+    private static async Task CompareAsync(int blobs, int idleSeconds)
+    {
+        Cost[][] costs = await Task.WhenAll(MeasureAsync(blobs, idleSeconds), MeasureAsync(10 * blobs, idleSeconds));
+        foreach ((Cost small, Cost large) in costs[0].Zip(costs[1]))
+        {
+            TestContext.Current.TestOutputHelper!.WriteLine($"{blobs} blobs: {small}; ten times as many: {large}");
+            Assert.InRange(large.StoreOperations, 0, 2 * small.StoreOperations);
+            Assert.InRange(large.LedgerLookups, 0, 2 * small.LedgerLookups);
+        }
+    }
+
+    private static async Task<Cost[]> MeasureAsync(int blobs, int idleSeconds)
+    {
+        await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
+        WalrusNetwork network = resting.Network;
+        await Until("the empty store is scrubbed", () => resting.Get<NodeScrubs>().Of(resting.Node).State.Ended is not null);
+        await resting.FillAsync(blobs, epochs: 10);
+        await resting.Upkeep.RecheckAsync();
+        await resting.SettleAsync();
+
+        await resting.RestartAsync();
+        await resting.SettleAsync();
+        Cost start = Read("a start");
+
+        JobRunner clock = resting.Get<JobBoard>().RunnerOf<AuditJob>();
+        long until = clock.Status.Steps + idleSeconds;
+        await Until("the node has idled", () => clock.Status.Steps >= until, limit: TimeSpan.FromMinutes(3));
+        await resting.Grain.ReportAsync();
+        Cost idle = Since(start, $"{idleSeconds} idle seconds");
+
+        // The first epoch has no blob that a storage challenge could ask for.
+        Cost before = Read("");
+        await network.Clock.AdvanceEpochsAsync(1, Test);
+        await resting.SettleAsync();
+        return [start, idle, Since(before, "an epoch change")];
+
+        Cost Read(string subject) => new(subject, resting.StoreOperations, network.Ledger.Read(static machine => machine.BlobLookups));
+
+        Cost Since(Cost earlier, string subject)
+        {
+            Cost now = Read(subject);
+            return new Cost(subject, now.StoreOperations - earlier.StoreOperations, now.LedgerLookups - earlier.LedgerLookups);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Node.Expiry;
+using Walrus.Node.Tests.Support;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Node.Tests.Lifecycle;
+
+/// <summary>A node trusts its saved cursors only with the store that they were saved for.</summary>
+public sealed class SavedCursorTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("a wiped disk")]
+    [InlineData("an old copy")]
+    [InlineData("a lost segment")]
+    [InlineData("damage that was dropped before a crash")]
+    public async Task A_loss_behind_the_cursor_is_healed_after_a_start(string loss)
+    {
+        await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 4 }, new() { SegmentBytes = 16 << 10 });
+        MemoryDevice old = resting.Disk.Copy();
+        if (loss == "an old copy")
+            await resting.RestartAsync(() => Task.Run(() => resting.CopyIndex("old")));
+        BlobId blob = (await resting.Network.Client.StoreAsync(Content.Of(1, 20_000), epochs: 5)).BlobId;
+        await resting.Network.Client.StoreAsync(Content.Of(2, 20_000), epochs: 5);
+        await resting.SettleAsync();
+
+        await resting.RestartAsync(async () =>
+        {
+            if (loss == "a wiped disk")
+                resting.Disk = new MemoryDevice();
+            else if (loss == "an old copy")
+                (resting.Disk, resting.Index) = (old, "old");
+            else if (loss == "a lost segment")
+                resting.Disk.Delete(LogFormat.SegmentName(1));
+            await resting.OpenStoreAsync();
+            await using ISliverStore store = resting.Store;
+            if (loss.StartsWith("damage", StringComparison.Ordinal))
+                await store.DeleteSliverAsync(store.ListSlivers(blob)[0], Test);
+        });
+
+        await NodeWatch.EventuallyHoldsAsync(resting.Network, 0, blob);
+        await Until("the metadata is back", () => resting.Store.ContainsMetadata(blob));
+    }
+
+    [Fact]
+    public async Task An_audit_continues_after_a_start()
+    {
+        await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
+        for (int seed = 0; seed < 20_000; seed++)
+            await resting.Store.PutMetadataAsync(new BlobId(Content.Of(seed, 32)), new byte[1], Test);
+        BlobId first = resting.Store.ListBlobs(after: null, limit: 1)[0];
+        await resting.Upkeep.RecheckAsync();
+        await Until("the audit has begun", () => resting.Upkeep.Cursor!.Held.After is not null);
+        // A node saves its cursors when it enters an epoch.
+        await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
+        await resting.Store.SetEndAsync(first, new Epoch(99), Test);
+
+        await resting.RestartAsync();
+        await resting.SettleAsync();
+
+        Assert.Equal(new Epoch(99), resting.Store.FindEnd(first));
+        Assert.All(resting.Store.ListBlobs(after: null, int.MaxValue), blob => Assert.NotNull(resting.Store.FindEnd(blob)));
+    }
+
+    [Fact]
+    public async Task The_audit_finds_a_blob_that_vanished_without_a_trace()
+    {
+        await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 4 });
+        BlobId blob = (await resting.Network.Client.StoreAsync(Content.Of(1, 500), epochs: 5)).BlobId;
+        await resting.SettleAsync();
+        await resting.Store.DeleteBlobAsync(blob, Test);
+
+        await resting.Upkeep.ResumeAsync(resting.Upkeep.Cursor! with { Owed = new AuditCursor(Due: new Epoch(1)) }, restored: default);
+
+        await NodeWatch.EventuallyHoldsAsync(resting.Network, 0, blob);
+    }
+}
