@@ -45,7 +45,7 @@ internal sealed partial class FollowedLedger(
     }
 
     /// <summary>Whether the ledger has this block, or has started from a snapshot after it.</summary>
-    public async Task<bool> HasAsync(BlockHeader block) => (await archive.FindAsync(block.Height))?.Header == block
+    public async Task<bool> HasAsync(BlockHeader block) => await archive.FindHeaderAsync(block.Height) == block
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>

@@ -16,6 +16,7 @@ internal sealed class NodeCursors(
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
     private (byte[]? Repair, UpkeepCursor? Upkeep) _saved;
+    private Guid _savedStore;
     private long _savedAt;
 
     public KnownStores Stores { get; } = new(node.Store);
@@ -24,8 +25,11 @@ internal sealed class NodeCursors(
 
     public bool IsSaveDue => time.GetElapsedTime(_savedAt) >= SaveInterval && HasMoved;
 
-    /// <summary>Whether there is something to save, and the disk can be flushed. Any thread may ask.</summary>
-    public bool HasMoved => (upkeep.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
+    /// <summary>Whether the saved state no longer fits the node. Any thread may ask.</summary>
+    public bool AreOutdated => _savedStore != node.Store.StoreId || Stores.HasChanged || HasMoved;
+
+    // A disk that has failed cannot be flushed.
+    private bool HasMoved => (upkeep.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
 
     /// <summary>Continues from what was saved. A restored ledger has other blobs at the saved positions.</summary>
     public async Task ResumeAsync(FollowedLedger ledger)
@@ -54,6 +58,6 @@ internal sealed class NodeCursors(
         memory.State.Repair = cursors.Repair;
         memory.State.StoreId = store ?? memory.State.StoreId;
         await memory.WriteStateAsync();
-        (_saved, _savedAt) = (cursors, time.GetTimestamp());
+        (_saved, _savedStore, _savedAt) = (cursors, memory.State.StoreId, time.GetTimestamp());
     }
 }

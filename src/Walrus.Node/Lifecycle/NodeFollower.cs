@@ -54,7 +54,7 @@ internal sealed partial class NodeFollower(
     public void Resume()
     {
         _repair.Resume(memory.State.Repair);
-        upkeep.NeedsWake = () => HasOtherStore() || _cursors.Stores.HasChanged || _cursors.HasMoved;
+        upkeep.NeedsWake = () => _cursors.AreOutdated;
     }
 
     /// <summary>Deals with what the ledger says since the last time.</summary>
