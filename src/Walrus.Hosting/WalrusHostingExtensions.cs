@@ -137,8 +137,9 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton<NodeControls>();
         builder.Services.AddSingleton<INodeControls>(static services => services.GetRequiredService<NodeControls>());
         builder.Services.AddSingleton<INodeAdministration>(static services => services.GetRequiredService<NodeControls>());
-        builder.Services.AddSingleton(services => new NodeScrubs(settings.Scrub, services));
-        builder.Services.AddHostedService(static services => services.GetRequiredService<NodeScrubs>());
+        ScrubPlan scrub = settings.Scrub ?? ScrubPlan.OnRequest;
+        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<NodeScrubs>(services, scrub));
+        builder.Services.AddJob<NodeScrubs>();
     }
 
     private static void AddWalrusGateway(this IHostApplicationBuilder builder, GatewayParts parts, Ledger.Accounts.Ed25519Account account)
