@@ -4,10 +4,12 @@ using Walrus.Client.Reading;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
+using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
 
 namespace Walrus.Node;
@@ -31,6 +33,7 @@ internal static class NodeServices
 
         services.AddSingleton<ChallengeMembers>();
         services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
+        services.AddSingleton<NodeUpkeeps>().AddJob<ExpiryJob>().AddJob<AuditJob>();
         services.AddHostedService<NodeDriver>();
     }
 
