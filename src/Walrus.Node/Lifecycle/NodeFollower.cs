@@ -81,8 +81,7 @@ internal sealed partial class NodeFollower(
 
     private async Task EnterAsync()
     {
-        ShardIndex[] held = [.. Enumerable.Range(0, committees.Current.Parameters.Shards)
-            .Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
+        ShardIndex[] held = await Task.Run(ListHeldShards);
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
         if (_cursors.Stores.HasChanged)
@@ -103,6 +102,10 @@ internal sealed partial class NodeFollower(
             _releaseAt = replica.Read(static machine => machine.Head.Height);
         _isEntering = false;
     }
+
+    /// <summary>This can take long for a shard of which the store has only a few blobs, so it runs outside the grain.</summary>
+    private ShardIndex[] ListHeldShards() => [.. Enumerable.Range(0, committees.Current.Parameters.Shards)
+        .Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
 
     private bool HasOtherStore() => memory.State.StoreId != node.Store.StoreId;
 

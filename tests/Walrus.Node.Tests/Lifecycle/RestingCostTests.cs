@@ -79,7 +79,9 @@ public sealed class RestingCostTests
         await resting.Grain.ReportAsync();
         Cost idle = Since(start, $"{idleSeconds} idle seconds");
 
-        // The first epoch has no blob that a storage challenge could ask for.
+        // The storage challenge reads a sample of its own, before the epoch changes.
+        ulong challengeEndMs = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.EndMs;
+        await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)challengeEndMs) - network.Clock.Read().Now, Test);
         Cost before = Read("");
         await network.Clock.AdvanceEpochsAsync(1, Test);
         await resting.SettleAsync();

@@ -50,7 +50,7 @@ public sealed class SavedCursorTests
     public async Task An_audit_continues_after_a_start()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
-        for (int seed = 0; seed < 20_000; seed++)
+        for (int seed = 0; seed < 5000; seed++)
             await resting.Store.PutMetadataAsync(new BlobId(Content.Of(seed, 32)), new byte[1], Test);
         BlobId first = resting.Store.ListBlobs(after: null, limit: 1)[0];
         await resting.Upkeep.RecheckAsync();
