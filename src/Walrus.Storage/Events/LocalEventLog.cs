@@ -40,6 +40,9 @@ public sealed class LocalEventLog : ILedgerEventLog
     public LocalEventLog(IStorageDevice device, Bytes32 ledger, int segmentBytes = SegmentBytesDefault) =>
         (_device, _ledger, _segmentBytes) = (device, ledger, segmentBytes);
 
+    /// <summary>Roughly the most that the log keeps. The oldest segments are deleted, but never the last two.</summary>
+    internal long MaxBytes { get; init; } = long.MaxValue;
+
     /// <inheritdoc/>
     public EventLogStart Start => _extent.Start;
 
@@ -153,6 +156,7 @@ public sealed class LocalEventLog : ILedgerEventLog
         try
         {
             tail = await RollWhenFullAsync(tail);
+            DropOldest();
             uint seed = Last.Seed;
             List<ReadOnlyMemory<byte>> buffers = [];
             EventPoint end = _end;
@@ -184,6 +188,18 @@ public sealed class LocalEventLog : ILedgerEventLog
         IStorageFile next = await BeginSegmentAsync(new EventLogStart(_end.Position, _end.Height), _extent.Segments);
         tail.Dispose();
         return next;
+    }
+
+    private void DropOldest()
+    {
+        while (_extent.Segments.Count > Math.Max(2, MaxBytes / _segmentBytes))
+        {
+            IReadOnlyList<EventSegment> segments = _extent.Segments;
+            _extent = _extent with { Segments = [.. segments.Skip(1)], Start = segments[1].Start };
+            _device.Delete(segments[0].FileName);
+            // One at a time, so that a power failure leaves no gap.
+            _device.SyncNames();
+        }
     }
 
     /// <summary>Creates a segment behind those given. Its header and name are durable before anything is in it.</summary>
@@ -311,11 +327,11 @@ public sealed class LocalEventLog : ILedgerEventLog
 }
 
 /// <summary>
-/// A log of events is corrupt. Without its folder and that of the snapshots, the next start rebuilds it from the journal.
+/// A log of events is corrupt. Without its folder and those of the snapshots and the state, the next start rebuilds it from the journal.
 /// </summary>
 public sealed class EventLogDamagedException(string file, string what)
     : StorageException($"The event log is damaged: {file}: {what}. "
-        + "Delete its folder and that of the snapshots: the next start rebuilds it from the journal.")
+        + "Delete its folder and those of the snapshots and the state: the next start rebuilds it from the journal.")
 {
     /// <summary>The file.</summary>
     public string File { get; } = file;

@@ -170,6 +170,25 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         }
     }
 
+    /// <summary>Whether the segments go on beyond the head that readers see.</summary>
+    internal async ValueTask<bool> IsHeadLaggingAsync(CancellationToken cancellationToken)
+    {
+        using JournalHeadFile headFile = new(_device);
+        if (await headFile.ReadAsync(cancellationToken) is not { } head || JournalFiles.ListSegments(_device) is not [.., long last])
+            return false;
+        using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(last), FileAccess.Read);
+        return last > head.Segment || file.Length > head.Offset;
+    }
+
+    /// <summary>Makes the head durable. After a power failure, readers then see this far even before a writer has recovered.</summary>
+    internal async ValueTask SyncHeadAsync()
+    {
+        if (!_device.List().Contains(JournalHeadFile.FileName))
+            return;
+        using IStorageFile file = _device.Open(JournalHeadFile.FileName, FileAccess.ReadWrite);
+        await file.SyncAsync();
+    }
+
     private async ValueTask<long> RecoverAsync(CancellationToken cancellationToken)
     {
         _lock ??= TakeLock();

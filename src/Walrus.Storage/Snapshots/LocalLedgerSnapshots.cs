@@ -41,10 +41,17 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
         ArgumentOutOfRangeException.ThrowIfNegative(position);
         _device.Delete(SnapshotFile.TemporaryName);
         long length;
-        using (IStorageFile file = _device.Create(SnapshotFile.TemporaryName))
+        try
         {
+            using IStorageFile file = _device.Create(SnapshotFile.TemporaryName);
             length = await WriteFramesAsync(file, frames, cancellationToken);
             await file.SyncAsync();
+        }
+        catch
+        {
+            // The unfinished file may be what has filled the disk.
+            _device.Delete(SnapshotFile.TemporaryName);
+            throw;
         }
 
         _device.Rename(SnapshotFile.TemporaryName, SnapshotFile.Name(position));

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Walrus.Storage.States;
 
 namespace Walrus.Storage.Slivers.Index;
 
@@ -10,13 +11,7 @@ internal static unsafe partial class Rocks
 {
     private const string Library = "rocksdb";
 
-    static Rocks()
-    {
-        if (!RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal))
-            return;
-        NativeLibrary.SetDllImportResolver(
-            typeof(Rocks).Assembly, static (name, assembly, paths) => NativeLibrary.Load($"{name}-musl", assembly, paths));
-    }
+    static Rocks() => NativeLibrary.SetDllImportResolver(typeof(Rocks).Assembly, RocksLibrary.Resolve);
 
     /// <summary>Throws and frees the error that a function reported, if any. RocksDB requires that it was 0 before the call.</summary>
     /// <exception cref="IndexFailedException">There is one.</exception>

@@ -1,0 +1,56 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using Walrus.Storage.Slivers.Index;
+
+namespace Walrus.Storage.States;
+
+/// <summary>RocksDB's native library, which some platforms lack.</summary>
+internal static class RocksLibrary
+{
+    private static nint Borrowed { get; set; }
+
+    private static bool IsMusl => RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal);
+
+    /// <summary>Returns whether the library can be called.</summary>
+    /// <param name="programs">Folders of other programs, to borrow it from if this one has none.</param>
+    public static bool TryLoad(params IEnumerable<string> programs)
+    {
+        if (IsCallable())
+            return true;
+        foreach (string file in programs.SelectMany(FilesOf))
+        {
+            if (!NativeLibrary.TryLoad(file, out nint library))
+                continue;
+            Borrowed = library;
+            return IsCallable();
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns zero to leave the search to the runtime.</summary>
+    public static nint Resolve(string name, Assembly assembly, DllImportSearchPath? paths) =>
+        Borrowed == 0 && IsMusl ? NativeLibrary.Load($"{name}-musl", assembly, paths) : Borrowed;
+
+    private static bool IsCallable()
+    {
+        try
+        {
+            Rocks.DestroyBatch(Rocks.CreateBatch());
+            return true;
+        }
+        catch (Exception missing) when (missing is DllNotFoundException or BadImageFormatException)
+        {
+            return false;
+        }
+    }
+
+    private static string[] FilesOf(string program)
+    {
+        (string system, string name) = OperatingSystem.IsWindows() ? ("win", "rocksdb.dll")
+            : OperatingSystem.IsMacOS() ? ("osx", "librocksdb.dylib")
+            : ("linux", IsMusl ? "librocksdb-musl.so" : "librocksdb.so");
+        string processor = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "x64";
+        return [Path.Combine(program, name), Path.Combine(program, "runtimes", $"{system}-{processor}", "native", name)];
+    }
+}

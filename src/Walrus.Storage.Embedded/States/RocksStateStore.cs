@@ -1,0 +1,291 @@
+using Walrus.Ledger.Stores;
+using Walrus.Storage.Slivers.Index;
+
+namespace Walrus.Storage.States;
+
+/// <summary>
+/// The ledger's state in RocksDB. The journal is its write-ahead log, so it has none: when it is opened again, it is as it was at its last
+/// flush. Thread-safe, even against <see cref="Dispose"/>. Every failure is a <see cref="StateStoreException"/>.
+/// </summary>
+internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
+{
+    /// <summary>
+    /// Half of the write buffer. RocksDB flushes by itself only at the write after the one that has filled the buffer, so a caller that
+    /// flushes at this many <see cref="UnflushedBytes"/> decides which states reach the disk.
+    /// </summary>
+    public const long FlushBytes = 16 << 20;
+
+    private const int EntryOverheadBytes = 32;
+    private const int FirstPageEntries = 16, MaxPageEntries = 4096, MaxPageBytes = 1 << 20;
+
+    private const string Settings =
+        "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;allow_fallocate=false;"
+        // All files stay open, so that a flood of connections cannot leave a read without a descriptor.
+        + "max_open_files=-1;max_file_opening_threads=2;"
+        // Indexes and filters are cached in small partitions. Their memory then does not grow with the store.
+        + "block_based_table_factory={block_cache=32M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
+        + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
+        + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
+        + "memtable_prefix_bloom_size_ratio=0.02;memtable_whole_key_filtering=true;"
+        + "avoid_flush_during_shutdown=true;wal_recovery_mode=kTolerateCorruptedTailRecords;max_manifest_file_size=4M;"
+        + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
+
+    private readonly string _folder;
+    private readonly nint _database, _readOptions, _writeOptions;
+    private readonly HashSet<nint> _snapshots = [];
+    private int _calls;
+    private int _isClosed;
+
+    /// <summary>Opens the store in a folder, or creates an empty one.</summary>
+    public RocksStateStore(string folder)
+    {
+        _folder = folder;
+        PrepareFolder();
+        nint error = 0, defaults = Rocks.CreateOptions(), options = Rocks.CreateOptions();
+        Rocks.ParseOptions(defaults, Settings, options, ref error);
+        if (error == 0)
+            _database = Rocks.Open(options, folder, ref error);
+        Rocks.DestroyOptions(defaults);
+        Rocks.DestroyOptions(options);
+        Check(error);
+        _readOptions = Rocks.CreateReadOptions();
+        _writeOptions = Rocks.CreateWriteOptions();
+        Rocks.DisableLog(_writeOptions, 1);
+    }
+
+    /// <summary>Roughly how much memory the writes since the last <see cref="Flush"/> take.</summary>
+    public long UnflushedBytes { get; private set; }
+
+    public byte[]? Find(ReadOnlySpan<byte> key) => Find(key, _readOptions);
+
+    public IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending) => Scan(first, end, descending, view: null);
+
+    public void Write(IReadOnlyList<StateChange> batch)
+    {
+        using Call call = new(this);
+        nint error = 0, changes = Rocks.CreateBatch();
+        foreach ((byte[] key, byte[]? value, byte[]? end) in batch)
+        {
+            if (end is not null)
+                Rocks.BatchDeleteRange(changes, key, key.Length, end, end.Length);
+            else if (value is null)
+                Rocks.BatchDelete(changes, key, key.Length);
+            else
+                Rocks.BatchPut(changes, key, key.Length, value, value.Length);
+            UnflushedBytes += EntryOverheadBytes + key.Length + (value?.Length ?? 0);
+        }
+
+        Rocks.Write(_database, _writeOptions, changes, ref error);
+        Rocks.DestroyBatch(changes);
+        Check(error);
+    }
+
+    /// <summary>Makes the present state durable. If that fails in the background, the next write throws.</summary>
+    public void Flush(bool wait)
+    {
+        using Call call = new(this);
+        nint error = 0, options = Rocks.CreateFlushOptions();
+        Rocks.SetWait(options, wait ? (byte)1 : (byte)0);
+        Rocks.Flush(_database, options, ref error);
+        Rocks.DestroyFlushOptions(options);
+        Check(error);
+        UnflushedBytes = 0;
+    }
+
+    public IStateView OpenView()
+    {
+        using Call call = new(this);
+        nint snapshot = Rocks.CreateSnapshot(_database);
+        lock (_snapshots)
+            _snapshots.Add(snapshot);
+        return new View(this, snapshot);
+    }
+
+    /// <summary>Waits for the calls in progress, and drops what was not flushed.</summary>
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isClosed, 1) == 1)
+            return;
+        SpinWait.SpinUntil(() => Volatile.Read(ref _calls) == 0);
+        lock (_snapshots)
+        {
+            foreach (nint snapshot in _snapshots)
+                Rocks.ReleaseSnapshot(_database, snapshot);
+            _snapshots.Clear();
+        }
+
+        Rocks.Close(_database);
+        Rocks.DestroyReadOptions(_readOptions);
+        Rocks.DestroyWriteOptions(_writeOptions);
+    }
+
+    /// <summary>A full disk or a missing permission says nothing about the contents. A missing or unreadable file does.</summary>
+    private static bool IsDamage(string error) => !error.StartsWith("IO error", StringComparison.Ordinal)
+        || error.Contains("No such file", StringComparison.Ordinal)
+        || error.Contains("Input/output", StringComparison.Ordinal);
+
+    private void PrepareFolder()
+    {
+        try
+        {
+            Directory.CreateDirectory(_folder);
+            IndexManifest.Verify(_folder);
+        }
+        catch (Exception failure) when (failure is IndexFailedException or IOException or UnauthorizedAccessException)
+        {
+            throw Failed(failure, isDamage: failure is IndexFailedException);
+        }
+    }
+
+    private void Check(nint error)
+    {
+        try
+        {
+            Rocks.Check(error);
+        }
+        catch (IndexFailedException failure)
+        {
+            throw Failed(failure, IsDamage(failure.Message));
+        }
+    }
+
+    private StateStoreException Failed(Exception cause, bool isDamage) =>
+        new($"The ledger's store in {_folder} {(isDamage ? "is damaged" : "failed")}: {cause.Message.TrimEnd('.')}.", cause)
+        {
+            NeedsRebuild = isDamage,
+        };
+
+    private byte[]? Find(ReadOnlySpan<byte> key, nint options)
+    {
+        using Call call = new(this);
+        nint error = 0;
+        nint slice = Rocks.Get(_database, options, key, key.Length, ref error);
+        Check(error);
+        using IndexValue value = new(slice);
+        return slice == 0 ? null : value.Bytes.ToArray();
+    }
+
+    /// <summary>Reads growing pages, so that no iterator stays open between two calls.</summary>
+    private IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending, View? view)
+    {
+        for (int limit = FirstPageEntries; first.AsSpan().SequenceCompareTo(end) < 0; limit = Math.Min(limit * 4, MaxPageEntries))
+        {
+            (List<StateEntry> page, bool isLast) = ReadPage(first, end, descending, limit, view);
+            foreach (StateEntry entry in page)
+                yield return entry;
+            if (isLast)
+                yield break;
+            if (descending)
+                end = page[^1].Key;
+            else
+                first = [.. page[^1].Key, 0];
+        }
+    }
+
+    private (List<StateEntry> Page, bool IsLast) ReadPage(byte[] first, byte[] end, bool descending, int limit, View? view)
+    {
+        using Call call = new(this);
+        fixed (byte* lower = first, upper = end)
+        {
+            nint options = view?.CreateReadOptions() ?? Rocks.CreateReadOptions();
+            Rocks.SetLowerBound(options, lower, first.Length);
+            Rocks.SetUpperBound(options, upper, end.Length);
+            // A long scan must not evict what lookups need.
+            if (limit == MaxPageEntries)
+                Rocks.SetFillCache(options, 0);
+            nint iterator = Rocks.CreateIterator(_database, options);
+            try
+            {
+                if (descending)
+                    Rocks.SeekToLast(iterator);
+                else
+                    Rocks.Seek(iterator, first, first.Length);
+                return (Collect(iterator, descending, limit), Rocks.IsValid(iterator) == 0);
+            }
+            finally
+            {
+                Rocks.DestroyIterator(iterator);
+                Rocks.DestroyReadOptions(options);
+            }
+        }
+    }
+
+    private List<StateEntry> Collect(nint iterator, bool descending, int limit)
+    {
+        List<StateEntry> page = [];
+        for (long bytes = 0; page.Count < limit && bytes < MaxPageBytes && Rocks.IsValid(iterator) != 0; bytes += page[^1].Value.Length)
+        {
+            ReadOnlySpan<byte> key = new(Rocks.Key(iterator, out nint length), (int)length);
+            ReadOnlySpan<byte> value = new(Rocks.Value(iterator, out length), (int)length);
+            page.Add(new StateEntry(key.ToArray(), value.ToArray()));
+            if (descending)
+                Rocks.Previous(iterator);
+            else
+                Rocks.Next(iterator);
+        }
+
+        // A failed iterator looks like one at its end.
+        nint error = 0;
+        Rocks.GetIteratorError(iterator, ref error);
+        Check(error);
+        return page;
+    }
+
+    /// <summary>Keeps the database open during a native call.</summary>
+    private readonly ref struct Call
+    {
+        private readonly RocksStateStore _store;
+
+        public Call(RocksStateStore store)
+        {
+            _store = store;
+            Interlocked.Increment(ref store._calls);
+            if (Volatile.Read(ref store._isClosed) == 0)
+                return;
+            Dispose();
+            throw new StateStoreException($"The ledger's store in {store._folder} is closed.");
+        }
+
+        public void Dispose() => Interlocked.Decrement(ref _store._calls);
+    }
+
+    /// <summary>Its owner must not dispose it during a read.</summary>
+    private sealed class View(RocksStateStore store, nint snapshot) : IStateView
+    {
+        private bool _isDisposed;
+
+        public nint CreateReadOptions()
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            nint options = Rocks.CreateReadOptions();
+            Rocks.SetSnapshot(options, snapshot);
+            return options;
+        }
+
+        public byte[]? Find(ReadOnlySpan<byte> key)
+        {
+            using Call call = new(store);
+            nint options = CreateReadOptions();
+            try
+            {
+                return store.Find(key, options);
+            }
+            finally
+            {
+                Rocks.DestroyReadOptions(options);
+            }
+        }
+
+        public IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending) => store.Scan(first, end, descending, this);
+
+        public void Dispose()
+        {
+            lock (store._snapshots)
+            {
+                if (!_isDisposed && store._snapshots.Remove(snapshot))
+                    Rocks.ReleaseSnapshot(store._database, snapshot);
+                _isDisposed = true;
+            }
+        }
+    }
+}
