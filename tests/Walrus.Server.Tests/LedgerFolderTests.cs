@@ -1,4 +1,7 @@
+using System.Net.Http.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -6,20 +9,81 @@ namespace Walrus.Server.Tests;
 /// <summary>What a start makes of the ledger's files.</summary>
 public sealed class LedgerFolderTests
 {
-    private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10"];
+    private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--dev", "true"];
 
-    [Fact]
-    public async Task A_process_that_stops_keeps_a_snapshot_and_starts_from_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_start_uses_the_store_or_else_the_snapshot_of_the_epoch(bool losesStore)
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
-        string snapshot = Assert.Single(Snapshots(data.Path));
+        Assert.Empty(Directory.GetFiles(Path.Combine(data.Path, "ledger", "snapshots")));
+        if (losesStore)
+            Directory.Delete(State(data.Path), recursive: true);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        LedgerReplica replica = again.Services.GetRequiredService<LedgerReplica>();
+        Assert.Null(replica.Headers.Find(height: 1));
+        Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
+        Assert.Equal(losesStore, again.Log.Any(static line => line.Contains("Rebuilding", StringComparison.Ordinal)));
+        await again.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_small_ledger_whose_store_cannot_be_written_runs_in_memory_and_reports_that()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
+        Directory.Delete(State(data.Path), recursive: true);
+        await File.WriteAllTextAsync(State(data.Path), "in the way");
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
-        Assert.DoesNotContain(again.Log, static line => line.Contains("is skipped", StringComparison.Ordinal));
-        await again.StopAsync();
-        Assert.Contains(snapshot, Snapshots(data.Path));
+        string health = await again.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative));
+        Assert.Contains("state is kept in memory", health, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [LinuxOnly]
+    public async Task A_server_rebuilds_a_store_that_is_damaged_while_it_runs_and_keeps_every_blob()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        List<BlobId> blobs = [];
+        await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, SmallNetwork))
+        {
+            while (blobs.Count < 60)
+                blobs.Add((await new WalrusTestClient(first.Gateway).StoreAsync(new byte[100 + blobs.Count], epochs: 5)).BlobId);
+        }
+
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--dev", "true");
+        foreach (string table in Directory.GetFiles(State(data.Path), "*.sst", SearchOption.AllDirectories))
+            await File.WriteAllBytesAsync(table, new byte[new FileInfo(table).Length]);
+        // The epoch's snapshot reads the whole store. The restart may cut this request off.
+        await Record.ExceptionAsync(() => ChangeEpochAsync(server.Gateway));
+        await Until("the server has restarted", () => server.Output.Count(static line => line == "ready") == 2);
+        Assert.Contains(server.Errors, static line => line.Contains("is damaged", StringComparison.Ordinal));
+        WalrusTestClient client = new(server.Gateway);
+        foreach ((int index, BlobId blob) in blobs.Index())
+            Assert.Equal(new byte[100 + index], await client.ReadAsync(blob));
+        await client.StoreAsync(new byte[7], epochs: 1);
+        Assert.Equal(0, await server.TerminateAsync());
+    }
+
+    [Fact]
+    public async Task A_head_file_that_lags_after_a_power_failure_costs_neither_the_start_nor_the_store()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        await (await HostedServer.StartAsync(ports, data.Path, SmallNetwork)).StopAsync();
+        string head = Path.Combine(data.Path, "ledger", "head");
+        byte[] lagging = await File.ReadAllBytesAsync(head);
+        BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
+        await File.WriteAllBytesAsync(head, lagging);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
+        Assert.DoesNotContain(again.Log, static line => line.Contains("Rebuilding", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -28,6 +92,7 @@ public sealed class LedgerFolderTests
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
+        Directory.Delete(State(data.Path), recursive: true);
         Flip(Snapshots(data.Path).Single(), 0.5);
         using (FileStream journal = new(Segment(data.Path), FileMode.Append))
             journal.Write(new byte[100]);
@@ -52,11 +117,18 @@ public sealed class LedgerFolderTests
     {
         await using HostedServer server = await HostedServer.StartAsync(ports, data, options);
         BlobId id = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 5)).BlobId;
+        await ChangeEpochAsync(server.Gateway);
+        await Until("the epoch has its snapshot", () => Snapshots(data).Length > 0);
         await server.StopAsync();
         return id;
     }
 
-    private static string[] Snapshots(string data) => Directory.GetFiles(Path.Combine(data, "ledger", "snapshots"), "snapshot-*");
+    private static async Task ChangeEpochAsync(HttpClient gateway) =>
+        (await gateway.PostAsJsonAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new { epochs = 1 })).EnsureSuccessStatusCode();
+
+    private static string State(string data) => Path.Combine(data, "ledger", "state");
+
+    private static string[] Snapshots(string data) => Directory.GetFiles(Path.Combine(data, "ledger", "snapshots", "epochs"), "snapshot-*");
 
     private static string Segment(string data) => Assert.Single(Directory.GetFiles(Path.Combine(data, "ledger"), "*.journal"));
 

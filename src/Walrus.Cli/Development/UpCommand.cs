@@ -103,7 +103,7 @@ internal static class DevelopmentServer
     /// <summary>
     /// Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.
     /// </summary>
-    private static IEnumerable<string> Folders(string folder)
+    public static IEnumerable<string> Folders(string folder)
     {
         yield return folder;
         yield return Path.Combine(folder, "server");

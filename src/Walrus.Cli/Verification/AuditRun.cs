@@ -13,12 +13,12 @@ internal sealed class AuditRun(LedgerAudit audit, Func<EpochTurn, Task<Committee
     public const string Label = "Checking the ledger";
 
     // Enough to keep all processors busy, and few enough to show progress.
-    private const int BlocksAtOnce = 64;
+    private const int BlocksAtOnce = 64, BytesAtOnce = 4 << 20;
 
     /// <summary>Executes all blocks and checks the last state.</summary>
     public async Task<LedgerAuditReport> FinishAsync(IAsyncEnumerable<Block> blocks)
     {
-        await foreach (Block[] some in blocks.Chunk(BlocksAtOnce))
+        await foreach (Block[] some in GroupAsync(blocks))
         {
             bool isChecked = false;
             for (int i = 0; i < some.Length; i++)
@@ -33,5 +33,23 @@ internal sealed class AuditRun(LedgerAudit audit, Func<EpochTurn, Task<Committee
         }
 
         return audit.Finish();
+    }
+
+    private static async IAsyncEnumerable<Block[]> GroupAsync(IAsyncEnumerable<Block> blocks)
+    {
+        List<Block> group = [];
+        long bytes = 0;
+        await foreach (Block block in blocks)
+        {
+            group.Add(block);
+            bytes += block.Transactions.Sum(static signed => (long)signed.Length);
+            if (group.Count < BlocksAtOnce && bytes < BytesAtOnce)
+                continue;
+            yield return [.. group];
+            group.Clear();
+            bytes = 0;
+        }
+
+        yield return [.. group];
     }
 }

@@ -37,7 +37,8 @@ internal static class FolderLedger
                 $"The journal in '{journalFolder}' does not begin with a genesis.",
                 "The folder holds another kind of journal, or the journal is damaged.");
         GenesisChoice.Require(founding.Genesis, expected);
-        LedgerAudit audit = new(founding.Genesis);
+        using AuditStore store = new(console);
+        LedgerAudit audit = store.Begin(founding.Genesis);
         if (newest is not null)
             audit.Expect(BcsFormat.FromBytes<Checkpoint>(newest));
         using ProgressLine? progress =

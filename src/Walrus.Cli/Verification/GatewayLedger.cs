@@ -19,8 +19,10 @@ internal static class GatewayLedger
         Genesis genesis = await ledger.GetGenesisAsync(cancellationToken);
         GenesisChoice.Require(genesis, expected);
         ulong head = (await ledger.GetInfoAsync(cancellationToken)).HeadHeight;
+        using AuditStore store = new(console);
+        LedgerAudit audit = store.Begin(genesis);
         using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, (long)head, "block");
-        return await new AuditRun(new LedgerAudit(genesis), turn => FindHandoverAsync(ledger, turn, cancellationToken))
+        return await new AuditRun(audit, turn => FindHandoverAsync(ledger, turn, cancellationToken))
             .FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellationToken));
     }
 

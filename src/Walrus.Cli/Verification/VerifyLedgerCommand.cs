@@ -5,6 +5,7 @@ using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
 using Walrus.Core;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Stores;
 using Walrus.Storage;
 
 namespace Walrus.Cli.Verification;
@@ -44,6 +45,10 @@ internal static class VerifyLedgerCommand
         catch (ProtocolException wrong)
         {
             throw new CommandFailedException(wrong.Message, "The ledger is not valid: do not rely on it.");
+        }
+        catch (StateStoreException failure)
+        {
+            throw new CommandFailedException(failure.Message, "Set TMPDIR (TMP on Windows) to a folder with room for the ledger's state.");
         }
         catch (StorageException damaged)
         {

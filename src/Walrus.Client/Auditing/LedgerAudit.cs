@@ -7,6 +7,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Stores;
 
 namespace Walrus.Client.Auditing;
 
@@ -50,6 +51,13 @@ public sealed class LedgerAudit
     {
         _certificates = new CheckedCertificates(certificates ?? new CertificateVerifier());
         _machine = new LedgerMachine(genesis, _certificates, options);
+    }
+
+    /// <summary>An audit that keeps the state in an empty store instead of in memory.</summary>
+    internal LedgerAudit(StoreOptions store, Genesis genesis)
+    {
+        _certificates = new CheckedCertificates(new CertificateVerifier());
+        _machine = LedgerMachine.Create(genesis, _certificates, store);
     }
 
     /// <summary>Height of the last block.</summary>

@@ -3,6 +3,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Stores;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
@@ -41,11 +42,15 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
             : null;
     }
 
-    internal LedgerMachine CreateMachine(Genesis found)
-    {
-        RequireSame(found);
-        return new LedgerMachine(found, Certificates, Options);
-    }
+    /// <summary>A machine at block 0: in an empty store, or in memory.</summary>
+    internal LedgerMachine CreateMachine(StoreOptions? store) => store is null
+        ? new LedgerMachine(Genesis, Certificates, Options)
+        : LedgerMachine.Create(Genesis, Certificates, store, Options);
+
+    /// <summary>A machine with the state of a snapshot: in an empty store, or in memory.</summary>
+    internal LedgerMachine RestoreMachine(IEnumerable<ReadOnlyMemory<byte>> frames, StoreOptions? store) => store is null
+        ? LedgerMachine.Restore(Genesis, Certificates, frames, out _, Options)
+        : LedgerMachine.Restore(Genesis, Certificates, store, frames, out _, Options);
 
     internal void RequireSame(Genesis found)
     {

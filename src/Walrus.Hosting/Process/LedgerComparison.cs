@@ -29,7 +29,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
-        Outcome outcome = await CompareAsync(cancellationToken);
+        Outcome outcome = await CompareAsync(recovers: true, cancellationToken);
         if (outcome.Ahead.Count > 0)
             await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
 
@@ -40,9 +40,9 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>Throws as <see cref="RunAsync"/> does, but changes nothing.</summary>
-    public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(cancellationToken);
+    public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(recovers: false, cancellationToken);
 
-    private async Task<Outcome> CompareAsync(CancellationToken cancellationToken)
+    private async Task<Outcome> CompareAsync(bool recovers, CancellationToken cancellationToken)
     {
         // Read the data first: a growing ledger then has at least the blocks that they followed.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
@@ -68,6 +68,9 @@ internal sealed class LedgerComparison(ServerOptions options)
                 + "Nothing was changed.");
         }
 
+        if (recovers && journal is LocalLedgerJournal local && await local.IsHeadLaggingAsync(cancellationToken))
+            await RecoverAsync(local, cancellationToken);
+
         List<LedgerTrace> ahead = [];
         ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
         foreach (LedgerTrace trace in traces)
@@ -81,6 +84,19 @@ internal sealed class LedgerComparison(ServerOptions options)
         return ahead.Count == 0 || options.LedgerWasRestored || newRestore is not null
             ? new Outcome(end, ahead, newRestore)
             : throw Refuse(ahead[0], end?.Height ?? 0);
+    }
+
+    /// <summary>After a power failure, the last blocks look lost until a writer has opened the journal.</summary>
+    private static async Task RecoverAsync(LocalLedgerJournal journal, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await journal.AcquireWriterAsync(cancellationToken);
+        }
+        catch (JournalLockedException)
+        {
+            // Another process is the writer, and is in the middle of an append.
+        }
     }
 
     /// <summary>

@@ -1,27 +1,30 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Core.Bcs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Storage;
+using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Reads over the whole journal soon after the start and then daily, in the process that orders the ledger: a writer looks at the journal's
-/// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process continues with the state it has, and the
-/// journal has to be restored before the next start.
+/// Reads the whole journal once a day, in the process that writes it, because a writer checks only the journal's end. A restart resumes the
+/// pass or the pause. Damage cannot be repaired here: the process reports it and continues with the state that it has.
 /// </summary>
 internal sealed partial class LedgerScrub(
-    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger)
-    : IJob
+    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger,
+    ILedgerBookmark? note = null) : IJob
 {
     private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
 
     private readonly JournalScrub _scrub = new(journal, new ScrubOptions { BytesPerSecond = plan.BytesPerSecond, Time = time });
+
+    private readonly ILedgerBookmark _note = note ?? new MemoryLedgerBookmark();
 
     public JobOptions Options { get; } = new("journal_scrub") { NeedsLedger = false, StartsAtOnce = true };
 
@@ -30,18 +33,43 @@ internal sealed partial class LedgerScrub(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        bool isOrdering = replica.IsLed || replica.Copier is not null;
-        if (isOrdering)
-            await ScrubAsync(cancellationToken);
-        Period = isOrdering ? time.GetElapsedTime(started) + Pause : PauseWhereNothingIsOrdered;
+        Period = PauseWhereNothingIsOrdered;
+        if (!replica.IsLed && replica.Copier is null)
+            return StepResult.Done;
+        (long position, DateTimeOffset savedAt) = Parse(await _note.ReadAsync(cancellationToken) ?? default);
+        TimeSpan rested = time.GetUtcNow() - savedAt;
+        if (position == 0 && rested >= TimeSpan.Zero && rested < Pause)
+        {
+            Period = Pause - rested;
+            return StepResult.Done;
+        }
+
+        await ScrubAsync(position, cancellationToken);
+        Period = time.GetElapsedTime(started) + Pause;
         return StepResult.Done;
     }
 
-    private async Task ScrubAsync(CancellationToken stopping)
+    private static (long Position, DateTimeOffset SavedAt) Parse(ReadOnlyMemory<byte> bytes)
+    {
+        BcsReader reader = new(bytes.Span);
+        return bytes.IsEmpty ? default : ((long)reader.U64(), DateTimeOffset.FromUnixTimeSeconds((long)reader.U64()));
+    }
+
+    /// <summary>Position 0 marks the end of a pass.</summary>
+    private ValueTask SaveAsync(long position, CancellationToken stopping)
+    {
+        BcsWriter writer = new();
+        writer.U64((ulong)position);
+        writer.U64((ulong)time.GetUtcNow().ToUnixTimeSeconds());
+        return _note.WriteAsync(writer.Written, stopping);
+    }
+
+    private async Task ScrubAsync(long from, CancellationToken stopping)
     {
         try
         {
-            await _scrub.RunAsync(stopping);
+            await _scrub.RunAsync(from, position => SaveAsync(position, stopping), stopping);
+            await SaveAsync(position: 0, stopping);
             board.Report(Damaged, null);
         }
         catch (StorageException damage)

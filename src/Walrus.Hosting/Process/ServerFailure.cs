@@ -6,6 +6,7 @@ using Walrus.Client.Founding;
 using Walrus.Core;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
+using Walrus.Ledger.Stores;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
@@ -49,11 +50,12 @@ internal static class ServerFailure
 
     private static bool IsOfServer(Exception cause) => cause
         is NpgsqlException or RequestFailedException or AuthenticationFailedException
-            or HttpRequestException or SocketException or TimeoutException
+            or HttpRequestException or SocketException or TimeoutException or StateStoreException
         or StoreUnreachableException or JournalFullException or JournalLockedException { InnerException: not DeviceLockedException };
 
     private static bool IsForeseen(Exception cause) => cause
         is OptionException or KeyMissingException or WrongNetworkException or StorageException or GrainStateFormatException
+        or StateStoreException
         or InvalidDataException or ProtocolException or IOException or UnauthorizedAccessException or SocketException or TimeoutException;
 
     private static string OneLine(string message) =>

@@ -4,40 +4,41 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Hosting.Process;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
 
 namespace Walrus.Benchmarks.Ledger;
 
 /// <summary>
-/// The real orderer on a local journal with fsync, on the replica that every process has; where nodes sign in the same process, beside the
-/// second ledger that replays what it made before they do.
+/// The real orderer on a local journal with fsync, with its state on disk. Where nodes sign in the same process, it replays each block.
 /// </summary>
 internal sealed class SequencerRun : IAsyncDisposable
 {
     private readonly LocalLedgerJournal _journal;
     private readonly LedgerReplica _replica;
-    private readonly LedgerReplay? _replay;
+    private readonly StateFolder _state;
     private readonly LedgerSequencer _sequencer;
 
-    private SequencerRun(LocalLedgerJournal journal, LedgerReplica replica, LedgerReplay? replay, LedgerSequencer sequencer) =>
-        (_journal, _replica, _replay, _sequencer) = (journal, replica, replay, sequencer);
+    private SequencerRun(LocalLedgerJournal journal, LedgerReplica replica, StateFolder state, LedgerSequencer sequencer) =>
+        (_journal, _replica, _state, _sequencer) = (journal, replica, state, sequencer);
 
     public static async Task<SequencerRun> StartAsync(BenchmarkNetwork network, string folder, bool replays)
     {
         LocalLedgerJournal journal = new(folder);
         LedgerFounding founding = new(network.Genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
         NetworkClock clock = new(TimeProvider.System);
-        LedgerReplay? replay = replays ? new LedgerReplay(journal, founding, clock) : null;
-        LedgerReplica replica = new(journal, founding, clock, replay: replay);
+        StateFolder state = new(Path.Combine(folder, "state"), isExpected: false);
+        LedgerReplica replica = new(journal, founding, clock, new MemoryLedgerSnapshots()) { ReplaysOwnBlocks = replays };
+        replica.UseStore(state);
         await replica.StartAsync(CancellationToken.None);
-        await (replay?.StartAsync(CancellationToken.None) ?? Task.CompletedTask);
         LedgerSequencer sequencer = await LedgerSequencer.StartAsync(
             founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, CancellationToken.None);
-        return new SequencerRun(journal, replica, replay, sequencer);
+        return new SequencerRun(journal, replica, state, sequencer);
     }
 
     /// <summary>
-    /// Keeps <paramref name="inFlight"/> transactions under way until all are durable, and the replica and the replay have them.
+    /// Keeps <paramref name="inFlight"/> transactions under way until all are durable, and the replica has them.
     /// </summary>
     public async Task<Cost> SaturateAsync(byte[][] load, int inFlight)
     {
@@ -49,7 +50,6 @@ internal sealed class SequencerRun : IAsyncDisposable
                 RequireDone(await _sequencer.SubmitAsync(load[index]));
         }));
         await _replica.WaitForPositionAsync(_sequencer.Head);
-        await WaitForReplayAsync();
         return meter.Stop();
     }
 
@@ -87,17 +87,8 @@ internal sealed class SequencerRun : IAsyncDisposable
         await _sequencer.DisposeAsync();
         await _replica.StopAsync(CancellationToken.None);
         _replica.Dispose();
-        if (_replay is not null)
-            await _replay.StopAsync(CancellationToken.None);
-        _replay?.Dispose();
+        _state.Dispose();
         await _journal.DisposeAsync();
-    }
-
-    private async Task WaitForReplayAsync()
-    {
-        ulong height = _replica.Read(static machine => machine.Head.Height);
-        if (_replay is not null && await _replay.FindAsync(height, TimeSpan.FromMinutes(1)) is null)
-            throw new InvalidOperationException($"The replay did not reach block {height}.");
     }
 
     private static void RequireDone(SubmissionReply reply)

@@ -144,11 +144,24 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
         await Assert.ThrowsAsync<EventsUnreadableException>(() => process.History.OfBlockAsync(12, Cancel));
     }
 
-    private async Task<Process> StartAsync(LedgerSnapshotOptions? options = null)
+    [Fact]
+    public async Task A_bounded_log_deletes_its_oldest_events()
+    {
+        const int MaxBytes = 8000;
+        await using (Process first = await StartAsync(maxBytes: MaxBytes))
+            await BurnAsync(first, 300);
+        await using Process again = await StartAsync(maxBytes: MaxBytes);
+        Assert.InRange(_events.List().Sum(name => _events.Read(name).Length), MaxBytes * 0.75, MaxBytes * 1.1);
+        EventsNotKeptException gone = await Assert.ThrowsAsync<EventsNotKeptException>(() => ReadAllAsync(again, from: 0));
+        RequireWhole(again, await ReadAllAsync(again, gone.First), gone.First);
+        Assert.Null(await again.History.OfBlockAsync(1, Cancel));
+    }
+
+    private async Task<Process> StartAsync(LedgerSnapshotOptions? options = null, int maxBytes = 64 << 20)
     {
         FaultyDevice device = new(_events, operation =>
             _diskFull && operation.Kind == DeviceOperationKind.Write ? new DeviceFault(DeviceFaultKind.NoSpace) : default);
-        LocalEventLog log = new(device, NetworkId.Of(Founding.Genesis).Bytes);
+        LocalEventLog log = new(device, NetworkId.Of(Founding.Genesis).Bytes, segmentBytes: maxBytes / 4) { MaxBytes = maxBytes };
         NetworkClock clock = new(TimeProvider.System, Begin);
         LedgerReplica replica = new(_journal, Founding, clock, new LocalLedgerSnapshots(_snapshots), options, events: log);
         await replica.StartAsync(Cancel);

@@ -16,6 +16,7 @@ using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
+using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
@@ -141,6 +142,26 @@ public sealed class ProblemTests : IAsyncLifetime
         await scrub.StepAsync(Cancel);
         Assert.Equal("journal_damaged", NamesOn(board));
         Assert.Contains(segment, Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restart_does_not_scrub_the_journal_before_that_is_due()
+    {
+        using DataFolder folder = new();
+        await using LocalLedgerJournal journal = new(folder.Path);
+        await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
+        MemoryLedgerBookmark note = new();
+        HealthBoard board = CreateBoard();
+        await StartScrubAsync(hours: 0);
+        File.Delete(Assert.Single(Directory.GetFiles(folder.Path, "*.journal")));
+        await StartScrubAsync(hours: 23);
+        Assert.Empty(board.Check());
+        await StartScrubAsync(hours: 25);
+        Assert.Equal("journal_damaged", NamesOn(board));
+
+        Task StartScrubAsync(int hours) => new LedgerScrub(
+            journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), board,
+            NullLogger<LedgerScrub>.Instance, note).StepAsync(Cancel);
     }
 
     [Fact]

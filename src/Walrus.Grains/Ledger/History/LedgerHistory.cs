@@ -41,6 +41,10 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
                     break;
             }
         }
+        catch (FileNotFoundException) when (from < log.Start.Position)
+        {
+            throw new EventsNotKeptException(First);
+        }
         catch (Exception failure) when (failure is StorageException or IOException or BcsException)
         {
             throw new EventsUnreadableException(failure);
@@ -69,6 +73,10 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
                 events.AddRange(Decode(run));
             }
         }
+        catch (FileNotFoundException) when (height < log.Start.Height)
+        {
+            return null;
+        }
         catch (Exception failure) when (failure is StorageException or IOException or BcsException)
         {
             throw new EventsUnreadableException(failure);
@@ -91,7 +99,7 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
     }
 }
 
-/// <summary>Events as old are not in this process, which did not execute them.</summary>
+/// <summary>This process never had such old events, or has deleted them.</summary>
 /// <param name="first">Position of the oldest that it has.</param>
 public sealed class EventsNotKeptException(ulong first) : Exception($"Events before position {first} are not kept here.")
 {

@@ -1,7 +1,8 @@
+using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
-using Walrus.Ledger.Snapshots;
+using Walrus.Ledger.Stores;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
@@ -36,33 +37,37 @@ public sealed class LedgerPast(
         await _turn.WaitAsync(cancellation);
         try
         {
-            return query(await Task.Run(() => RebuildAsync(height, cancellation), cancellation));
+            return await Task.Run(() => replica.StateFolder?.WithScratchAsync(QueryAsync) ?? QueryAsync(store: null), cancellation);
+        }
+        catch (StateStoreException failure)
+        {
+            throw new IOException(failure.Message, failure);
         }
         finally
         {
             _turn.Release();
         }
+
+        async Task<T> QueryAsync(StoreOptions? store) => query(await RebuildAsync(height, store, cancellation));
     }
 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
-    private async Task<LedgerMachine> RebuildAsync(ulong height, CancellationToken cancellationToken)
+    private async Task<LedgerMachine> RebuildAsync(ulong height, StoreOptions? store, CancellationToken cancellationToken)
     {
-        (ulong start, long? snapshot) = await FindStartAsync(height, cancellationToken);
+        (ulong start, SavedSnapshot? snapshot) = await FindStartAsync(height, cancellationToken);
         if (height - start > MostBlocks)
             throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. "
                 + $"No more than {MostBlocks} blocks can be replayed.");
         if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
             throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
-        LedgerMachine machine = snapshot is { } kept
-            ? LedgerMachine.Restore(
-                founding.Genesis, founding.Certificates,
-                snapshots!.ReadAsync(kept, cancellationToken).ToBlockingEnumerable(cancellationToken), out _)
-            : new LedgerMachine(founding.Genesis, founding.Certificates);
+        LedgerMachine machine = snapshot is null
+            ? founding.CreateMachine(store)
+            : founding.RestoreMachine(snapshot.ReadFrames(cancellationToken), store);
         if (machine.Head.Height == height)
             return machine;
-        await foreach (JournalRecord record in journal.ReadAsync(snapshot ?? 1, cancellationToken))
+        await foreach (JournalRecord record in journal.ReadAsync(snapshot?.Position ?? 1, cancellationToken))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended appended)
                 continue;
@@ -75,26 +80,25 @@ public sealed class LedgerPast(
     }
 
     /// <summary>The newest state up to a height: its own height, and its snapshot unless it is the genesis.</summary>
-    private async Task<(ulong Height, long? Snapshot)> FindStartAsync(ulong height, CancellationToken cancellationToken)
+    private async Task<(ulong Height, SavedSnapshot? Snapshot)> FindStartAsync(ulong height, CancellationToken cancellationToken)
     {
-        foreach (long position in snapshots is null ? [] : await snapshots.ListAsync(cancellationToken))
+        foreach (SavedSnapshot snapshot in await SavedSnapshot.ListAsync([snapshots, replica.OfferedSnapshots], cancellationToken))
         {
-            if (await FindHeightAsync(position, cancellationToken) is { } kept && kept <= height)
-                return (kept, position);
+            if (await FindHeightAsync(snapshot, cancellationToken) is { } kept && kept <= height)
+                return (kept, snapshot);
         }
 
         return (0, null);
     }
 
     /// <summary>The height of a snapshot, which its first frame tells; null when it is damaged or gone.</summary>
-    private async Task<ulong?> FindHeightAsync(long position, CancellationToken cancellationToken)
+    private static async Task<ulong?> FindHeightAsync(SavedSnapshot snapshot, CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (ReadOnlyMemory<byte> first in snapshots!.ReadAsync(position, cancellationToken))
-                return BcsFormat.FromBytes<SnapshotHeader>(first.Span).Head.Height;
+            return (await snapshot.ReadHeaderAsync(cancellationToken)).Head.Height;
         }
-        catch (Exception bad) when (bad is BcsException or StorageException or FileNotFoundException)
+        catch (Exception bad) when (bad is ProtocolException or StorageException or FileNotFoundException)
         {
             // The one before it does as well, as at a start.
         }

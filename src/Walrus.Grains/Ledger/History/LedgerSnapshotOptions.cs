@@ -1,6 +1,6 @@
 namespace Walrus.Grains.Ledger;
 
-/// <summary>When a process keeps a snapshot of its ledger. One is also made when it stops.</summary>
+/// <summary>When a process whose ledger is in memory takes a snapshot. It also takes one when it stops.</summary>
 public sealed record LedgerSnapshotOptions
 {
     /// <summary>Blocks between two snapshots.</summary>

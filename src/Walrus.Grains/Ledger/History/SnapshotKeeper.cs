@@ -10,7 +10,7 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Writes a snapshot periodically, on another thread, without stopping blocks:
+/// Writes a snapshot once an epoch, and more often if the state is in memory. That runs on another thread, without stopping blocks:
 /// the machine is only touched between two blocks, by its writer, while no query runs and no proposed block is executed.
 /// </summary>
 /// <param name="store">Where they go.</param>
@@ -25,6 +25,9 @@ internal sealed partial class SnapshotKeeper(
     ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock,
     ExecutedHeaders headers, EventKeeper? events, Lock executing, Lock state, ILogger logger)
 {
+    // Enough for the snapshot of a small ledger.
+    private static readonly TimeSpan FinishWait = TimeSpan.FromSeconds(1);
+
     private Writing? _writing;
     private long _position;
     private long _blocks;
@@ -35,7 +38,7 @@ internal sealed partial class SnapshotKeeper(
     public string? Failure { get; private set; }
 
     /// <summary>A snapshot on its way to the store, and what makes it give up.</summary>
-    private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp, bool IsOfEpoch = false);
+    private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp, bool IsOfEpoch);
 
     /// <summary>The ledger was restored from the snapshot of this position.</summary>
     public void StartAt(long position) => _position = position;
@@ -48,16 +51,17 @@ internal sealed partial class SnapshotKeeper(
     {
         _blocks++;
         _bytes += bytes;
-        if (Epochs is { } epochs && BeginsPresentEpoch(follower.Machine))
+        if ((Epochs is not null || follower.Store is not null) && BeginsPresentEpoch(follower.Machine))
         {
             // This state is needed now or never. Any later one will do for a start.
             await GiveUpAsync(follower.Machine);
-            Begin(follower, epochs);
+            Begin(follower, Epochs, isOfEpoch: true);
         }
 
         if (_writing?.Length.IsCompleted == true)
             End(follower.Machine);
-        if (_writing is null && (_blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength)))
+        bool isDue = _blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength);
+        if (_writing is null && follower.Store is null && isDue)
             Begin(follower);
     }
 
@@ -72,6 +76,15 @@ internal sealed partial class SnapshotKeeper(
         Writing last = Begin(follower);
         last.GivingUp.CancelAfter(options.StopWait);
         await EndAsync(last, follower.Machine);
+    }
+
+    /// <summary>Stops writing, without touching the machine, which may have failed.</summary>
+    public async Task AbandonAsync()
+    {
+        if (_writing is not { } underWay)
+            return;
+        underWay.GivingUp.CancelAfter(FinishWait);
+        await ((Task)underWay.Length).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Epochs that are long over are passed by without a snapshot, as when history is replayed.</summary>
@@ -92,7 +105,7 @@ internal sealed partial class SnapshotKeeper(
         End(machine);
     }
 
-    private Writing Begin(LedgerFollower follower, EpochSnapshots? epochs = null)
+    private Writing Begin(LedgerFollower follower, EpochSnapshots? epochs = null, bool isOfEpoch = false)
     {
         LedgerSnapshot snapshot;
         using (executing.EnterScope())
@@ -103,18 +116,17 @@ internal sealed partial class SnapshotKeeper(
         CancellationTokenSource givingUp = new();
         IEnumerable<ReadOnlyMemory<byte>> frames = snapshot.Write(position, offset, openTurns);
         _position = follower.Position;
-        if (epochs is not null)
-            return _writing = new Writing(Task.Run(() => epochs.WriteAsync((long)position, frames, givingUp.Token)), givingUp, true);
-        _blocks = 0;
-        _bytes = 0;
-        return _writing = new Writing(Task.Run(() => WriteAsync((long)position, frames, givingUp.Token)), givingUp);
+        if (epochs is null)
+            _blocks = _bytes = 0;
+        return _writing = new Writing(Task.Run(() => WriteAsync((long)position, frames, epochs, givingUp.Token)), givingUp, isOfEpoch);
     }
 
-    private async Task<long> WriteAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken givingUp)
+    private async Task<long> WriteAsync(
+        long position, IEnumerable<ReadOnlyMemory<byte>> frames, EpochSnapshots? epochs, CancellationToken givingUp)
     {
         if (events is not null)
             await events.FlushAsync();
-        return await store.WriteAsync(position, frames, givingUp);
+        return epochs is null ? await store.WriteAsync(position, frames, givingUp) : await epochs.WriteAsync(position, frames, givingUp);
     }
 
     private void End(LedgerMachine machine)
@@ -135,7 +147,7 @@ internal sealed partial class SnapshotKeeper(
     private static partial class Log
     {
         [LoggerMessage(
-            1, LogLevel.Warning, "The ledger's snapshot of {Position} entries was not written; the next start executes more blocks.")]
+            1, LogLevel.Warning, "The ledger's snapshot of {Position} entries was not written; a rebuild will replay more blocks.")]
         public static partial void NotWritten(ILogger logger, long position, Exception? failure);
     }
 }

@@ -66,6 +66,13 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         }
     }
 
+    /// <summary>Whether the snapshot is of this journal, and of the block that the summary names. Reads only its header.</summary>
+    public async Task<bool> FitsAsync(long position, SnapshotSummary summary, CancellationToken cancellationToken)
+    {
+        SnapshotHeader header = await new SavedSnapshot(stores.States, position).ReadHeaderAsync(cancellationToken);
+        return header.Head.Height == summary.Height && (await FindBlockAsync(position, cancellationToken))?.Block.Header == header.Head;
+    }
+
     /// <summary>Reads a snapshot to its end and hashes it.</summary>
     public async Task<SnapshotSummary> SummarizeAsync(long position, CancellationToken cancellationToken)
     {

@@ -36,18 +36,23 @@ internal sealed class SnapshotCertifier : BackgroundService
     {
         await _replica.WaitForPositionAsync(1, stoppingToken);
         foreach (long position in (await _snapshots.Stores.States.ListAsync(stoppingToken)).Take(1))
-            await OfferAsync(position, stoppingToken);
+            await OfferAsync(position, isNew: false, stoppingToken);
         await foreach (long position in _snapshots.Written.ReadAllAsync(stoppingToken))
-            await OfferAsync(position, stoppingToken);
+            await OfferAsync(position, isNew: true, stoppingToken);
     }
 
-    private async Task OfferAsync(long position, CancellationToken stopping)
+    private async Task OfferAsync(long position, bool isNew, CancellationToken stopping)
     {
         try
         {
-            SnapshotSummary summary = _snapshots.Computed = await _snapshots.SummarizeAsync(position, stopping);
+            // A start does not hash a snapshot again that was certified in an earlier run.
+            Certificate? kept = await FindKeptAsync(position, stopping);
+            SnapshotSummary summary = kept is not null && !isNew && await _snapshots.FitsAsync(position, SnapshotSummary.Of(kept), stopping)
+                ? SnapshotSummary.Of(kept)
+                : await _snapshots.SummarizeAsync(position, stopping);
+            _snapshots.Computed = summary;
             Failure = null;
-            Certificate? certificate = await FindKeptAsync(position, summary, stopping);
+            Certificate? certificate = kept is not null && SnapshotSummary.Of(kept) == summary ? kept : null;
             if (certificate is null && (certificate = await GatherAsync(summary, stopping)) is not null)
                 await _snapshots.Stores.Certificates.WriteAsync(position, [BcsFormat.ToBytes(certificate)], stopping);
             if (certificate is not null)
@@ -63,13 +68,12 @@ internal sealed class SnapshotCertifier : BackgroundService
         }
     }
 
-    private async Task<Certificate?> FindKeptAsync(long position, SnapshotSummary summary, CancellationToken stopping)
+    private async Task<Certificate?> FindKeptAsync(long position, CancellationToken stopping)
     {
         if (!(await _snapshots.Stores.Certificates.ListAsync(stopping)).Contains(position))
             return null;
         ReadOnlyMemory<byte> frame = await _snapshots.Stores.Certificates.ReadAsync(position, stopping).FirstAsync(stopping);
-        Certificate kept = BcsFormat.FromBytes<Certificate>(frame.Span);
-        return SnapshotSummary.Of(kept) == summary ? kept : null;
+        return BcsFormat.FromBytes<Certificate>(frame.Span);
     }
 
     /// <summary>Other operators may take minutes to write theirs. Gives up when the epoch is over.</summary>

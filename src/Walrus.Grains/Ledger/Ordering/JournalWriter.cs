@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Journals;
 using Walrus.Storage.Journals;
 
@@ -8,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// The one writer of an operator's journal, whoever orders the ledger. While it leads the replica, that stops following the journal and
-/// takes up the blocks that were executed on it once they are durable. So nothing is executed twice, and no block is visible before it is
+/// takes up the blocks that were executed on it once they are durable. So no block is visible before it is
 /// in the journal. A full journal refuses an append for certain. Any other failure ends the writer: another process writes, or the outcome
 /// is unknown.
 /// </summary>
@@ -46,9 +47,12 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
     /// <param name="cancellationToken">Ends the writer.</param>
     public async Task WriteAsync(PreparedBlock block, TimeSpan? movedTo, CancellationToken cancellationToken = default)
     {
+        replica.ThrowIfFailed();
         Block executed = block.Produced.Block;
         _entry.Clear();
         new JournalEntry.Appended(executed).Write(_entry);
+        if (replica.ReplaysOwnBlocks)
+            block = Replay(executed, _entry.Written.Span);
         ReadOnlyMemory<byte>[] entries = movedTo is { } offset ? [EntryOf(offset), _entry.Written] : [_entry.Written];
         long head = await AppendAsync(entries, executed.Header.Height, cancellationToken);
         await replica.CommitAsync(block, head, _entry.Written.Length);
@@ -76,6 +80,24 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
         _ended.Task.Ignore();
         await journal.ReleaseWriterAsync();
         replica.EndLead(holdsTurn: _leads);
+    }
+
+    /// <summary>
+    /// Executes a block again, from the bytes that other processes will read, on a layer of its own. Only that result is committed, so the
+    /// nodes of this process sign nothing that was not replayed.
+    /// </summary>
+    private PreparedBlock Replay(Block made, ReadOnlySpan<byte> entry)
+    {
+        Block read = ((JournalEntry.Appended)BcsFormat.FromBytes<JournalEntry>(entry)).Block;
+        for (int i = 0; i < Math.Min(read.Transactions.Length, made.Transactions.Length); i++)
+            read.Transactions[i].TakeSignatureCheck(made.Transactions[i]);
+        PreparedBlock replayed = Machine.PrepareClaimed(read);
+        Block result = replayed.Produced.Block;
+        if (result.Header == read.Header && result.Header == made.Header && result.Transactions.Length == read.Transactions.Length)
+            return replayed;
+        LedgerDivergedException diverged = new(made.Header.Height, "its bytes produce a different header");
+        replica.Fail(diverged);
+        throw diverged;
     }
 
     private static byte[] EntryOf(TimeSpan offset) => BcsFormat.ToBytes<JournalEntry>(new JournalEntry.ClockMoved(offset));

@@ -32,7 +32,10 @@ internal sealed class LedgerFollower(
     /// <summary>How many of them were executed here, and not taken from a snapshot.</summary>
     public long Executed { get; private set; }
 
-    /// <summary>Resumes from a snapshot.</summary>
+    /// <summary>Where the state is kept; null if it is in memory.</summary>
+    public StoredState? Store { get; set; }
+
+    /// <summary>Resumes from the store or a snapshot.</summary>
     public void Start(RestoredLedger restored)
     {
         _machine = restored.Machine;
@@ -55,7 +58,8 @@ internal sealed class LedgerFollower(
         switch (entry)
         {
             case JournalEntry.Founding first:
-                _machine = founding.CreateMachine(first.Genesis);
+                founding.RequireSame(first.Genesis);
+                _machine = founding.CreateMachine(Store?.Clear());
                 break;
             case JournalEntry.Appended { Block.Header.Height: > 1 and var first } when Position == 1:
                 throw new InvalidDataException(

@@ -11,7 +11,8 @@ namespace Walrus.Grains.Ledger;
 /// <summary>
 /// Executes again what this process's orderer made, from the journal's bytes, on a state of its own, so that the process's nodes sign
 /// nothing that was not replayed. Begins when the orderer does, from the last snapshot; signatures that were checked before a transaction
-/// was ordered are not checked again. It costs a second ledger in memory, and is of use only where nodes are.
+/// was ordered are not checked again. It costs a second ledger in memory, and remains for programs that assemble their own
+/// replica. A host replays each block as it writes it.
 /// </summary>
 public sealed class LedgerReplay : BackgroundService
 {

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -8,6 +7,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Stores;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -29,7 +29,9 @@ public sealed partial class LedgerReplica : BackgroundService
     private readonly NetworkClock? _clock;
     private readonly LedgerReplay? _replay;
     private readonly LedgerFollower _follower;
-    private readonly SnapshotLoader? _loader;
+    private readonly LedgerFounding _founding;
+    private readonly StartProgress _progress;
+    private readonly StateLoader? _loader;
     private readonly SnapshotKeeper? _keeper;
     private readonly EventKeeper? _events;
     private readonly LedgerSnapshotOptions _options = new();
@@ -72,9 +74,11 @@ public sealed partial class LedgerReplica : BackgroundService
         Copying = new LedgerCondition("This process's journal", troubles);
         Blocks = meters is null ? null : new BlockMetrics(meters);
         _events = events is null ? null : new EventKeeper(events, logger);
+        _founding = founding;
+        _progress = new StartProgress(logger, _time);
         if (snapshots is not null)
         {
-            _loader = new SnapshotLoader(snapshots, journal, founding, checkpoints, logger);
+            _loader = new StateLoader(snapshots, journal, founding, checkpoints, _progress, logger);
             _options = options ?? new LedgerSnapshotOptions();
             _keeper = new SnapshotKeeper(snapshots, _options, clock, Headers, _events, _executing, _state, logger);
         }
@@ -90,10 +94,12 @@ public sealed partial class LedgerReplica : BackgroundService
         (_journal, _time) = (journal, clock.Underlying);
         // What fails here fails the first ledger of the process too, which says so.
         Following = Ordering = Answering = Copying = new LedgerCondition("", new TroubleLog(NullLogger<LedgerReplica>.Instance));
+        _founding = founding;
+        _progress = new StartProgress(NullLogger.Instance, _time);
         // The first ledger of the process says what cannot be used.
         _loader = snapshots is null
             ? null
-            : new SnapshotLoader(snapshots, journal, founding, checkpoints: null, NullLogger<LedgerReplica>.Instance);
+            : new StateLoader(snapshots, journal, founding, checkpoints: null, _progress, NullLogger<LedgerReplica>.Instance);
         _follower = new LedgerFollower(founding, clock, Headers, signatures);
     }
 
@@ -168,8 +174,7 @@ public sealed partial class LedgerReplica : BackgroundService
 
     private bool HasReached(long position)
     {
-        if (_failure is { } failure)
-            ExceptionDispatchInfo.Throw(failure);
+        ThrowIfFailed();
         return Position >= position;
     }
 
@@ -265,7 +270,7 @@ public sealed partial class LedgerReplica : BackgroundService
             return _started ??= base.StartAsync(cancellationToken);
     }
 
-    /// <summary>Stops following, has the orderer of this process stop, and keeps a last snapshot.</summary>
+    /// <summary>Stops following, has the orderer of this process stop, and saves the state.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
@@ -276,10 +281,11 @@ public sealed partial class LedgerReplica : BackgroundService
         try
         {
             if (_failure is null && _follower.HasStarted)
-                await _keeper.CloseAsync(_follower);
+                await SaveAsync(_keeper);
         }
         finally
         {
+            await _keeper.AbandonAsync();
             _turn.Release();
         }
     }
@@ -294,6 +300,17 @@ public sealed partial class LedgerReplica : BackgroundService
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        Task following = KeepFollowingAsync(ending.Token);
+        if (await Task.WhenAny(following, _failed.Task) != following)
+            await ending.CancelAsync();
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        ThrowIfFailed();
+        await following;
+    }
+
+    private async Task KeepFollowingAsync(CancellationToken stoppingToken)
     {
         try
         {
@@ -321,9 +338,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
         catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
         {
-            _failure = failure;
-            Announce();
-            throw;
+            Fail(failure);
         }
     }
 
@@ -344,18 +359,13 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Applies everything that is durable now. The caller holds the turn.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        if (!_follower.HasStarted && _loader is not null
-            && await Task.Run(() => _loader.FindAsync(cancellationToken), cancellationToken) is { } restored)
-        {
-            lock (_state)
-                _follower.Start(restored);
-            _keeper?.StartAt(Position);
-            Announce();
-            await KeepAsync(blockBytes: 0);
-        }
+        ThrowIfFailed();
+        if (!_follower.HasStarted && _loader is not null)
+            await LoadAsync(_loader, cancellationToken);
 
         await foreach (JournalRecord record in _journal.ReadAsync(Position, cancellationToken))
         {
+            cancellationToken.ThrowIfCancellationRequested();
             bool isBlock;
             using (_executing.EnterScope())
             using (_state.EnterScope())
@@ -364,10 +374,13 @@ public sealed partial class LedgerReplica : BackgroundService
             if (isBlock)
                 NoteOrderer();
             await KeepAsync(isBlock ? record.Bytes.Length : 0);
+            _progress.Replayed(record.Position + 1);
         }
 
-        if (_follower.HasStarted)
-            _clock?.BeginAt(_follower.Machine.Head.Header.TimestampMs);
+        if (!_follower.HasStarted)
+            return;
+        _clock?.BeginAt(_follower.Machine.Head.Header.TimestampMs);
+        _progress.End(_follower.Machine.Head.Height);
     }
 
     /// <summary>A block that comes from another process says that one orders the ledger.</summary>
@@ -377,14 +390,24 @@ public sealed partial class LedgerReplica : BackgroundService
         Answering.Clear();
     }
 
-    /// <summary>
-    /// Events go to the log, and a snapshot is made if one is due; in this order, because what a snapshot skips must be in the log.
-    /// </summary>
+    /// <summary>The events go to the log first, because a start from a saved state does not produce them again.</summary>
     private async ValueTask KeepAsync(long blockBytes)
     {
         if (_events is not null)
             await _events.FollowAsync(_follower.Machine);
-        if (blockBytes > 0 && _keeper is not null)
-            await _keeper.AfterBlockAsync(_follower, blockBytes);
+        if (blockBytes == 0)
+            return;
+        try
+        {
+            if (_follower.Store is { } store)
+                await store.AfterBlockAsync(_follower, blockBytes);
+            if (_keeper is not null)
+                await _keeper.AfterBlockAsync(_follower, blockBytes);
+        }
+        catch (StateStoreException failure)
+        {
+            Fail(failure);
+            throw;
+        }
     }
 }

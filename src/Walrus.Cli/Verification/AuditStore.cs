@@ -1,0 +1,27 @@
+using Walrus.Cli.Development;
+using Walrus.Cli.Output;
+using Walrus.Client.Auditing;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.States;
+
+namespace Walrus.Cli.Verification;
+
+/// <summary>Keeps the state of an audit in a temporary folder, or in memory if RocksDB is not installed.</summary>
+internal sealed class AuditStore(CommandConsole console) : IDisposable
+{
+    private ScratchStateStore? _store;
+
+    public LedgerAudit Begin(Genesis genesis)
+    {
+        if (!RocksLibrary.TryLoad(DevelopmentServer.Folders(AppContext.BaseDirectory)))
+        {
+            console.Error.WriteLine("The server's RocksDB library was not found, so the ledger's state is kept in memory.");
+            return new LedgerAudit(genesis);
+        }
+
+        _store = new ScratchStateStore(Directory.CreateTempSubdirectory("walrus-verify-").FullName);
+        return new LedgerAudit(_store.Options, genesis);
+    }
+
+    public void Dispose() => _store?.Dispose();
+}

@@ -1,0 +1,149 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Snapshots;
+using Walrus.Ledger.Stores;
+using Walrus.Storage;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// Finds the state to start from: the store, or else the newest snapshot that is intact and fits the journal. The others are skipped with a
+/// warning, because an older one, or the whole journal, gives the same state. A journal that cannot be read is no reason to skip any.
+/// </summary>
+internal sealed partial class StateLoader(
+    ILedgerSnapshots snapshots, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore? checkpoints,
+    StartProgress progress, ILogger logger)
+{
+    /// <summary>The ledger to resume from, or null to start from the genesis.</summary>
+    /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
+    public async Task<RestoredLedger?> FindAsync(StoredState? store, ILedgerSnapshots? ofEpochs, CancellationToken cancellationToken)
+    {
+        if (await LedgerFounding.FindAsync(journal, cancellationToken) is not { } found)
+            return null;
+        founding.RequireSame(found);
+        progress.Begin(await journal.GetHeadAsync(cancellationToken));
+        if (store is not null && await TryOpenAsync(store, cancellationToken) is { } opened)
+            return opened;
+        foreach (SavedSnapshot snapshot in await SavedSnapshot.ListAsync([snapshots, ofEpochs], cancellationToken))
+        {
+            if (await TryLoadAsync(snapshot, store, cancellationToken) is { } loaded)
+                return loaded;
+        }
+
+        return null;
+    }
+
+    private async Task<RestoredLedger?> TryOpenAsync(StoredState store, CancellationToken cancellationToken)
+    {
+        (RestoredLedger? saved, string? reason) = Open(store);
+        if (saved is not null)
+        {
+            if ((await FindMismatchAsync(saved.Header, cancellationToken) ?? FindLostHandover(saved)) is not { } mismatch)
+                return saved;
+            reason = $"The ledger's store cannot be used: {mismatch}.";
+        }
+
+        if (reason is not null)
+            progress.Rebuilding(reason);
+        return null;
+    }
+
+    private static (RestoredLedger? Saved, string? Reason) Open(StoredState store)
+    {
+        try
+        {
+            return (store.Open(), store.Folder.Loss);
+        }
+        catch (StateStoreException unusable) when (unusable.NeedsRebuild)
+        {
+            return (null, unusable.Message);
+        }
+        catch (BcsException unknown)
+        {
+            return (null, $"The ledger's store has an unknown format. {unknown.Message}");
+        }
+    }
+
+    private async Task<RestoredLedger?> TryLoadAsync(SavedSnapshot snapshot, StoredState? store, CancellationToken cancellationToken)
+    {
+        SnapshotHeader header;
+        try
+        {
+            header = await snapshot.ReadHeaderAsync(cancellationToken);
+        }
+        catch (Exception bad) when (IsUnreadable(bad))
+        {
+            return Skip(snapshot, bad.Message);
+        }
+
+        if (await FindMismatchAsync(header, cancellationToken) is { } mismatch)
+            return Skip(snapshot, mismatch);
+        try
+        {
+            IEnumerable<ReadOnlyMemory<byte>> frames = progress.Loading(header.Head.Height, snapshot.ReadFrames(cancellationToken));
+            RestoredLedger loaded = new(founding.RestoreMachine(frames, store?.Clear()), header);
+            return FindLostHandover(loaded) is { } lost ? Skip(snapshot, lost) : loaded;
+        }
+        catch (Exception bad) when (IsUnreadable(bad))
+        {
+            return Skip(snapshot, bad.Message);
+        }
+    }
+
+    private static bool IsUnreadable(Exception failure) => failure is ProtocolException or StorageException or IOException;
+
+    private RestoredLedger? Skip(SavedSnapshot snapshot, string reason)
+    {
+        Log.PassedOver(logger, snapshot.Position, reason);
+        return null;
+    }
+
+    /// <summary>The head's hash covers all blocks before it, so one journal entry shows whether a state is of this history.</summary>
+    private async Task<string?> FindMismatchAsync(SnapshotHeader header, CancellationToken cancellationToken)
+    {
+        long position = (long)header.JournalPosition;
+        if (await journal.FindAsync(position - 1, cancellationToken) is not { } record)
+            return $"it covers {position} entries, and the journal has fewer";
+        return BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last && last.Block.Header == header.Head
+            ? null
+            : $"the journal does not have its head block at entry {position - 1}";
+    }
+
+    /// <summary>Only replaying an epoch change finds out how to gather its hand-over again.</summary>
+    private string? FindLostHandover(RestoredLedger ledger)
+    {
+        if (checkpoints is null)
+            return null;
+        HashSet<Epoch> known = [.. checkpoints.ListHandovers(), .. ledger.Header.OpenTurns.Select(static turn => turn.Header.Epoch)];
+        for (Epoch epoch = new(1); epoch < ledger.Machine.Epoch; epoch = epoch.Plus(1))
+        {
+            if (!known.Contains(epoch))
+                return $"the hand-over out of epoch {epoch} was not kept, and it lacks the data to rebuild it";
+        }
+
+        return null;
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "The ledger's snapshot of {Position} entries is skipped, and its blocks are replayed instead: {What}")]
+        public static partial void PassedOver(ILogger logger, long position, string what);
+    }
+}
+
+/// <summary>The ledger as the store or a snapshot has it.</summary>
+/// <param name="Machine">The state.</param>
+/// <param name="Header">Its place in the journal.</param>
+internal sealed record RestoredLedger(LedgerMachine Machine, SnapshotHeader Header)
+{
+    public bool IsFromStore { get; init; }
+}

@@ -1,0 +1,104 @@
+using Walrus.Core.Bcs;
+using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Snapshots;
+using Walrus.Ledger.Stores;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// The replica's state on disk. Each block goes to the store once the journal has it. Now and then the store is saved, with a note that
+/// says where in the journal to resume. Used only while holding the replica's turn.
+/// </summary>
+internal sealed class StoredState(
+    IStateFolder folder, ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ExecutedHeaders headers,
+    EventKeeper? events, Action<StateStoreException> failed)
+{
+    // These bound the replay after a crash: to so many blocks, and to a few seconds of a busy ledger.
+    public const int MaxUnsavedBlocks = 500;
+    private const int BusyBytes = 256 << 10;
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(5);
+
+    private SnapshotHeader? _unsaved;
+    private long _blocks;
+    private long _bytes;
+    private long _savedAt = clock.Underlying.GetTimestamp();
+
+    /// <summary>The key of the note, which has the format of a snapshot's header.</summary>
+    public static byte[] NoteKey => [0xFF];
+
+    public IStateFolder Folder => folder;
+
+    private StoreOptions Options => folder.Options with { Failed = failed };
+
+    private bool IsDue => folder.NeedsFlush
+        || _blocks >= MaxUnsavedBlocks
+        || (_bytes >= BusyBytes && clock.Underlying.GetElapsedTime(_savedAt) >= BusyInterval);
+
+    /// <summary>The state as it was last saved; null if it never was.</summary>
+    public RestoredLedger? Open()
+    {
+        if (Options.Store.Find(NoteKey) is not { } bytes)
+            return null;
+        SnapshotHeader note = BcsFormat.FromBytes<SnapshotHeader>(bytes);
+        LedgerMachine machine = LedgerMachine.Open(founding.Genesis, founding.Certificates, Options, founding.Options);
+        return machine.Head.Header == note.Head
+            ? new RestoredLedger(machine, note) { IsFromStore = true }
+            : throw StateStoreException.Unusable("its last save was interrupted");
+    }
+
+    /// <summary>Empties the store, for a machine that starts from the genesis or a snapshot.</summary>
+    public StoreOptions Clear()
+    {
+        folder.Clear();
+        return Options;
+    }
+
+    public ValueTask AfterBlockAsync(LedgerFollower follower, long bytes)
+    {
+        ulong offsetMs = (ulong)(clock.Offset.Ticks / TimeSpan.TicksPerMillisecond);
+        _unsaved = new SnapshotHeader((ulong)follower.Position, offsetMs, follower.Machine.Head.Header, OpenTurns: []);
+        _blocks++;
+        _bytes += bytes;
+        return IsDue ? SaveAsync(wait: false) : ValueTask.CompletedTask;
+    }
+
+    public ValueTask AfterSnapshotAsync(SnapshotHeader loaded)
+    {
+        _unsaved = loaded;
+        return SaveAsync(wait: true);
+    }
+
+    public async ValueTask SaveAsync(bool wait)
+    {
+        if (_unsaved is { } note)
+        {
+            await SyncHistoryAsync();
+            byte[] bytes = BcsFormat.ToBytes(note with { OpenTurns = [.. headers.OpenTurns()] });
+            Options.Store.Write([new StateChange(NoteKey, bytes)]);
+        }
+
+        folder.Flush(wait);
+        _unsaved = null;
+        _blocks = _bytes = 0;
+        _savedAt = clock.Underlying.GetTimestamp();
+    }
+
+    /// <summary>A power failure must not leave the store ahead of the events, or of what the journal shows to a reader.</summary>
+    private async ValueTask SyncHistoryAsync()
+    {
+        if (events is not null)
+            await events.FlushAsync();
+        try
+        {
+            if (journal is LocalLedgerJournal local)
+                await local.SyncHeadAsync();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new StateStoreException($"The ledger's store cannot be saved: {failure.Message}", failure);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Stores;
+using Walrus.Storage;
+using Walrus.Storage.Devices;
+using Walrus.Storage.States;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>
+/// <c>ledger/state</c> in the data folder: a lock, the store, and a marker without which the store is discarded. Deleting a file works even
+/// on a full disk, so that is how damage is recorded.
+/// </summary>
+internal sealed class StateFolder : IStateFolder, IDisposable
+{
+    private const string Marker = "intact";
+
+    // In memory, a state takes about twice its size on disk.
+    private const long FitsInMemoryBytes = 128 << 20;
+
+    private readonly LocalDevice _device;
+    private readonly IDisposable _lock;
+    private RocksStateStore _store;
+    private bool _isNew;
+
+    /// <summary>Opens the store, or an empty one if it is missing or damaged.</summary>
+    /// <param name="folder">The folder.</param>
+    /// <param name="isExpected">Whether the process has run before.</param>
+    public StateFolder(string folder, bool isExpected)
+    {
+        _device = new LocalDevice(folder);
+        _lock = _device.Lock("lock");
+        try
+        {
+            _store = OpenExisting(isExpected) ?? Create();
+        }
+        catch
+        {
+            _lock.Dispose();
+            throw;
+        }
+    }
+
+    public StoreOptions Options => new(_store);
+
+    public string? Loss { get; private set; }
+
+    public bool NeedsFlush => _store.UnflushedBytes >= RocksStateStore.FlushBytes;
+
+    /// <summary>The failure that has stopped the replica.</summary>
+    public StateStoreException? Failure { get; private set; }
+
+    private string StorePath => Path.Combine(_device.Location, "store");
+
+    /// <summary>Returns the folder, or the reason why the state has to be in memory. A small server thus starts on a full disk.</summary>
+    /// <exception cref="StateStoreException">The store cannot be opened, and is too large to do without.</exception>
+    public static (StateFolder? Folder, string? Obstacle) TryOpen(string folder, bool isExpected)
+    {
+        if (!RocksLibrary.TryLoad())
+            return (null, "RocksDB is not available on this platform.");
+        try
+        {
+            return (new StateFolder(folder, isExpected), null);
+        }
+        catch (Exception failure) when ((failure is StateStoreException or StorageException || IsOfFiles(failure)) && IsSmall(folder))
+        {
+            return (null, failure.Message);
+        }
+    }
+
+    public void Flush(bool wait)
+    {
+        _isNew = false;
+        _store.Flush(wait);
+    }
+
+    public void Clear()
+    {
+        if (_isNew && _store.UnflushedBytes == 0)
+            return;
+        _store.Dispose();
+        _store = Create();
+    }
+
+    public void Fail(StateStoreException failure)
+    {
+        Failure = failure;
+        try
+        {
+            if (failure.NeedsRebuild && File.Exists(Path.Combine(_device.Location, Marker)))
+                _device.Delete(Marker);
+        }
+        catch (Exception readOnly) when (IsOfFiles(readOnly))
+        {
+            Failure = new StateStoreException($"{failure.Message} It cannot be discarded: {readOnly.Message}", failure);
+        }
+    }
+
+    public async Task<T> WithScratchAsync<T>(Func<StoreOptions, Task<T>> use)
+    {
+        using ScratchStateStore scratch = new(Path.Combine(_device.Location, "scratch"));
+        return await use(scratch.Options);
+    }
+
+    public void Dispose()
+    {
+        _store.Dispose();
+        _lock.Dispose();
+    }
+
+    private static bool IsOfFiles(Exception failure) => failure is IOException or UnauthorizedAccessException;
+
+    private static bool IsSmall(string folder) => !Directory.Exists(folder)
+        || new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length) < FitsInMemoryBytes;
+
+    private RocksStateStore? OpenExisting(bool isExpected)
+    {
+        try
+        {
+            if (!Directory.Exists(StorePath))
+                Loss = isExpected ? $"The ledger has no store in {_device.Location}." : null;
+            else if (!_device.List().Contains(Marker) || !File.Exists(Path.Combine(StorePath, "CURRENT")))
+                Loss = $"The ledger's store in {StorePath} is damaged.";
+            else
+                return new RocksStateStore(StorePath);
+        }
+        catch (StateStoreException damage) when (damage.NeedsRebuild)
+        {
+            Loss = damage.Message;
+        }
+
+        return null;
+    }
+
+    /// <summary>The marker is missing while the old files are deleted, so that a crash cannot leave a part of them in use.</summary>
+    private RocksStateStore Create()
+    {
+        try
+        {
+            _device.Delete(Marker);
+            if (Directory.Exists(StorePath))
+            {
+                _device.SyncNames();
+                Directory.Delete(StorePath, recursive: true);
+                _device.SyncNames();
+            }
+
+            Directory.CreateDirectory(StorePath);
+            _device.Create(Marker).Dispose();
+            _device.SyncNames();
+        }
+        catch (Exception failure) when (IsOfFiles(failure))
+        {
+            throw new StateStoreException($"The ledger's store in {StorePath} cannot be created: {failure.Message}", failure);
+        }
+
+        _isNew = true;
+        return new RocksStateStore(StorePath);
+    }
+}
