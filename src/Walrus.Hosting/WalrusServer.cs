@@ -14,6 +14,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Tls;
+using Walrus.Ledger.Stores;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -29,6 +30,9 @@ public static class WalrusServer
 
     // Requests in progress get this long to end; StopRequest ends the process when all of it takes too long.
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(4);
+
+    // A store that fails again this soon needs the operator.
+    private static readonly TimeSpan RestartInterval = TimeSpan.FromHours(1);
 
     // Writes to files and to the state of actors block their threads for a moment. With these beside those of the processors, the pool has
     // others at once; with many more, threads that compute are taken from each other's processors all the time.
@@ -59,29 +63,38 @@ public static class WalrusServer
     private static async Task<int> ServeAsync(
         IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop)
     {
-        ConsoleLog log = new();
-        try
+        ThreadPool.GetMinThreads(out int threads, out int completions);
+        ThreadPool.SetMinThreads(threads + ThreadsToSpare, completions);
+        TimeProvider time = TimeProvider.System;
+        for (long? restarted = null; ; restarted = time.GetTimestamp())
         {
-            return await ServeAsync(given, configure, stop, log);
-        }
-        catch (Exception) when (stop.IsMade)
-        {
-            // A stop cuts all work short, including the start.
-            return Stopped;
-        }
-        catch (Exception failure)
-        {
-            string cause = ServerFailure.Explain(failure);
-            await Console.Error.WriteLineAsync(log.HasLevels ? $"{cause}{Environment.NewLine}{failure}" : cause);
-            return !log.IsServing && ServerFailure.IsLasting(failure) ? NeverStarts : Failed;
+            ConsoleLog log = new();
+            try
+            {
+                return await ServeAsync(given, configure, stop, log);
+            }
+            catch (Exception) when (stop.IsMade)
+            {
+                // A stop cuts all work short, including the start.
+                return Stopped;
+            }
+            catch (StateStoreException failure) when (restarted is not { } last || time.GetElapsedTime(last) > RestartInterval)
+            {
+                // Nothing may read the ledger while its store is rebuilt, and a start ensures that.
+                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} The server is restarting.");
+            }
+            catch (Exception failure)
+            {
+                string cause = ServerFailure.Explain(failure);
+                await Console.Error.WriteLineAsync(log.HasLevels ? $"{cause}{Environment.NewLine}{failure}" : cause);
+                return !log.IsServing && ServerFailure.IsLasting(failure) ? NeverStarts : Failed;
+            }
         }
     }
 
     private static async Task<int> ServeAsync(
         IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log)
     {
-        ThreadPool.GetMinThreads(out int threads, out int completions);
-        ThreadPool.SetMinThreads(threads + ThreadsToSpare, completions);
         // For the hosts of all listeners as well: to notice a changed appsettings.json, each would watch every folder below the current
         // one.
         Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
@@ -109,12 +122,20 @@ public static class WalrusServer
         });
         // Its start awaits the result.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
-        await StartAsync(host, stop.Token);
-        await Task.WhenAll(warmSerializer, warmUp);
-        StartBanner.Print(Console.Out, options, process, host.Services);
-        log.IsServing = !stop.IsMade;
-        await host.WaitForShutdownAsync();
-        if (!stop.IsMade && FailureOf(host) is { } failure)
+        try
+        {
+            await StartAsync(host, stop.Token);
+            await Task.WhenAll(warmSerializer, warmUp);
+            StartBanner.Print(Console.Out, options, process, host.Services);
+            log.IsServing = !stop.IsMade;
+            await host.WaitForShutdownAsync();
+        }
+        catch (Exception) when (process.StateFailure is { } cause)
+        {
+            ExceptionDispatchInfo.Throw(cause);
+        }
+
+        if (!stop.IsMade && (process.StateFailure ?? FailureOf(host)) is { } failure)
             ExceptionDispatchInfo.Throw(failure);
         return stop.IsMade ? Stopped : Failed;
     }

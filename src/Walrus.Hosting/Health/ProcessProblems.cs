@@ -42,6 +42,9 @@ internal sealed class ProcessProblems(
         board.Report(new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
         board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
         board.Report(new Problem("s3_refill_off"), parts.Actors.Spending.TreasuryFault);
+        board.Report(new Problem("ledger_in_memory"), parts.Actors.StateObstacle is { } obstacle
+            ? $"The ledger's state is kept in memory until the next start. {obstacle}"
+            : null);
         CatchUpProblems.Watch(board, replica);
         board.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
         board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);

@@ -56,6 +56,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             MoreLedgerUrls = Get(OptionTable.Ledger)?[1..] ?? [],
             FollowsAnyClock = Get(OptionTable.Dev) == true,
             Peers = Get(OptionTable.Peers),
+            EventLogSize = Get(OptionTable.EventLogSize),
             JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? (roles == ServerRoles.Node || Get(OptionTable.Ledger) is null),
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),

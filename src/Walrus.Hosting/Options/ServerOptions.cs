@@ -152,6 +152,9 @@ public sealed record ServerOptions
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
     internal bool JoinsFromSnapshot { get; init; }
 
+    /// <summary>Roughly the most bytes of the ledger's events to keep; null to keep all.</summary>
+    internal long? EventLogSize { get; init; }
+
     /// <summary>Whether a follower accepts the ledger's time as it is at this start.</summary>
     internal bool ClockCatchUp { get; init; }
 

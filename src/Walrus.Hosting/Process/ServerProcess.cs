@@ -14,6 +14,7 @@ using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
@@ -38,6 +39,8 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly SocketNodeConnector _votes = new();
     private ProcessNodes? _nodes;
     private IAsyncDisposable? _inUse;
+    private StateFolder? _state;
+    private string? _stateObstacle;
     private ILedgerEventLog _events = new MemoryEventLog();
 
     private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given)
@@ -60,6 +63,9 @@ public sealed class ServerProcess : IAsyncDisposable
 
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
     internal string? S3Obstacle { get; private set; }
+
+    /// <summary>The failure of the ledger's store, if that has stopped the host.</summary>
+    internal Exception? StateFailure => _state?.Failure;
 
     /// <summary>Opens everything the options name.</summary>
     /// <exception cref="OptionException">The options do not fit what is there.</exception>
@@ -100,6 +106,7 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         if (_nodes is not null)
             await _nodes.DisposeAsync();
+        _state?.Dispose();
         await _checkpoints.DisposeAsync();
         await _events.DisposeAsync();
         await _journal.DisposeAsync();
@@ -143,7 +150,7 @@ public sealed class ServerProcess : IAsyncDisposable
         List<HostedNode> nodes = await _nodes.OpenAsync(planned, cancellationToken);
         Ed25519Account account = nodes.Count == 0 || Has(ServerRoles.Gateway) ? gateway.OpenAccount() : nodes[0].Node.Account;
         if (LedgerFolder is { } folder)
-            _events = new LocalEventLog(Path.Combine(folder, "events"), NetworkId.Of(genesis).Bytes);
+            OpenLedgerFolder(folder, genesis);
 
         Parts = new ProcessParts
         {
@@ -172,9 +179,21 @@ public sealed class ServerProcess : IAsyncDisposable
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
 
+    private void OpenLedgerFolder(string folder, Genesis genesis)
+    {
+        string events = Path.Combine(folder, "events");
+        (_state, _stateObstacle) = StateFolder.TryOpen(Path.Combine(folder, "state"), isExpected: Directory.Exists(events));
+        _events = new LocalEventLog(events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
+    }
+
     /// <summary>Adds the parts that depend on the server's options and folders.</summary>
     private ActorParts PlanActors(ActorParts common, bool hasNodes) => common with
     {
+        State = _state,
+        StateObstacle = _stateObstacle,
+        JournalScrubNote = LedgerFolder is null
+            ? common.JournalScrubNote
+            : new LocalLedgerBookmark(Path.Combine(_options.DataFolder!, "checkpoints")) { FileName = "scrubbed" },
         Following = _follower?.Settings,
         SignedNote = new StorageFactory(_options).CreateSignedNote(),
         ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
@@ -194,7 +213,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Parts = Parts with { S3 = s3, S3Fault = isFault ? S3Obstacle : null };
     }
 
-    /// <summary>Where this process keeps its events and snapshots of the ledger; null when the ledger ends with the process.</summary>
+    /// <summary>Where this process keeps its state, events and snapshots of the ledger; null when the ledger ends with the process.</summary>
     private string? LedgerFolder =>
         _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
 
