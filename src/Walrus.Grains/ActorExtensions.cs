@@ -39,6 +39,15 @@ public sealed record ActorParts
     /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
     public ILedgerSnapshots? Snapshots { get; init; }
 
+    /// <summary>Where the ledger's state is kept; null to keep it in memory. The caller closes it.</summary>
+    internal IStateFolder? State { get; init; }
+
+    /// <summary>Why the state is in memory although the process has a data folder.</summary>
+    internal string? StateObstacle { get; init; }
+
+    /// <summary>Keeps the progress of the journal's scrub.</summary>
+    internal ILedgerBookmark JournalScrubNote { get; init; } = new MemoryLedgerBookmark();
+
     /// <summary>Where events of any age are kept; by default, only the newest are kept, in memory. The caller closes it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
@@ -82,8 +91,8 @@ public sealed record ActorParts
     public required IReadOnlyList<LocalNode> Nodes { get; init; }
 
     /// <summary>
-    /// Whether nodes sign a block that this process's orderer made only after its bytes were executed once more, on a second ledger in
-    /// memory. Otherwise the checkpoint of such a block relies on the one execution that made it.
+    /// Whether nodes sign a block that this process's orderer made only after its bytes were executed once more.
+    /// Otherwise the checkpoint of such a block relies on the one execution that made it.
     /// </summary>
     public bool ReplayBeforeSigning { get; init; } = true;
 
@@ -106,7 +115,6 @@ public static class ActorExtensions
         services.AddSteadyTime(parts.Clock.Underlying);
         services.AddHealth(parts);
         services.AddOrderer(parts);
-        services.AddReplay(parts);
         services.AddReplica(parts);
         services.AddCheckpoints(parts);
         services.AddNodeClients(parts);
@@ -161,19 +169,20 @@ public static class ActorExtensions
             services.AddSingleton<ILedgerOrderer, ClusterOrderer>();
     }
 
-    /// <summary>Only a process that can both make a block and sign it needs the second ledger.</summary>
-    private static void AddReplay(this IServiceCollection services, ActorParts parts)
+    private static LedgerReplica CreateReplica(IServiceProvider services, ActorParts parts)
     {
-        if (parts is not { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 })
-            return;
-        services.AddSingleton<LedgerReplay>();
-        services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplay>());
+        LedgerReplica replica = ActivatorUtilities.CreateInstance<LedgerReplica>(services);
+        // Only a process that can both make a block and sign it needs the replay.
+        replica.ReplaysOwnBlocks = parts is { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 };
+        if (parts is { State: { } folder, Snapshots: not null })
+            replica.UseStore(folder);
+        return replica;
     }
 
     /// <summary>This process's copy of the ledger, and the views of it.</summary>
     private static void AddReplica(this IServiceCollection services, ActorParts parts)
     {
-        services.AddSingleton<LedgerReplica>();
+        services.AddSingleton(provider => CreateReplica(provider, parts));
         services.AddSingleton(provider =>
             new LedgerWakeUps(provider.GetRequiredService<LedgerReplica>(), parts.WakeUpPause, TimeProvider.System));
         services.AddSingleton<LedgerHistory>();

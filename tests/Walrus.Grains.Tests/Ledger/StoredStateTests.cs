@@ -7,6 +7,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Stores;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Devices;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Ledger;
 
@@ -18,6 +19,33 @@ public sealed class StoredStateTests : IDisposable
     private string Store => Path.Combine(_disks.State, "store");
 
     public void Dispose() => Directory.Delete(_disks.State, recursive: true);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_history_gives_the_same_in_memory_and_in_RocksDB_across_crashes(int seed)
+    {
+        Random random = new(seed);
+        StateFolder folder = new(_disks.State, isExpected: false);
+        new StoreComparison(RandomHistory.Create(seed), Clear, Crash).Run(seed);
+        folder.Dispose();
+
+        IStateStore Clear()
+        {
+            folder.Clear();
+            return folder.Options.Store;
+        }
+
+        IStateStore Crash(IStateStore store)
+        {
+            // A flush in the background may or may not finish.
+            folder.Flush(wait: random.Next(2) == 0);
+            folder.Dispose();
+            folder = new StateFolder(_disks.State, isExpected: true);
+            return folder.Options.Store;
+        }
+    }
 
     [Fact]
     public async Task A_stop_takes_no_snapshot_and_the_next_start_replays_nothing()
