@@ -61,7 +61,8 @@ public static class WalrusHostingExtensions
             builder.Services.AddJob<RuleAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
             builder.Services
-                .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying))
+                .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(
+                    services, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubNote))
                 .AddJob<LedgerScrub>();
 
         BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());
