@@ -30,6 +30,7 @@ internal static class S3Services
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>();
 
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
+        services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
         services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
         services.AddSingleton<S3Outlook>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<S3Outlook>());

@@ -143,7 +143,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
 
     /// <summary>The blob objects of the S3 account on the ledger: its snapshots, or all others.</summary>
     internal BlobObject[] OwnedBlobs(bool snapshots = false) =>
-        [.. Service<BlobAccount>().ListBlobs().SelectMany(static page => page).Where(
+        [.. Service<BlobAccount>().ListObjects(after: null, int.MaxValue).OfType<BlobObject>().Where(
             blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
 
     /// <summary>The names of S3's problems in <c>/health</c>.</summary>

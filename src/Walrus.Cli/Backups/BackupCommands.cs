@@ -11,6 +11,11 @@ internal static class BackupCommands
     public static Command CreateBackup(CommandConsole console) => Forward(
         console,
         new Command("backup", "Writes the keys, the ledger and S3's names into one archive, while the server runs."),
+        new Option<string>("--hold")
+        {
+            Description = "Leave encrypted S3 files out, and have the server keep their quilts this long, such as 30d.",
+            HelpName = "DURATION",
+        },
         Flag.Create("--without-packed", "Leave out the bytes of S3 files that are packed in quilts."));
 
     public static Command CreateRestore(CommandConsole console) => Forward(

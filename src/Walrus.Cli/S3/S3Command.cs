@@ -1,10 +1,12 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
@@ -16,10 +18,11 @@ internal static class S3Command
         Env(console),
         new Command("key", "Manages access keys. Needs the root key.") { CreateKey(console), ListKeys(console), DeleteKey(console) },
         new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
-        new Command("status", "Shows the cost of the buckets, how long the balance lasts, and the last snapshot.")
+        new Command("status", "Shows the cost of the buckets, how long the balance lasts, the last snapshot, and the holds of backups.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.GetStatusAsync(cancellationToken))),
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
+        new Command("hold", "Manages the holds of `walrus backup --hold`. Needs the root key.") { ReleaseHold(console) },
         new RestoreCommand(console).Create(),
         ReceiptCommand.Create(console),
         Verify(console),
@@ -112,6 +115,19 @@ internal static class S3Command
                 return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
             });
 
+    private static Command ReleaseHold(CommandConsole console)
+    {
+        Argument<string> id = new("ID") { Description = "The hold, as `walrus s3 status` shows it." };
+        return new Command("release", "Ends a hold now. Its archive then loses the files whose quilts are compacted.") { id }
+            .Calls(console, async (s3, parsed, cancellationToken) =>
+            {
+                if (!long.TryParse(parsed.GetValue(id), NumberStyles.None, CultureInfo.InvariantCulture, out long number))
+                    throw new S3ClientException("NoSuchHold", "The id of a hold is a number.");
+                await s3.ReleaseHoldAsync(number, cancellationToken);
+                return new FieldReport().Add("released", number);
+            });
+    }
+
     private static Command Verify(CommandConsole console)
     {
         Option<string> bucket = new("--bucket") { Description = "Check only this bucket.", HelpName = "NAME" };
@@ -127,8 +143,9 @@ internal static class S3Command
         });
     }
 
-    private static Report Describe(S3StatusBody status) => new(
-        new FieldReport()
+    private static Report Describe(S3StatusBody status)
+    {
+        FieldReport text = new FieldReport()
             .Add("key", $"{status.Key.AccessKey} of {status.Key.User}: {status.Key.Rights()}")
             .Add("buckets", status.Buckets.LongLength)
             .Add("waiting files", status.Buckets.Sum(static bucket => bucket.WaitingFiles))
@@ -136,8 +153,15 @@ internal static class S3Command
             .Add("balance", HumanText.Wal(status.Balance))
             .Add("cost per epoch", HumanText.Wal(status.CostPerEpoch))
             .Add("epochs covered", status.EpochsCovered is { } epochs ? $"{epochs}" : null)
-            .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet").WriteText,
-        json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
+            .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet");
+        foreach (S3HoldBody hold in status.Holds ?? [])
+        {
+            string space = $"{RoundText.Size(hold.Bytes)} held, {RoundText.Size(hold.RetainedBytes)} freed at its end";
+            text.Add($"hold {hold.Id}", $"{hold.Name}, until {HumanText.Time(hold.Ends)}: {space}");
+        }
+
+        return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
+    }
 
     public static Report Describe(S3SnapshotBody snapshot) => new(
         new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken))
@@ -181,6 +205,7 @@ internal static class S3Command
             "The root key is in the server's data folder: name it with --data.",
         "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
+        "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",
         "SlowDown" or "ServiceUnavailable" or "InternalError" or "RequestTimeTooSkewed" => "Run the command again once that is resolved.",

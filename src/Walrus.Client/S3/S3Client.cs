@@ -72,6 +72,21 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
 
+    /// <summary>Waits without a limit, because the server visits every quilt.</summary>
+    public async Task<S3HoldBody> CreateHoldAsync(string name, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> query = new() { ["name"] = name, ["seconds"] = $"{(long)duration.TotalSeconds}" };
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, "/_walrus/holds", query);
+        byte[] body = await SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken);
+        return ReadJson(body, S3Json.Default.S3HoldBody, static hold => hold.Id > 0);
+    }
+
+    public async Task ReleaseHoldAsync(long id, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Delete, $"/_walrus/holds/{id}");
+        RequireEmpty(await SendAsync(request, PageTimeout, cancellationToken));
+    }
+
     public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) =>
         RunLongAsync("/_walrus/snapshot", cancellationToken);
 

@@ -19,10 +19,25 @@ internal sealed record S3KeyBody(
 
 /// <summary>
 /// The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.
+/// Only the root key gets <c>Holds</c>.
 /// </summary>
 internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
-    DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
+    DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null);
+
+/// <summary>A backup's hold on quilts. Bytes are encoded bytes, as the network's capacity counts them.</summary>
+/// <param name="Id">Its number.</param>
+/// <param name="Name">The file name of its archive.</param>
+/// <param name="Ends">Its end, on the network's clock.</param>
+/// <param name="Quilts">The quilts that it holds.</param>
+/// <param name="Bytes">Their size.</param>
+/// <param name="RetainedBytes">The part that no object uses any more, and that no other hold keeps for longer.</param>
+/// <param name="SnapshotFailure">For a new hold, why no snapshot on the network has it yet.</param>
+internal sealed record S3HoldBody(
+    long Id, string Name, DateTimeOffset Ends, long Quilts, long Bytes, long RetainedBytes, string? SnapshotFailure = null)
+{
+    public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3652.5);
+}
 
 /// <summary>A bucket, with its blobs and the small files that wait for a quilt. Only one with a quota has <c>UsedBytes</c>.</summary>
 internal sealed record S3BucketBody(

@@ -1,5 +1,6 @@
-using System.Globalization;
 using Walrus.Client.Founding;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
@@ -20,7 +21,7 @@ internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool I
 
 /// <summary>
 /// Writes everything that cannot be rebuilt into one archive, while the servers run. The names are read first, in one transaction, and the
-/// ledger after them: it then knows every blob that they name. Decision 0027 explains why the bytes of packed files are included.
+/// ledger after them: it then knows every blob that they name. Decision 0054 explains why packed files are copied or held.
 /// </summary>
 internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressLog progress)
 {
@@ -29,15 +30,56 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
     public bool SkipsPackedFiles { get; init; }
 
+    /// <summary>How long the server keeps the encrypted quilts; null to copy their files.</summary>
+    public TimeSpan? HoldTime { get; init; }
+
     public async Task<BackupResult> WriteAsync(string path, CancellationToken cancellationToken)
     {
         LedgerStore? store = LedgerStore.Of(options);
         Genesis genesis = await FindGenesisAsync(store, cancellationToken);
+        using BackupArchive.Writer archive = new(path);
+        using RunningS3? server = RunningS3.Find(options, time);
+        S3HoldBody? hold = await HoldAsync(server, Path.GetFileName(path), cancellationToken);
+        try
+        {
+            return await FillAsync(archive, store, genesis, hold, cancellationToken);
+        }
+        catch when (hold is not null)
+        {
+            await server!.ReleaseHoldAsync(hold, progress);
+            throw;
+        }
+    }
+
+    /// <summary>Returns null if no hold was asked for, or S3 is not in use.</summary>
+    private async Task<S3HoldBody?> HoldAsync(RunningS3? server, string name, CancellationToken cancellationToken)
+    {
+        if (HoldTime is not { } duration || S3Parts.OpenCatalog(options) is not { } catalog)
+            return null;
+
+        progress.Report($"The server is placing the hold", cancellationToken);
+        if (await catalog.DescribeAsync() is not { Buckets: > 0 } names)
+            return null;
+        if (server is null)
+            throw new BackupException("--hold needs the data folder of a running S3 server, but this one has no s3.env.");
+
+        S3HoldBody hold = await server.HoldAsync(names, name, duration, cancellationToken);
+        if (hold.SnapshotFailure is { } cause)
+            progress.Warn($"Until S3's next snapshot, only its database and this archive have the hold. Cause: {cause.Visible()}");
+        return hold;
+    }
+
+    private async Task<BackupResult> FillAsync(
+        BackupArchive.Writer archive, LedgerStore? store, Genesis genesis, S3HoldBody? hold, CancellationToken cancellationToken)
+    {
         string network = NetworkId.Of(genesis).ToString();
         DateTimeOffset taken = time.GetUtcNow();
-
-        using BackupArchive.Writer archive = new(path);
-        CatalogExport? names = await SaveNamesAsync(archive, network, cancellationToken);
+        await using FileStream packed = archive.CreateScratchFile();
+        ExportTarget target = new(Entry(BackupArchive.Names), Entry(BackupArchive.PendingFiles), packed)
+        {
+            Hold = hold is null ? null : (hold.Id, Entry(BackupArchive.HeldFiles)),
+        };
+        CatalogExport? names = await SaveNamesAsync(target, network, cancellationToken);
         SavedLedger? ledger = store is null
             ? null
             : await archive.AddAsync(BackupArchive.Ledger, content => SaveLedgerAsync(store, content, cancellationToken));
@@ -50,17 +92,25 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         if (names is not null)
         {
             PackedFileCopy copy = await archive.AddAsync(
-                BackupArchive.PackedFiles, content => SavePackedFilesAsync(names, content, cancellationToken));
+                BackupArchive.PackedFiles, content => SavePackedFilesAsync(names, packed, content, cancellationToken));
             CatalogSummary catalog = names.Summary;
-            saved = new SavedNames(catalog.Owner, catalog.Version, catalog.Buckets, catalog.Objects, copy.Copied, copy.Missing);
+            saved = new SavedNames(catalog.Owner, catalog.Version, catalog.Buckets, catalog.Objects, copy.Copied, copy.Missing)
+            {
+                Hold = hold is null ? null : new SavedHold(hold.Id, hold.Ends, names.HeldFiles),
+                LastHold = catalog.Holds.Max(static long? (known) => known.Number),
+            };
             (gap, isFaulty) = (copy.Gap, copy.IsFaulty);
             if (gap is not null && !isFaulty && !SkipsPackedFiles && await IsServerRunningAsync(store, cancellationToken))
                 (gap, isFaulty) = ("a server is running, but nothing listens at the address in s3.env", true);
         }
 
-        BackupManifest manifest = new(BackupArchive.Format, taken, network, keys, options.ClusterSecret is not null, ledger, saved);
+        progress.Report($"Writing the archive to disk", cancellationToken);
+        int format = saved?.LastHold is not null ? BackupArchive.FormatWithHolds : BackupArchive.Format;
+        BackupManifest manifest = new(format, taken, network, keys, options.ClusterSecret is not null, ledger, saved);
         await archive.FinishAsync(manifest);
         return new BackupResult(manifest, gap, isFaulty);
+
+        BackupEntry Entry(string name) => write => archive.AddAsync(name, write);
     }
 
     /// <summary>A refused connection does not show that it has stopped: S3 may be starting, turned off, or in a container.</summary>
@@ -103,13 +153,12 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
             ?? throw new BackupException($"The ledger in {store.Place} is empty. {SameOptions}");
     }
 
-    private async Task<CatalogExport?> SaveNamesAsync(BackupArchive.Writer archive, string network, CancellationToken cancellationToken)
+    private async Task<CatalogExport?> SaveNamesAsync(ExportTarget target, string network, CancellationToken cancellationToken)
     {
+        progress.Report($"Reading S3's names", cancellationToken);
         CatalogBackup? catalog = S3Parts.OpenCatalog(options);
         CatalogExport? export = catalog is null ? null : await catalog.ExportAsync(
-            write => archive.AddAsync(BackupArchive.Names, write),
-            write => archive.AddAsync(BackupArchive.PendingFiles, write),
-            rows => progress.Report($"Saved {rows:N0} rows of S3's names", cancellationToken));
+            target, rows => progress.Report($"Saved {rows:N0} rows of S3's names", cancellationToken));
         if (export?.Summary.BelongsTo(network) == false)
             throw new BackupException($"S3's names in {catalog!.Place} belong to another network. {SameOptions}");
 
@@ -129,8 +178,8 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         {
             writer.Write(record.Bytes.Length);
             writer.Write(record.Bytes.Span);
-            if (++records % 1000 == 0)
-                progress.Report($"Saved {records:N0} records of the ledger", cancellationToken);
+            records++;
+            progress.Report($"Saved {records:N0} records of the ledger", cancellationToken);
         }
 
         for (long position = records - 1; position > 0; position--)
@@ -164,33 +213,18 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         await archive.AddAsync(BackupArchive.Cluster, founding.Seal());
     }
 
-    private async Task<PackedFileCopy> SavePackedFilesAsync(CatalogExport names, Stream content, CancellationToken cancellationToken)
+    private async Task<PackedFileCopy> SavePackedFilesAsync(
+        CatalogExport names, FileStream list, Stream content, CancellationToken cancellationToken)
     {
-        if (names.Packed.Count == 0)
+        if (names.PackedFiles == 0)
             return new PackedFileCopy(0, 0);
         if (SkipsPackedFiles)
-            return new PackedFileCopy(0, names.Packed.Count, "--without-packed was given");
+            return new PackedFileCopy(0, names.PackedFiles, "--without-packed was given");
 
         using RunningS3? server = RunningS3.Find(options, time);
+        list.Position = 0;
         return server is null
-            ? new PackedFileCopy(0, names.Packed.Count, "this data folder has no s3.env, so it is not an S3 server's", IsFaulty: true)
-            : await server.CopyAsync(names, content, progress, cancellationToken);
-    }
-}
-
-/// <summary>Prints how far long work has come, every few seconds. A report is also the point at which that work can be cancelled.</summary>
-internal sealed class ProgressLog(TextWriter output, TimeProvider time)
-{
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
-
-    private long _last = time.GetTimestamp();
-
-    public void Report(FormattableString line, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        if (time.GetElapsedTime(_last) < Period)
-            return;
-        _last = time.GetTimestamp();
-        output.WriteLine(line.ToString(CultureInfo.InvariantCulture));
+            ? new PackedFileCopy(0, names.PackedFiles, "this data folder has no s3.env, so it is not an S3 server's", IsFaulty: true)
+            : await server.CopyAsync(names, PackedExtent.ReadAll(list), content, progress, cancellationToken);
     }
 }

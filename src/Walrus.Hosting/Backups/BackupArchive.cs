@@ -2,6 +2,8 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using Walrus.Client.Buffers;
 using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Backups;
@@ -15,8 +17,19 @@ internal sealed record BackupManifest(
 
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch);
 
-/// <summary><c>PackedFiles</c> counts the files in quilts whose bytes the backup has, and <c>MissingFiles</c> the others.</summary>
-internal sealed record SavedNames(string Owner, long Version, long Buckets, long Objects, long PackedFiles, long MissingFiles);
+/// <summary><c>PackedFiles</c> counts the files in quilts whose bytes the backup has, and <c>MissingFiles</c> those it lacks.</summary>
+internal sealed record SavedNames(string Owner, long Version, long Buckets, long Objects, long PackedFiles, long MissingFiles)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SavedHold? Hold { get; init; }
+
+    /// <summary>The last hold that the names know, of any backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? LastHold { get; init; }
+}
+
+/// <summary>The hold that keeps so many files on the nodes, instead of in the backup.</summary>
+internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 
 /// <summary>
 /// A backup file that has been verified. It is a ZIP archive whose entry <c>SHA256SUMS</c> covers all others, so standard tools can check
@@ -24,9 +37,11 @@ internal sealed record SavedNames(string Owner, long Version, long Buckets, long
 /// </summary>
 internal sealed class BackupArchive : IDisposable
 {
-    public const int Format = 1;
+    /// <summary>Release 1.1 cannot load holds, so names with holds get a format that it refuses.</summary>
+    public const int Format = 1, FormatWithHolds = 2;
+
     public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Ledger = "ledger";
-    public const string Names = "s3/names", PendingFiles = "s3/pending-files", PackedFiles = "s3/packed-files";
+    public const string Names = "s3/names", PendingFiles = "s3/pending-files", PackedFiles = "s3/packed-files", HeldFiles = "s3/held-files";
 
     private const string ManifestName = "backup.json", Checksums = "SHA256SUMS";
     private const int BufferBytes = 64 << 10;
@@ -104,9 +119,9 @@ internal sealed class BackupArchive : IDisposable
         await using Stream content = await Find(zip, ManifestName).OpenAsync(cancellationToken);
         return await JsonSerializer.DeserializeAsync<BackupManifest>(content, Json, cancellationToken) switch
         {
-            { Format: Format, Network: not null } manifest => manifest,
-            { Format: > Format and int newer } =>
-                throw new BackupException($"The backup has format {newer}, but this release reads only {Format}. Use the newer release."),
+            { Format: Format or FormatWithHolds, Network: not null } manifest => manifest,
+            { Format: > FormatWithHolds and int newer } => throw new BackupException(
+                $"The backup has format {newer}, but this release reads only up to {FormatWithHolds}. Use the newer release."),
             _ => throw new InvalidDataException($"{ManifestName} is incomplete."),
         };
     }
@@ -137,9 +152,13 @@ internal sealed class BackupArchive : IDisposable
             _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
         }
 
+        /// <summary>A temporary file beside the archive. The system's temporary folder may be in memory.</summary>
+        public FileStream CreateScratchFile() => TemporaryFile.Create(Path.GetDirectoryName(_path), BufferBytes);
+
         public async Task<T> AddAsync<T>(string name, Func<Stream, Task<T>> write)
         {
-            ZipArchiveEntry entry = _zip.CreateEntry(name, name == Ledger ? CompressionLevel.Fastest : CompressionLevel.NoCompression);
+            CompressionLevel level = name is Ledger or HeldFiles ? CompressionLevel.Fastest : CompressionLevel.NoCompression;
+            ZipArchiveEntry entry = _zip.CreateEntry(name, level);
 
             // An extracted key is as private as the original.
             entry.ExternalAttributes = (int)OwnerOnly << 16;

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Files;
+using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -28,7 +29,12 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private readonly Option<string> _only =
         new Option<string>("--only") { Description = "Restore one part." }.AcceptOnlyFromAmong("keys", "ledger", "names");
 
-    private readonly ProgressLog _progress = new(error, TimeProvider.System);
+    private readonly Option<TimeSpan?> _hold = new("--hold")
+    {
+        Description = "Leave encrypted S3 files out, and have the server keep their quilts this long, such as 30d.",
+        HelpName = "DURATION",
+        CustomParser = ParseHold,
+    };
 
     public static bool IsAskedFor(string[] args) => args is ["backup" or "restore", ..];
 
@@ -39,7 +45,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     {
         bool isBackup = args[0] == "backup";
         Command command = isBackup
-            ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file }
+            ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file, _hold }
             : new("restore", "Restores a backup. The server must be stopped.") { _file, _only, _replace };
         _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
@@ -67,6 +73,23 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             file.AddError("The archive must be a file: it cannot be standard input or output.");
     }
 
+    private static TimeSpan? ParseHold(ArgumentResult given)
+    {
+        // The minimum also catches 1m, meant as a month.
+        string text = given.Tokens[0].Value;
+        if (Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromHours(1) && time <= S3HoldBody.MaxDuration)
+            return time;
+        given.AddError($"--hold takes a duration from 1h to 10y, such as 30d or 6mo, not '{text.Visible()}'.");
+        return null;
+    }
+
+    /// <summary>The progress ends before the result is printed.</summary>
+    private async Task<T> WithProgressAsync<T>(Func<ProgressLog, Task<T>> work)
+    {
+        await using ProgressLog progress = new(error, TimeProvider.System);
+        return await work(progress);
+    }
+
     private async Task<int> GuardAsync(Func<Task<int>> run)
     {
         try
@@ -89,16 +112,26 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private async Task<int> BackUpAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
         string file = parsed.GetRequiredValue(_file);
-        Backup backup = new(options, TimeProvider.System, _progress) { SkipsPackedFiles = parsed.GetValue(_withoutPacked) };
-        (BackupManifest manifest, string? gap, bool isFaulty) = await backup.WriteAsync(file, cancellationToken);
+        (BackupManifest manifest, string? gap, bool isFaulty) = await WithProgressAsync(progress =>
+        {
+            Backup backup = new(options, TimeProvider.System, progress)
+            {
+                SkipsPackedFiles = parsed.GetValue(_withoutPacked),
+                HoldTime = parsed.GetValue(_hold),
+            };
+            return backup.WriteAsync(file, cancellationToken);
+        });
         Print(parsed, manifest,
         [
             ("backup", $"{file}, {new FileInfo(file).Length:N0} bytes"),
             ("keys", manifest.Keys == 0 ? "no files" : $"{manifest.Keys} files"),
             ("ledger", Describe(manifest.Ledger) ?? "none: another cluster orders it"),
             ("s3", manifest.Names is { } names ? $"{Describe(names)}, packed files: {names.PackedFiles:N0}" : "no names"),
+            .. Describe(manifest.Names?.Hold),
         ]);
 
+        if (parsed.GetValue(_hold) is not null)
+            await error.WriteLineAsync("This archive needs the nodes' disks: the contents of your files are there, not in it.");
         await error.WriteLineAsync("The archive holds secret keys. Only you can read it; keep it that way, on another machine.");
         if (options.ClusterSecret is not null)
             await error.WriteLineAsync("It does not hold the cluster secret. Keep a copy of that too.");
@@ -109,14 +142,19 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
     private async Task<int> RestoreAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
-        using BackupArchive archive = await BackupArchive.OpenAsync(parsed.GetRequiredValue(_file), cancellationToken);
-        Restore restore = new(options, archive, TimeProvider.System, _progress)
+        BackupParts? only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null;
+        RestoreResult result = await WithProgressAsync(async progress =>
         {
-            Only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null,
-            Replaces = parsed.GetValue(_replace),
-            SkipsPackedFiles = parsed.GetValue(_withoutPacked),
-        };
-        RestoreResult result = await RunForOwnerAsync(restore, options, cancellationToken);
+            progress.Report($"Verifying the archive", cancellationToken);
+            using BackupArchive archive = await BackupArchive.OpenAsync(parsed.GetRequiredValue(_file), cancellationToken);
+            Restore restore = new(options, archive, TimeProvider.System, progress)
+            {
+                Only = only,
+                Replaces = parsed.GetValue(_replace),
+                SkipsPackedFiles = parsed.GetValue(_withoutPacked),
+            };
+            return await RunForOwnerAsync(restore, options, cancellationToken);
+        });
         BackupManifest backup = result.Backup;
         Print(parsed, result,
         [
@@ -128,7 +166,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             .. result.SetAside.Select(static place => ("moved aside", place)),
         ]);
 
-        if (restore.Only != BackupParts.Keys && backup.Names is not null)
+        if (only != BackupParts.Keys && backup.Names is not null)
             await error.WriteLineAsync("Start the server. Then 'walrus s3 verify' lists the objects that did not survive.");
         return Done;
     }
@@ -157,6 +195,9 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private static string? Describe(SavedLedger? ledger) => ledger is null ? null : $"up to block {ledger.Block}, epoch {ledger.Epoch}";
 
     private static string Describe(SavedNames names) => $"buckets: {names.Buckets:N0}, objects: {names.Objects:N0}";
+
+    private static (string, string)[] Describe(SavedHold? hold) =>
+        hold is null ? [] : [("hold", $"{hold.Id}, until {hold.Ends:u}, held files: {hold.Files:N0}")];
 
     private static string DescribeGap(SavedNames names, string cause) =>
         $"The backup has all names, but lacks the bytes of {names.MissingFiles:N0} packed files. "

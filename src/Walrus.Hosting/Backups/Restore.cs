@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Buffers;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
@@ -38,6 +39,9 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private readonly string _aside = time.GetUtcNow().ToString("'replaced_'yyyyMMdd_HHmmssfff", CultureInfo.InvariantCulture);
     private readonly List<string> _setAside = [];
 
+    // The names that were there before, if they can be read.
+    private CatalogSummary? _existing;
+
     /// <summary>The one part to restore; null restores all that the backup has.</summary>
     public BackupParts? Only { get; init; }
 
@@ -46,6 +50,11 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     public bool SkipsPackedFiles { get; init; }
 
     private BackupManifest Manifest => archive.Manifest;
+
+    private IReadOnlyList<HoldState> ExistingHolds => _existing?.Holds ?? [];
+
+    private bool HasHoldEnded => Manifest.Names?.Hold is { } hold
+        && (hold.Ends <= time.GetUtcNow() || ExistingHolds.Any(known => known.Number == hold.Id && known.HasEnded));
 
     /// <summary>The existing data that a restore would replace.</summary>
     private sealed record Obstacles(bool HasLedger, bool HasNames, List<string> OtherKeys);
@@ -57,6 +66,8 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         (bool withLedger, bool withNames) = (parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names));
         SealedFounding? founding = await OpenFoundingAsync(cancellationToken);
         Obstacles obstacles = await CheckAsync(parts, catalog, cancellationToken);
+        if (withLedger || withNames)
+            WarnOfHolds(withLedger);
 
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
         if (withLedger)
@@ -66,7 +77,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         }
 
         long unpacked = withNames ? await RestoreNamesAsync(catalog!, obstacles.HasNames, cancellationToken)
-            : withLedger && catalog is not null ? await UnpackMovedFilesAsync(catalog, cancellationToken)
+            : withLedger && catalog is not null ? await UndoMovesAsync(catalog, cancellationToken)
             : 0;
 
         if (options.ClusterSecret is { } secret)
@@ -76,6 +87,24 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if (withLedger)
             await _store!.FinishRestoreAsync(time.GetUtcNow(), cancellationToken);
         return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
+    }
+
+    private void WarnOfHolds(bool withLedger)
+    {
+        if (HasHoldEnded && Manifest.Names!.Hold is { Files: > 0 } hold)
+        {
+            progress.Warn(
+                $"This archive's hold has ended, so up to {hold.Files:N0} packed files may be lost: those whose quilt has been compacted "
+                + "since the backup. If you have a newer archive, restore that one before you start the server.");
+        }
+
+        long last = Manifest.Names?.LastHold ?? 0;
+        if (withLedger && ExistingHolds.Any(known => known.Number > last && !known.HasEnded))
+        {
+            progress.Warn(
+                "Later backups have holds, but this ledger lacks the quilts that were stored after it. Nodes drop those after two epochs, "
+                + "and the later archives then lose the files in them.");
+        }
     }
 
     private BackupParts ChooseParts(CatalogBackup? catalog)
@@ -146,7 +175,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         CatalogSummary? names = null;
         try
         {
-            names = catalog is null ? null : await catalog.DescribeAsync();
+            _existing = names = catalog is null ? null : await catalog.DescribeAsync();
         }
         catch (InvalidDataException) when (parts.HasFlag(BackupParts.Names))
         {
@@ -241,25 +270,60 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         }
     }
 
-    /// <summary>Any quilt may have been compacted since the backup, so all packed files come back as pending ones.</summary>
+    /// <summary>Any quilt that is not held may have been compacted since the backup, so its files come back as pending ones.</summary>
     private async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
+        progress.Report($"Restoring S3's names", cancellationToken);
+        await using Stream holds = ExistingHolds.Count == 0 ? Stream.Null : await SaveExistingHoldsAsync(catalog);
         if (hasNames)
             Keep(await catalog.MoveAsideAsync(_aside));
-        await using Stream rows = archive.Open(BackupArchive.Names);
         return await catalog.ImportAsync(
-            Manifest.Names!.Owner, rows, ReadFiles(cancellationToken, BackupArchive.PackedFiles),
+            DescribeNames(ReadFiles(cancellationToken, BackupArchive.PackedFiles)), holds,
             count => progress.Report($"Restored {count:N0} rows of S3's names", cancellationToken));
     }
 
-    /// <summary>The restored ledger does not know the quilts into which files have moved since the backup.</summary>
-    private async Task<long> UnpackMovedFilesAsync(CatalogBackup catalog, CancellationToken cancellationToken)
+    /// <summary>Other archives depend on them, so they move into the restored catalog.</summary>
+    private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {
-        if (Manifest.Names is not { } saved)
+        FileStream file = TemporaryFile.Create(Directory.Exists(options.DataFolder) ? options.DataFolder : null);
+        try
+        {
+            await catalog.ExportHoldsAsync(file);
+        }
+        catch (InvalidDataException damage)
+        {
+            progress.Warn($"The server will look for the holds of later backups in its last snapshot. {damage.Message}");
+            file.SetLength(0);
+        }
+
+        file.Position = 0;
+        return file;
+    }
+
+    private async Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken)
+    {
+        if (Manifest.Names is not { } saved || _existing?.Owner != saved.Owner)
             return 0;
-        await using Stream rows = archive.Open(BackupArchive.Names);
-        return await catalog.UnpackMovedAsync(
-            saved.Owner, rows, ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles));
+
+        progress.Report($"Looking for files that have moved since the backup", cancellationToken);
+        SavedCatalog names = DescribeNames(ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles));
+        if (saved.Hold is { } hold)
+            names = names with { HeldFiles = ReadHeldFiles(hold, cancellationToken), HasHoldEnded = HasHoldEnded };
+        return await catalog.UndoMovesAsync(names);
+    }
+
+    private SavedCatalog DescribeNames(IEnumerable<ExtentCopy> files) =>
+        new(Manifest.Names!.Owner, Manifest.Taken, () => archive.Open(BackupArchive.Names), files);
+
+    private IEnumerable<PackedExtent> ReadHeldFiles(SavedHold hold, CancellationToken cancellationToken)
+    {
+        long count = 0;
+        using Stream content = archive.Open(BackupArchive.HeldFiles);
+        foreach (PackedExtent file in PackedExtent.ReadAll(content))
+        {
+            progress.Report($"Checked {count++:N0} of {hold.Files:N0} held files", cancellationToken);
+            yield return file;
+        }
     }
 
     private IEnumerable<ExtentCopy> ReadFiles(CancellationToken cancellationToken, params string[] entries)

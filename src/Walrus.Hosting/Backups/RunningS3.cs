@@ -1,5 +1,6 @@
 using Walrus.Client.Http;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;
 
@@ -52,20 +53,54 @@ internal sealed class RunningS3 : IDisposable
         (var status, _) => status?.Buckets.Length > 0,
     };
 
+    /// <exception cref="BackupException">The server cannot place the hold.</exception>
+    public async Task<S3HoldBody> HoldAsync(CatalogSummary names, string archive, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        try
+        {
+            S3StatusBody status = await _client.GetStatusAsync(cancellationToken);
+            if (!names.IsOwnedBy(status.Account))
+                throw new BackupException("No hold was placed: another server has the address in s3.env.");
+            if (status.Holds is null)
+                throw new BackupException("The running server is too old for --hold. Upgrade it, or back up without that option.");
+            return await _client.CreateHoldAsync(archive, duration, cancellationToken);
+        }
+        catch (S3ClientException failure)
+        {
+            string cause = ConnectionFailure.IsRefused(failure)
+                ? "--hold needs the server to be running."
+                : ConnectionFailure.WithAdvice(failure.Message, failure);
+            throw new BackupException($"No hold was placed: {cause}", failure);
+        }
+    }
+
+    /// <summary>Releases the hold of a backup that has failed.</summary>
+    public async Task ReleaseHoldAsync(S3HoldBody hold, ProgressLog progress)
+    {
+        try
+        {
+            await _client.ReleaseHoldAsync(hold.Id, CancellationToken.None);
+        }
+        catch (S3ClientException failure)
+        {
+            progress.Warn($"The hold may still be in place. {failure.Message.Visible()} Run 'walrus s3 hold release {hold.Id}'.");
+        }
+    }
+
     /// <summary>Copies the stored bytes of packed files. An encrypted one that has been deleted in the meantime is not missed.</summary>
     public async Task<PackedFileCopy> CopyAsync(
-        CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
+        CatalogExport names, IEnumerable<PackedExtent> files, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
         (S3StatusBody? status, S3ClientException? failure) = await AskStatusAsync(cancellationToken);
         if (ConnectionFailure.IsRefused(failure))
-            return new PackedFileCopy(0, names.Packed.Count, "the server is not running");
+            return new PackedFileCopy(0, names.PackedFiles, "the server is not running");
         if (failure is not null)
-            return new PackedFileCopy(0, names.Packed.Count, ConnectionFailure.WithAdvice(failure.Message, failure), IsFaulty: true);
+            return new PackedFileCopy(0, names.PackedFiles, ConnectionFailure.WithAdvice(failure.Message, failure), IsFaulty: true);
         if (!names.Summary.IsOwnedBy(status!.Account))
-            return new PackedFileCopy(0, names.Packed.Count, "another server has its address", IsFaulty: true);
+            return new PackedFileCopy(0, names.PackedFiles, "another server has its address", IsFaulty: true);
 
         (long asked, long copied, long unreadable) = (0, 0, 0);
-        foreach (List<PackedExtent> batch in InBatches(names.Packed))
+        foreach (List<PackedExtent> batch in InBatches(files))
         {
             Dictionary<long, byte[]?> answer;
             try
@@ -74,7 +109,7 @@ internal sealed class RunningS3 : IDisposable
             }
             catch (S3ClientException refusal)
             {
-                return new PackedFileCopy(copied, names.Packed.Count - asked + unreadable, refusal.Message, IsFaulty: true);
+                return new PackedFileCopy(copied, names.PackedFiles - asked + unreadable, refusal.Message, IsFaulty: true);
             }
 
             foreach (PackedExtent extent in batch.Where(extent => answer.ContainsKey(extent.Id)))
@@ -91,7 +126,7 @@ internal sealed class RunningS3 : IDisposable
             }
 
             asked += batch.Count;
-            progress.Report($"Saved {asked:N0} of {names.Packed.Count:N0} packed files", cancellationToken);
+            progress.Report($"Saved {asked:N0} of {names.PackedFiles:N0} packed files", cancellationToken);
         }
 
         return unreadable == 0

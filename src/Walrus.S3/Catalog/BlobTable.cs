@@ -9,12 +9,11 @@ namespace Walrus.S3.Catalog;
 /// <summary>A blob that is gone but still has live bytes is lost.</summary>
 internal enum BlobState { Kept, Deleting, Gone }
 
-/// <summary>
-/// A blob object of the account. <c>IsExposed</c> marks a quilt of a public bucket with deleted files whose purge is not scheduled yet.
-/// </summary>
+/// <summary>A blob object of the account.</summary>
 internal sealed record BlobRow(long Id, ObjectId Object, BlobId Blob, long EndEpoch, long Live, BlobState State)
 {
-    public bool IsExposed { get; init; }
+    /// <summary>Whether it is renewed: for objects, an upload or a hold.</summary>
+    public bool IsNeeded { get; init; }
 
     /// <summary>Whether its files are due to move out.</summary>
     public bool IsScheduled { get; init; }
@@ -31,10 +30,18 @@ internal static class BlobTable
     /// <summary>The bucket of snapshots, and of blobs that no store has claimed.</summary>
     public const long NoBucket = 0;
 
-    /// <summary>A blob without live bytes that was never released belongs to an upload. A partial index has this condition.</summary>
+    /// <summary>An empty blob that is not released belongs to an upload or a hold. A partial index has this condition.</summary>
     public const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
 
     public const string CreateSparseIndex = $"CREATE INDEX blob_sparse ON blob (touched) WHERE {IsSparse}";
+
+    public const string CreateSweepIndexes = $"""
+        CREATE INDEX blob_unclaimed ON blob (bucket, live) WHERE bucket = 0;
+        CREATE INDEX blob_unpurged ON blob (bucket) WHERE {HasDeletedFiles};
+        CREATE INDEX blob_lost ON blob (state) WHERE {IsLost}
+        """;
+
+    public const string IsDead = $"{IsSparse} AND live = 0 AND state <> {Gone}";
 
     // The older index blob_dying means the same, but SQLite never matches a query with the way its condition is written.
     private const string IsSparse = "size - 2 * live >= 0";
@@ -51,7 +58,14 @@ internal static class BlobTable
     private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
     private const string IsPurging =
         $"purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone}) AND state <> {Deleting} AND locked_epoch IS NULL";
-    private const string IsDead = $"{IsSparse} AND live = 0 AND state <> {Gone}";
+    private const string HasDeletedFiles =
+        $"size - live > 0 AND live > 0 AND state = {Kept} AND purge_at IS NULL AND locked_epoch IS NULL";
+    private const string IsLost = $"state = {Gone} AND live > 0";
+
+    private const string SelectRows = $"""
+        SELECT id, object_id, blob_id, end_epoch, live, state, purge_at, locked_epoch, CASE WHEN {IsNeeded} THEN 1 ELSE 0 END AS needed
+        FROM blob
+        """;
 
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
@@ -77,8 +91,8 @@ internal static class BlobTable
     public static async Task KeepSnapshotsAsync(this SqlSession db, IReadOnlyCollection<Placement> needed)
     {
         List<(long Id, ObjectId Object, long Live)> alive = await db.QueryAsync(
-            $"SELECT id, object_id, live FROM blob WHERE state = {Kept} AND size > 0 AND bucket = $1 AND live > 0",
-            static row => (row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("live")), NoBucket);
+            $"SELECT id, object_id, live FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}",
+            static row => (row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("live")));
         foreach ((long id, _, long live) in alive.ExceptBy(needed.Select(static blob => blob.Location.Object), static row => row.Object))
             db.ReleaseBlob(id, live);
         foreach (Placement blob in needed.ExceptBy(alive.Select(static row => row.Object), static blob => blob.Location.Object))
@@ -133,9 +147,13 @@ internal static class BlobTable
     public static Task<long> MarkGoneAsync(this SqlSession db, ObjectId id) =>
         db.NumberAsync($"UPDATE blob SET state = {Gone}, touched = $2 WHERE object_id = $1 RETURNING live", id, db.Now);
 
-    /// <summary>The ledger has a blob that was marked as gone. It is kept if objects need it, and deleted otherwise.</summary>
+    /// <summary>The ledger has a blob that was marked as gone. It is kept if objects or holds may need it, else deleted.</summary>
     public static void Revive(this SqlSession db, ObjectId id) => db.Execute(
-        $"UPDATE blob SET state = CASE WHEN live > 0 THEN {Kept} ELSE {Deleting} END WHERE object_id = $1 AND state = {Gone}", id);
+        $"""
+        UPDATE blob SET state = CASE WHEN live > 0 OR EXISTS (SELECT 1 FROM held_blob WHERE object_id = $1) THEN {Kept} ELSE {Deleting} END
+        WHERE object_id = $1 AND state = {Gone}
+        """,
+        id);
 
     /// <summary>Lets a restore claim a permanent blob that the account no longer owns.</summary>
     public static void KeepAgain(this SqlSession db, ObjectId id) =>
@@ -159,28 +177,39 @@ internal static class BlobTable
     public static void ForgetGoneBlobs(this SqlSession db, TimeSpan retention) =>
         db.Execute($"DELETE FROM blob WHERE {IsSparse} AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
 
-    /// <summary>No row says whether a deleted file was encrypted, so its bucket does. One that is gone may have been public.</summary>
-    public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
-        """
-        SELECT id, object_id, blob_id, end_epoch, live, state, purge_at, locked_epoch,
-            CASE WHEN purge_at IS NULL AND locked_epoch IS NULL AND live > 0 AND live < size
-                THEN coalesce((SELECT is_public FROM bucket WHERE id = l.bucket), 1) ELSE 0 END AS exposed
-        FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
+    /// <summary>
+    /// Quilts that may still show a deleted public file, and whose purge is not scheduled yet. No row says whether a deleted file was
+    /// encrypted, so its bucket does. One that is gone may have been public.
+    /// </summary>
+    public static Task<List<long>> FindExposedQuiltsAsync(this SqlSession db, int limit) => db.QueryAsync(
+        $"""
+        SELECT id FROM blob WHERE {HasDeletedFiles}
+            AND bucket IN (SELECT bucket FROM blob_usage EXCEPT SELECT id FROM bucket WHERE is_public = 0)
+        LIMIT $1
         """,
-        ReadRow, after, limit);
+        static row => row.GetInt64(0), limit);
+
+    public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) =>
+        db.QueryAsync($"{SelectRows} WHERE id > $1 ORDER BY id LIMIT $2", ReadRow, after, limit);
+
+    public static Task<BlobRow?> FindBlobAsync(this SqlSession db, ObjectId id) =>
+        db.FindAsync($"{SelectRows} WHERE object_id = $1", ReadRow, id);
+
+    public static Task<List<BlobRow>> FindLostBlobsAsync(this SqlSession db, int limit) =>
+        db.QueryAsync($"{SelectRows} WHERE {IsLost} LIMIT $1", ReadRow, limit);
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
 
     /// <summary>
     /// The last snapshot must not need the blob. One that is still in the table of changes was alive for all that snapshot knows,
-    /// unless it is younger than the snapshot.
+    /// unless it is younger than the snapshot. Only the oldest are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindDeletableAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
         $"""
-        SELECT id FROM blob WHERE {IsDead} AND {condition} EXCEPT SELECT row_id FROM change
-        UNION SELECT id FROM blob WHERE {IsDead} AND {condition}
-            AND (state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL))
+        WITH dead AS (SELECT id, state FROM blob WHERE {IsDead} AND {condition} ORDER BY touched LIMIT 2000)
+        SELECT id FROM dead EXCEPT SELECT row_id FROM change WHERE EXISTS (SELECT 1 FROM dead)
+        UNION SELECT id FROM dead WHERE state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL)
         LIMIT $1
         """,
         static row => row.GetInt64(0), values);
@@ -195,7 +224,7 @@ internal static class BlobTable
         row.GetInt64("id"), row.GetObjectId("object_id"), BcsFormat.FromBytes<BlobId>((byte[])row["blob_id"]), row.GetInt64("end_epoch"),
         row.GetInt64("live"), (BlobState)row.GetInt64("state"))
     {
-        IsExposed = row.GetInt64("exposed") != 0,
+        IsNeeded = row.GetInt64("needed") != 0,
         IsScheduled = !row.IsDBNull("purge_at"),
         IsPermanent = !row.IsDBNull("locked_epoch"),
     };

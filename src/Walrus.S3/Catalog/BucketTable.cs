@@ -81,15 +81,14 @@ internal static class BucketTable
             db.Execute("UPDATE bucket_setting SET used = used + $2 WHERE bucket = $1", bucket.Id, bytes);
     }
 
-    /// <summary>Counts the current objects, and the old versions with delete markers. It reads every row of the bucket.</summary>
+    /// <summary>Counts the current objects, and the old versions with delete markers.</summary>
     public static async Task<((long Count, long Bytes) Current, (long Count, long Bytes) Old)> MeasureAsync(
         this SqlSession db, Bucket bucket)
     {
-        return (await SumAsync("object"), await SumAsync("object_version"));
+        return (await ReadAsync("object_usage"), await ReadAsync("version_usage"));
 
-        async Task<(long, long)> SumAsync(string table) => (await db.QueryAsync(
-            $"SELECT count(*) AS versions, CAST(coalesce(sum(size), 0) AS bigint) AS bytes FROM {table} WHERE bucket = $1",
-            static row => (row.GetInt64("versions"), row.GetInt64("bytes")), bucket.Id))[0];
+        Task<(long, long)> ReadAsync(string counter) => db.FindAsync(
+            $"SELECT items, total FROM {counter} WHERE bucket = $1", static row => (row.GetInt64(0), row.GetInt64(1)), bucket.Id);
     }
 
     /// <summary>Deletes an empty bucket, and aborts its multipart uploads.</summary>
@@ -103,6 +102,7 @@ internal static class BucketTable
 
         foreach (long upload in await db.QueryAsync("SELECT id FROM upload WHERE bucket = $1", static row => row.GetInt64(0), bucket.Id))
             await db.DeleteUploadAsync(upload);
+        ProgressTable.Forget(db, bucket.Id);
         db.Execute("DELETE FROM bucket_setting WHERE bucket = $1", bucket.Id);
         db.Execute("DELETE FROM bucket WHERE id = $1", bucket.Id);
     }

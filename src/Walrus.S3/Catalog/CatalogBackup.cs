@@ -9,13 +9,25 @@ namespace Walrus.S3.Catalog;
 /// <summary>The owner names the account and the network. A catalog is empty if it has neither buckets nor access keys.</summary>
 internal sealed record CatalogSummary(string Owner, long Version, long Buckets, long Objects, bool IsEmpty)
 {
+    /// <summary>All holds, including those that have ended.</summary>
+    public IReadOnlyList<HoldState> Holds { get; init; } = [];
+
+    public bool IsUnfinished => Owner.StartsWith(CatalogImport.Unfinished, StringComparison.Ordinal);
+
     public bool BelongsTo(string network) => Owner.EndsWith($" {network}", StringComparison.Ordinal);
 
     public bool IsOwnedBy(string account) => Owner.Contains($" {account} ", StringComparison.Ordinal);
 }
 
-/// <summary>The catalog that a backup has saved, and its files that may move, grouped by blob.</summary>
-internal sealed record CatalogExport(CatalogSummary Summary, List<PackedExtent> Packed);
+/// <summary>The catalog that a backup has saved. Of its files that may move, so many have to be copied, and so many are held.</summary>
+internal sealed record CatalogExport(CatalogSummary Summary, long PackedFiles, long HeldFiles);
+
+/// <summary>Where an export goes. <c>PackedList</c> gets the <see cref="PackedExtent"/>s that have to be copied.</summary>
+internal sealed record ExportTarget(BackupEntry Rows, BackupEntry PendingFiles, Stream PackedList)
+{
+    /// <summary>The backup's hold, and the entry that lists the files in its quilts.</summary>
+    public (long Number, BackupEntry List)? Hold { get; init; }
+}
 
 /// <summary>Gives <paramref name="write"/> a stream in the backup.</summary>
 internal delegate Task<long> BackupEntry(Func<Stream, Task<long>> write);
@@ -39,49 +51,54 @@ internal abstract class CatalogBackup
     public Task<CatalogSummary?> DescribeAsync() => ReadAsync(static (_, summary) => Task.FromResult(summary));
 
     /// <summary>Saves one state of the catalog without migrating it, because a server of an earlier release may be using it.</summary>
-    public Task<CatalogExport?> ExportAsync(BackupEntry rows, BackupEntry pendingFiles, Action<long> progress) =>
-        ReadAsync(async (db, summary) =>
-        {
-            if (summary.Version > CatalogSchema.Version)
-                throw new IOException($"S3's names in {Place} were written by a newer release. Use that one for the backup.");
+    public Task<CatalogExport?> ExportAsync(ExportTarget target, Action<long> progress) => ReadAsync(async (db, summary) =>
+    {
+        if (summary.Version > CatalogSchema.Version)
+            throw new IOException($"S3's names in {Place} were written by a newer release. Use that one for the backup.");
+        if (summary.IsUnfinished)
+            throw new IOException($"S3's names in {Place} belong to {summary.Owner}.");
 
-            await rows(content => SnapshotFormat.SaveAsync(db, content, onlyChanges: false, progress));
-            await pendingFiles(db.CopyPendingAsync);
-            return new CatalogExport(summary, await db.ListPackedAsync(summary.Version));
-        });
+        (string, string)[] tables = CatalogSchema.SavedTablesOf(summary.Version, hasHolds: summary.Holds.Count > 0);
+        await target.Rows(content => SnapshotFormat.SaveTablesAsync(db, content, tables, onlyChanges: false, progress));
+        await target.PendingFiles(db.CopyPendingAsync);
+        return await ListPackedAsync(db, summary, target);
+    });
+
+    /// <summary>Saves only the holds, which the catalog must have, as a snapshot.</summary>
+    public Task ExportHoldsAsync(Stream destination) => ReadAsync(async (db, summary) =>
+    {
+        await SnapshotFormat.SaveTablesAsync(db, destination, HoldTable.SavedTables, onlyChanges: false, progress: null);
+        return summary;
+    });
 
     /// <summary>Renames the catalog, so that a new one can take its place. Returns where it is now.</summary>
     public abstract Task<string> MoveAsideAsync(string suffix);
 
-    /// <summary>Replaces all rows in one transaction, and makes the packed files pending again. Returns their number.</summary>
-    public Task<long> ImportAsync(string owner, Stream rows, IEnumerable<ExtentCopy> packed, Action<long> progress) =>
-        WriteAsync(owner, async db =>
-        {
-            await SnapshotFormat.LoadAsync(db, rows, progress);
-            db.Execute("UPDATE state SET last_id = $1", db.LastId);
-            SnapshotState.RecordRestored(db);
+    /// <inheritdoc cref="CatalogImport.ReplaceAsync"/>
+    public Task<long> ImportAsync(SavedCatalog saved, Stream otherHolds, Action<long> progress) =>
+        UseAsync(engine => new CatalogImport(engine, saved).ReplaceAsync(otherHolds, progress));
 
-            // The next snapshot has all rows, so it needs no record of these changes.
-            string resume = await db.SuspendTriggersAsync();
-            long unpacked = await db.UnpackAsync(packed, onlyMoved: false);
-            await db.RunScriptAsync(resume);
-            return unpacked;
-        });
-
-    /// <summary>
-    /// Makes those files pending again that have moved to another blob since the backup, or were encrypted. Returns their number.
-    /// </summary>
-    public async Task<long> UnpackMovedAsync(string owner, Stream rows, IEnumerable<ExtentCopy> files) =>
-        (await DescribeAsync())?.Owner != owner ? 0 : await WriteAsync(owner, async db =>
-        {
-            db.LastId = await db.NumberAsync("SELECT last_id FROM state");
-            long moved = await db.UnpackAsync(files, onlyMoved: true);
-            long encrypted = await (await PlainVersions.FindAsync(db, rows)).RestoreAsync(db, files);
-            db.Execute("UPDATE state SET last_id = $1", db.LastId);
-            return moved + encrypted;
-        });
+    /// <inheritdoc cref="CatalogImport.UndoMovesAsync"/>
+    public Task<long> UndoMovesAsync(SavedCatalog saved) => UseAsync(engine => new CatalogImport(engine, saved).UndoMovesAsync());
 
     protected abstract ISqlEngine OpenEngine();
+
+    /// <summary>A file is left out only if the transaction that read its name also sees its quilt held.</summary>
+    private async Task<CatalogExport> ListPackedAsync(SqlSession db, CatalogSummary summary, ExportTarget target)
+    {
+        // Files never leave a permanent quilt.
+        string mayMove = summary.Version < 4 ? "1 = 1" : "l.locked_epoch IS NULL";
+        if (target.Hold is not { } hold)
+            return new CatalogExport(summary, await PackedExtent.ListAsync(db, mayMove, target.PackedList), HeldFiles: 0);
+        if (!summary.Holds.Any(known => known.Number == hold.Number && !known.HasEnded))
+            throw new IOException($"The new hold is not in {Place}. It has ended already, or the server uses another database.");
+
+        string firstHold = "(SELECT first_hold FROM held_blob q WHERE q.object_id = l.object_id)";
+        string isHeld = $"coalesce(l.state = {(int)BlobState.Kept} AND {firstHold} <= {hold.Number}, false)";
+        long held = await hold.List(content => PackedExtent.ListAsync(db, isHeld, content));
+        long packed = await PackedExtent.ListAsync(db, $"{mayMove} AND NOT {isHeld}", target.PackedList);
+        return new CatalogExport(summary, packed, held);
+    }
 
     private Task<T?> ReadAsync<T>(Func<SqlSession, CatalogSummary, Task<T>> read) where T : class => UseAsync(async engine =>
     {
@@ -102,18 +119,9 @@ internal abstract class CatalogBackup
             static row => new CatalogSummary(
                 row.GetString("owner"), row.GetInt64("schema_version"), row.GetInt64("buckets"), row.GetInt64("objects"),
                 IsEmpty: row.GetInt64("buckets") + row.GetInt64("access_keys") == 0));
+        if (summary is not null && await db.NumberAsync(engine.CountTables, HoldTable.Holds) > 0)
+            summary = summary with { Holds = await db.ListHoldStatesAsync() };
         return summary is null ? null : await read(db, summary);
-    });
-
-    private Task<long> WriteAsync(string owner, Func<SqlSession, Task<long>> write) => UseAsync(async engine =>
-    {
-        await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
-        db.AllowLongStatements();
-        await CatalogSchema.MigrateAsync(db, engine, owner);
-        long result = await write(db);
-        await db.RecountIfStaleAsync(engine);
-        await db.CommitAsync();
-        return result;
     });
 
     private async Task<T> UseAsync<T>(Func<ISqlEngine, Task<T>> use)

@@ -7,7 +7,7 @@ internal static class CatalogSchema
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
     [
         ("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket"),
-        ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"),
+        ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"), .. HoldTable.SavedTables,
     ];
 
     // The first migration made so many of them, the third made two more, and the fourth one.
@@ -46,9 +46,10 @@ internal static class CatalogSchema
 
     public static int Version => Migrations.Length;
 
-    /// <summary>The saved tables of a database that has not been migrated beyond this version.</summary>
-    public static (string Table, string Filter)[] SavedTablesOf(long version) =>
-        [.. SavedTables.Take(version switch { < 3 => FirstSavedTables, 3 => FirstSavedTables + 2, _ => int.MaxValue })];
+    /// <summary>The tables to save from a database of this version. Without holds, release 1.1 can load them.</summary>
+    public static (string Table, string Filter)[] SavedTablesOf(long version, bool hasHolds) => hasHolds
+        ? [.. SavedTables]
+        : [.. SavedTables.Take(FirstSavedTables + version switch { < 3 => 0, 3 => 2, _ => 3 })];
 
     /// <summary>Lets a write pass the fence against older releases.</summary>
     public static void AnnounceRelease(SqlSession db, ISqlEngine engine)
@@ -80,18 +81,27 @@ internal static class CatalogSchema
                 + "Give it the matching buckets.key, or another database.");
         }
 
-        await AddDerivedDataAsync(db, engine);
+        await AddUnversionedAsync(db, engine);
     }
 
     /// <summary>
-    /// Counters and indexes get no version. Release 1.1 stops writing when the version changes, and must serve during a rolling upgrade.
+    /// Counters, indexes and holds get no version. Release 1.1 stops writing when that changes, and must serve during a rolling upgrade.
     /// </summary>
-    private static async Task AddDerivedDataAsync(SqlSession db, ISqlEngine engine)
+    private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {
         if (await db.NumberAsync(engine.CountTables, "blob_usage") == 0)
         {
             db.AllowLongStatements();
             await db.RunScriptAsync($"{EndingBlobs.CreateIndex}; {BlobTable.CreateSparseIndex}; {UsageTable.Create(engine)}");
+        }
+
+        if (await db.NumberAsync(engine.CountTables, HoldTable.Holds) == 0)
+        {
+            db.AllowLongStatements();
+            await db.RunScriptAsync($"{BlobTable.CreateSweepIndexes}; {ProgressTable.Create}; {HoldTable.Create(engine)}");
+            foreach (CounterTable counter in CounterTable.All)
+                await db.RunScriptAsync(counter.Create(engine));
+            db.Execute("UPDATE usage_stamp SET stamp = NULL");
         }
 
         await db.RecountIfStaleAsync(engine);

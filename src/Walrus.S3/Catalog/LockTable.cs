@@ -54,7 +54,7 @@ internal static class LockTable
         $"""
         UPDATE version_lock SET pending = 0 WHERE pending IS NULL AND last_record IN (
             SELECT e.id FROM blob l JOIN extent e ON e.blob IS NOT NULL AND e.blob = l.id
-            WHERE l.locked_epoch IS NOT NULL AND l.state = {(int)BlobState.Gone})
+            WHERE l.locked_epoch IS NOT NULL AND l.state = {(int)BlobState.Gone} AND l.live > 0)
         """);
 
     /// <summary>The buckets with locks that are overdue for a record, or whose date has passed by the machine's clock.</summary>

@@ -94,7 +94,12 @@ internal static class ObjectTable
         "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 AND age > $3 LIMIT 1", bucket.Id, version.Key.ToUtf8(),
         -version.Id) != 0;
 
-    public static Task<long> CountObjectsAsync(this SqlSession db) => db.NumberAsync("SELECT count(*) FROM object");
+    /// <summary>The old versions of the position's key that a scan has passed.</summary>
+    public static Task<long> CountNoncurrentBeforeAsync(this SqlSession db, Bucket bucket, VersionPosition position) => db.NumberAsync(
+        "SELECT count(*) FROM object_version WHERE bucket = $1 AND key = $2 AND age <= $3 AND superseded IS NOT NULL",
+        bucket.Id, position.Key, -position.Behind);
+
+    public static Task<long> CountObjectsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(items) FROM object_usage");
 
     /// <summary>A version's name starts with its row's id, so a listing can continue behind one that has been deleted.</summary>
     public static long? RowOf(string version) =>

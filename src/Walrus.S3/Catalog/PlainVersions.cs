@@ -8,32 +8,36 @@ namespace Walrus.S3.Catalog;
 /// </summary>
 internal sealed class PlainVersions
 {
+    private const int VersionsPerQuery = 1000, ExtentsPerPass = 50_000;
+
     private readonly List<(StoredObject Now, List<Part> Saved)> _versions = [];
 
     // The new extent for each one of the backup; null until its bytes have come.
     private readonly Dictionary<long, Segment?> _extents = [];
 
-    public static async Task<PlainVersions> FindAsync(SqlSession db, Stream savedRows)
+    /// <summary>Returns the number of new extents. To bound its memory, it may read the copies several times.</summary>
+    public static async Task<long> RestoreAllAsync(SqlSession db, Stream savedRows, IEnumerable<ExtentCopy> copies)
     {
-        HashSet<long> encrypted = [.. await db.QueryAsync(
-            """
-            SELECT id FROM (SELECT id, attributes FROM object UNION ALL SELECT id, attributes FROM object_version) o
-            WHERE attributes LIKE '%"IsSealed":true%'
-            """,
-            static row => row.GetInt64(0))];
+        long restored = 0;
         PlainVersions found = new();
-        foreach (Func<string, object?> saved in encrypted.Count == 0 ? [] : SnapshotFormat.ReadVersions(savedRows))
+        IEnumerable<SavedRow> unsealed = SnapshotFormat.ReadTables(savedRows, "object", "object_version")
+            .Where(static row => !ObjectAttributes.Decode(row["attributes"] as string).IsSealed);
+        foreach (SavedRow[] page in unsealed.Chunk(VersionsPerQuery))
         {
-            long id = (long)saved("id")!;
-            if (encrypted.Contains(id) && !ObjectAttributes.Decode(saved("attributes") as string).IsSealed)
-                found.AddIfSame((await db.FindVersionsAsync([id]))[0], saved);
+            var saved = page.ToDictionary(static row => (long)row["id"]!);
+            foreach (StoredObject now in await db.FindVersionsAsync([.. saved.Keys]))
+                found.AddIfEncrypted(now, saved[now.Summary.Id]);
+            if (found._extents.Count + found._versions.Count < ExtentsPerPass)
+                continue;
+            restored += await found.RestoreAsync(db, copies);
+            found = new PlainVersions();
         }
 
-        return found;
+        return restored + await found.RestoreAsync(db, copies);
     }
 
-    /// <summary>Gives each version whose bytes are all among the copies those bytes back. Returns the number of new extents.</summary>
-    public async Task<long> RestoreAsync(SqlSession db, IEnumerable<ExtentCopy> copies)
+    /// <summary>Gives each version whose bytes are all among the copies those bytes back.</summary>
+    private async Task<long> RestoreAsync(SqlSession db, IEnumerable<ExtentCopy> copies)
     {
         if (_versions.Count == 0)
             return 0;
@@ -71,12 +75,13 @@ internal sealed class PlainVersions
     }
 
     /// <summary>A restored catalog gives ids out again.</summary>
-    private void AddIfSame(StoredObject now, Func<string, object?> saved)
+    private void AddIfEncrypted(StoredObject now, SavedRow saved)
     {
-        if (!Equals(saved("modified"), now.Summary.Modified.ToUnixTimeMilliseconds()) || !Equals(saved("etag"), now.Summary.ETag))
+        bool isSame = Equals(saved["modified"], now.Summary.Modified.ToUnixTimeMilliseconds()) && Equals(saved["etag"], now.Summary.ETag);
+        if (!isSame || !now.Summary.Attributes.IsSealed)
             return;
 
-        List<Part> parts = Part.Decode((byte[])saved("parts")!);
+        List<Part> parts = Part.Decode((byte[])saved["parts"]!);
         _versions.Add((now, parts));
         foreach (Segment segment in parts.SelectMany(static part => part.Segments))
             _extents[segment.Extent] = null;

@@ -3,6 +3,12 @@ using System.IO.Compression;
 
 namespace Walrus.S3.Catalog;
 
+/// <summary>A row in a snapshot. A column that it lacks is null.</summary>
+internal sealed record SavedRow(string Table, string[] Columns, object?[] Values)
+{
+    public object? this[string column] => Values.ElementAtOrDefault(Array.IndexOf(Columns, column));
+}
+
 /// <summary>
 /// Writes and loads rows in a form that fits both databases. A snapshot is one gzip member, so a chain is their concatenation.
 /// It holds the schema's version, the last id, the ids to delete, and for each table its name, its columns and its rows.
@@ -13,8 +19,15 @@ internal static class SnapshotFormat
 
     private enum ValueKind : byte { Null, Number, Text, Bytes }
 
-    /// <summary>Returns the number of rows written.</summary>
+    /// <summary>Saves a catalog that this release has opened. Returns the number of rows written.</summary>
     public static async Task<long> SaveAsync(SqlSession db, Stream destination, bool onlyChanges, Action<long>? progress = null)
+    {
+        bool hasHolds = await db.FindLastHoldAsync() > 0;
+        return await SaveTablesAsync(db, destination, CatalogSchema.SavedTablesOf(CatalogSchema.Version, hasHolds), onlyChanges, progress);
+    }
+
+    public static async Task<long> SaveTablesAsync(
+        SqlSession db, Stream destination, IReadOnlyList<(string Table, string Filter)> tables, bool onlyChanges, Action<long>? progress)
     {
         GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
         await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
@@ -24,8 +37,7 @@ internal static class SnapshotFormat
 
         // A changed row is deleted, and inserted again if it still exists.
         await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer, new RowCounter(null));
-        (string Table, string Filter)[] tables = CatalogSchema.SavedTablesOf(version);
-        writer.Write(tables.Length);
+        writer.Write(tables.Count);
         RowCounter rows = new(progress);
         foreach ((string table, string filter) in tables)
         {
@@ -53,18 +65,21 @@ internal static class SnapshotFormat
             await db.RunScriptAsync(LockTable.AddMissingRows);
     }
 
-    /// <summary>The rows of all versions in one snapshot. Each gives its values by column, and null for a column that it lacks.</summary>
-    public static IEnumerable<Func<string, object?>> ReadVersions(Stream source)
+    /// <summary>The rows of some tables in a chain, including those that a later part of it replaces or deletes.</summary>
+    public static IEnumerable<SavedRow> ReadTables(Stream source, params string[] wanted)
     {
         GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
         using BinaryReader reader = new(new BufferedStream(compressed, BufferBytes));
-        (_, _, _) = (reader.ReadByte(), reader.ReadInt64(), ReadRows(reader, reader.ReadString()).Count());
-        for (int tables = reader.ReadInt32(); tables > 0; tables--)
+        while (reader.BaseStream.ReadByte() >= 0)
         {
-            (string table, string columns) = (reader.ReadString(), reader.ReadString());
-            string[] names = columns.Split(',');
-            foreach (object?[] row in ReadRows(reader, columns).Where(_ => table is "object" or "object_version"))
-                yield return column => row.ElementAtOrDefault(Array.IndexOf(names, column));
+            (_, _) = (reader.ReadInt64(), ReadRows(reader, reader.ReadString()).Count());
+            for (int tables = reader.ReadInt32(); tables > 0; tables--)
+            {
+                (string table, string columns) = (reader.ReadString(), reader.ReadString());
+                string[] names = columns.Split(',');
+                foreach (object?[] row in ReadRows(reader, columns).Where(_ => wanted.Contains(table)))
+                    yield return new SavedRow(table, names, row);
+            }
         }
     }
 
@@ -88,6 +103,7 @@ internal static class SnapshotFormat
             {
                 foreach ((string table, _) in CatalogSchema.SavedTables)
                     db.Execute($"DELETE FROM {table} WHERE id {db.InList}", ids);
+                await db.FlushAsync();
             }
 
             for (int tables = reader.ReadInt32(); tables > 0; tables--)

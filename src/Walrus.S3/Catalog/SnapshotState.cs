@@ -15,6 +15,9 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
     private const int ChangesPerStatement = 50_000;
     private const string RestoredToken = "restored";
 
+    /// <summary>The number of the last hold; 0 if there has been none.</summary>
+    public long LastHold { get; init; }
+
     public long Changes => LastChange - FirstChange + 1;
 
     public bool HasChanges => Changes > 0;
@@ -24,7 +27,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
 
     public static async Task<SnapshotState> ReadAsync(SqlSession db) => (await db.FindAsync(
         """
-        SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token,
+        SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token, (SELECT max(number) FROM backup_hold) AS last_hold,
             coalesce((SELECT min(id) FROM change), 1) AS first_change, coalesce((SELECT max(id) FROM change), 0) AS last_change
         FROM state
         """,
@@ -32,7 +35,10 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
             row.GetInt64("snapshot_number"),
             row.IsDBNull("snapshot_head") ? null : row.GetObjectId("snapshot_head"),
             row.IsDBNull("snapshot_time") ? null : row.GetTime("snapshot_time"),
-            row["snapshot_token"] as string, row.GetInt64("first_change"), row.GetInt64("last_change"))))!;
+            row["snapshot_token"] as string, row.GetInt64("first_change"), row.GetInt64("last_change"))
+        {
+            LastHold = row.GetNumber("last_hold"),
+        }))!;
 
     /// <summary>Gives an attempt a number above both the last one and <paramref name="newest"/>.</summary>
     public static Task<(long Number, string Token)> StartAttemptAsync(SqlSession db, long newest, string token) => db.FindAsync(

@@ -43,13 +43,15 @@ internal static class UsageTable
     public static async Task<bool> IsUsageStaleAsync(this SqlSession db, ISqlEngine engine) =>
         await db.NumberAsync($"SELECT count(*) FROM usage_stamp WHERE stamp = {engine.LoadStamp}") == 0;
 
-    /// <summary>Visits every blob if rows were loaded since the last count. The session holds the write lock.</summary>
+    /// <summary>Visits every blob and name if rows were loaded since the last count. The session holds the write lock.</summary>
     public static async Task RecountIfStaleAsync(this SqlSession db, ISqlEngine engine)
     {
         if (!await db.IsUsageStaleAsync(engine))
             return;
 
         db.AllowLongStatements();
+        foreach (CounterTable counter in CounterTable.All)
+            await db.RunScriptAsync(counter.Recount);
         await db.RunScriptAsync(
             $"""
             DELETE FROM blob_usage;
@@ -59,16 +61,20 @@ internal static class UsageTable
     }
 
     /// <summary>The storage units that the account pays for.</summary>
-    public static Task<long> CountUnitsAsync(this SqlSession db) =>
-        db.NumberAsync("SELECT sum(units) FROM blob_usage WHERE state = $1", (int)BlobState.Kept);
+    public static Task<long> CountUnitsAsync(this SqlSession db) => db.NumberAsync(
+        $"SELECT sum(units) FROM (SELECT units FROM blob_usage WHERE state = $1 UNION ALL SELECT total FROM {HoldTable.Retained}) paid",
+        (int)BlobState.Kept);
+
+    public static Task<long> CountLiveBlobsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(blobs) FROM blob_usage");
 
     /// <summary>The usage of each bucket, by its id. Only the files that wait for a quilt are visited.</summary>
     public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
     {
         List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
-            """
+            $"""
             SELECT bucket, blobs, units, 0 AS lost, 0 AS pending_files, 0 AS pending_bytes FROM blob_usage WHERE state = $1
             UNION ALL SELECT bucket, 0, 0, blobs, 0, 0 FROM blob_usage WHERE state = $2 AND bucket <> $3
+            UNION ALL SELECT $3, items, total, 0, 0, 0 FROM {HoldTable.Retained}
             UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
             """,
             static row => (row.GetInt64("bucket"), ReadUsage(row)), (int)BlobState.Kept, (int)BlobState.Gone, BlobTable.NoBucket);

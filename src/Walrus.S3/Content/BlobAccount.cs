@@ -4,7 +4,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
 using Walrus.Http;
-using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
@@ -75,18 +74,20 @@ internal sealed partial class BlobAccount(
 
     public bool IsDenied(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Denied is not null);
 
-    /// <summary>All blob objects, in pages, so that the replica is never locked for long.</summary>
-    public IEnumerable<BlobObject[]> ListBlobs()
+    /// <summary>A page of the account's objects of all kinds, by id.</summary>
+    public LedgerObject[] ListObjects(ObjectId? after, int limit) =>
+        replica.Read(machine => machine.OwnedObjects(Address, after).Take(limit).Select(id => machine.FindObject(id)!).ToArray());
+
+    /// <summary>The blob objects that claim to be part of a snapshot. It reads pages, so the replica is never locked for long.</summary>
+    public IEnumerable<ObjectId> ListSnapshotBlobs()
     {
         ObjectId? after = null;
-        while (replica.Read(ReadPage) is [.., { } last] page)
+        while (replica.Read(machine => machine.Published.Snapshots.List(Address, after).Take(PageSize).ToArray()) is [.., var last] page)
         {
-            after = last.Id;
-            yield return [.. page.OfType<BlobObject>()];
+            after = last;
+            foreach (ObjectId id in page)
+                yield return id;
         }
-
-        LedgerObject?[] ReadPage(LedgerMachine machine) =>
-            [.. machine.OwnedObjects(Address, after).Take(PageSize).Select(machine.FindObject)];
     }
 
     /// <summary>One page of the reservations that hold no blob and can be used now.</summary>
@@ -94,8 +95,9 @@ internal sealed partial class BlobAccount(
         machine =>
             machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
 
-    public List<ObjectId> ListExpiredSpace() => replica.Read(
-        machine => machine.OwnedReservations(Address).Where(space => space.End <= machine.Epoch).Select(static space => space.Id).ToList());
+    /// <summary>The reservations that <see cref="ListSpareSpace"/> meets first, including expired ones.</summary>
+    public List<StorageReservation> ListFirstReservations() =>
+        replica.Read(machine => machine.OwnedReservations(Address).Take(2 * PageSize).ToList());
 
     /// <summary>Whether the account's spare space and the network's free capacity add up to so many encoded bytes.</summary>
     public bool HasSpaceFor(long bytes)

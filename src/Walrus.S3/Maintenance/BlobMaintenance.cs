@@ -23,6 +23,8 @@ internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
     NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
+    public const int MaxDeletions = 1000;
+
     private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
 
     // A file that is deleted within this time never reaches the network, and a quilt is left alone while its files are being deleted.
@@ -41,15 +43,21 @@ internal sealed partial class BlobMaintenance(
     public Task CopyFromLedgerAsync(IReadOnlyList<ObjectId> blobs, CancellationToken cancellationToken) => catalog.WriteAsync(
         async db =>
         {
+            bool hasLoss = false;
             foreach (ObjectId id in blobs)
             {
-                if (account.Holds(id))
-                    db.SetEndEpoch(id, account.Find(id)!.End);
+                if (account.FindHeld(id) is { } blob)
+                {
+                    db.SetEndEpoch(id, blob.End);
+                }
                 else if (await db.MarkGoneAsync(id) > 0)
+                {
                     ReportLoss(id);
+                    hasLoss = true;
+                }
             }
 
-            if (!blobs.All(account.Holds))
+            if (hasLoss)
                 db.MarkLostRecordsPending();
         },
         cancellationToken);
@@ -82,8 +90,15 @@ internal sealed partial class BlobMaintenance(
     }
 
     /// <summary>Deletes blobs that nothing has named for the grace period, and that the last snapshot does not name either.</summary>
-    public Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken) => DeleteAsync(
-        db => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch), BlobNetwork.GracePeriod, cancellationToken);
+    public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
+    {
+        int deleted = 0;
+        for (int batch = BlobsPerBatch; batch == BlobsPerBatch && deleted < MaxDeletions; deleted += batch)
+            batch = await DeleteAsync(FindAsync, BlobNetwork.GracePeriod, cancellationToken);
+        return deleted;
+
+        Task<List<long>> FindAsync(SqlSession db) => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch);
+    }
 
     /// <summary>Deletes the blobs of deleted objects without a grace period, because their space is needed now.</summary>
     public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>

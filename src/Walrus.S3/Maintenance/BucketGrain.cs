@@ -8,7 +8,7 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, and the blobs that no bucket claims.
+/// Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, the holds, and the blobs that no bucket claims.
 /// </summary>
 [Alias("walrus.bucket"), GrainInterfaceType("Walrus.S3.Keeping.IBucketGrain")]
 internal interface IBucketGrain : IGrainWithIntegerKey
@@ -26,7 +26,7 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
-    S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
+    BackupHolds holds, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
     : Grain, IBucketGrain
 {
     // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
@@ -44,6 +44,7 @@ internal sealed class BucketGrain(
         int done = 0;
         if (bucket == BlobTable.NoBucket)
         {
+            done += await RunAsync("hold", () => holds.EndDueAsync(stopping), TimeSpan.Zero);
             done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }

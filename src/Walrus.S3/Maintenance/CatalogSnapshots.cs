@@ -25,9 +25,6 @@ internal sealed class CatalogSnapshots(
     /// <summary>A ledger from a backup knows only the snapshots of its time, so superseded ones stay this long.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
 
-    // Each increment is a blob to pay for.
-    private const int MaxIncrements = 96;
-
     // Versions that were locked after a snapshot can come back under their old ids, so new rows skip this many.
     private const long IdsSinceSnapshot = 1L << 32;
 
@@ -42,6 +39,9 @@ internal sealed class CatalogSnapshots(
     private long _restoredRows;
 
     private sealed record Approval(long Failures, ObjectId? Newest);
+
+    /// <summary>Each increment is a blob to pay for, so this many are merged into one.</summary>
+    public int MaxIncrements { get; set; } = 96;
 
     /// <summary>The rows that the current or last restore has loaded; 0 while it downloads.</summary>
     public long RestoredRows => Volatile.Read(ref _restoredRows);
@@ -86,6 +86,7 @@ internal sealed class CatalogSnapshots(
     {
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
         SnapshotState state = await CheckAsync(heads.LastOrDefault());
+        await RecoverHoldsAsync(state, heads.LastOrDefault(), cancellationToken);
         DateTimeOffset cutoff = clock.GetUtcNow() - retention;
         int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
 
@@ -132,8 +133,12 @@ internal sealed class CatalogSnapshots(
 
     private bool IsBehind(SnapshotState state) => state.HasChanges || IsMissing(state);
 
+    /// <summary>A process of release 1.1 leaves the holds out of its snapshots.</summary>
+    private bool LacksHolds(SnapshotState state) => state.LastHold > 0 && index.Find(state.Head) is { Label.LastHold: null };
+
     /// <summary>After the ledger or the catalog has been restored, the network has no snapshot that fits.</summary>
-    private bool IsMissing(SnapshotState state) => state.IsRestored || (state.Head is { } head && !account.Holds(head));
+    private bool IsMissing(SnapshotState state) =>
+        state.IsRestored || (state.Head is { } head && !account.Holds(head)) || LacksHolds(state);
 
     /// <summary>The caller has read the ledger first: the database counts a snapshot before it is stored.</summary>
     private async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
@@ -177,12 +182,13 @@ internal sealed class CatalogSnapshots(
             return false;
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        await CheckAsync(newest);
+        await RecoverHoldsAsync(await CheckAsync(newest), newest, cancellationToken);
         (long number, string token) = await catalog.WriteAsync(
             db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)),
             cancellationToken);
         await using FileStream file = CreateTemporaryFile();
-        (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file));
+        ObjectId? merged = await CopyIncrementsAsync(file, cancellationToken);
+        (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file, merged, cancellationToken));
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
 
         await catalog.WriteAsync(db => SnapshotState.Record(db, number, head.Blob.Id, label.Taken), cancellationToken);
@@ -191,20 +197,80 @@ internal sealed class CatalogSnapshots(
         return true;
     }
 
-    /// <summary>Writes only the changes if the last snapshot is whole and has budget left. Returns the state that it saved.</summary>
-    private async Task<(SnapshotState, SnapshotLabel)> WriteRowsAsync(SqlSession db, FileStream file)
+    /// <summary>Names from a backup lack the holds of later backups. If the database was lost, only the newest snapshot has them.</summary>
+    private async Task RecoverHoldsAsync(SnapshotState state, SnapshotLink? newest, CancellationToken cancellationToken)
     {
-        SnapshotState state = await SnapshotState.ReadAsync(db);
-        SnapshotLabel label = new(Number: 0, db.Now, Increments: 0, Budget: 0, Previous: null, SealedKey: null, Length: 0, IsLast: false);
-        if (index.ChainOf(state.Head) is [.., (var blob, var last)] && last.Budget > state.Changes && last.Increments < MaxIncrements)
+        if (!state.IsRestored || newest is not { Label.LastHold: > 0 and long last })
+            return;
+        if ((await catalog.QueryAsync(HoldTable.ListHoldStatesAsync)).Exists(hold => hold.Number == last))
+            return;
+
+        await using FileStream file = CreateTemporaryFile();
+        if (!await TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
-            await SnapshotFormat.SaveAsync(db, file, onlyChanges: true);
-            long budget = last.Budget - state.Changes;
-            return (state, label with { Increments = last.Increments + 1, Budget = budget, Previous = BcsFormat.ToBytes(blob.Id) });
+            // A snapshot that is lost for good must not prevent all further ones.
+            if (clock.GetUtcNow() - newest.Label.Taken > Retention)
+                return;
+            throw S3Exception.ServiceUnavailable("The newest snapshot has the holds of later backups, but the nodes cannot deliver it.");
         }
 
-        long rows = await SnapshotFormat.SaveAsync(db, file, onlyChanges: false);
-        return (state, label with { Budget = rows / 2 });
+        file.Position = 0;
+        await catalog.WriteAsync(
+            async db =>
+            {
+                db.AllowLongStatements();
+                await db.MergeHoldsAsync(file);
+                db.ApplyHolds();
+            },
+            CancellationToken.None);
+    }
+
+    /// <summary>
+    /// If there are too many increments, the next snapshot starts with a copy of them and takes their place in the chain. Returns the
+    /// head up to which they were copied, or null.
+    /// </summary>
+    private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, CancellationToken cancellationToken)
+    {
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        List<SnapshotLink> chain = FindChainToExtend(state);
+        if (chain is [] || chain[^1].Label.Increments < MaxIncrements)
+            return null;
+        return await TryAppendAsync(chain[(FindBase(chain) + 1)..], file, cancellationToken) ? state.Head : null;
+    }
+
+    private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
+
+    /// <summary>Empty unless the last snapshot is whole and has budget left for the changes.</summary>
+    private List<SnapshotLink> FindChainToExtend(SnapshotState state) =>
+        index.Find(state.Head)?.Label.Budget > state.Changes && !LacksHolds(state) ? index.ChainOf(state.Head) : [];
+
+    /// <summary>Writes only the changes if it can. Returns the state that it saved.</summary>
+    private async Task<(SnapshotState, SnapshotLabel)> WriteRowsAsync(
+        SqlSession db, FileStream file, ObjectId? merged, CancellationToken cancellationToken)
+    {
+        db.AllowLongStatements();
+        SnapshotState state = await SnapshotState.ReadAsync(db);
+        List<SnapshotLink> chain = FindChainToExtend(state);
+        bool merges = chain is [_, ..] && merged == state.Head;
+        bool onlyChanges = merges || (chain is [_, ..] && chain[^1].Label.Increments < MaxIncrements);
+        if (!merges)
+            file.SetLength(0);
+
+        long rows = await SnapshotFormat.SaveAsync(db, file, onlyChanges, _ => cancellationToken.ThrowIfCancellationRequested());
+        SnapshotLabel label = new(
+            Number: 0, db.Now, Increments: 0, Budget: rows / 2, Previous: null, SealedKey: null, Length: 0, IsLast: false,
+            LastHold: state.LastHold);
+        if (!onlyChanges)
+            return (state, label);
+
+        SnapshotLink previous = merges ? chain[FindBase(chain)] : chain[^1];
+        bool isNewBase = merges && file.Length >= network.ExtentBytes;
+        return (state, label with
+        {
+            Increments = isNewBase ? 0 : previous.Label.Increments + 1,
+            Budget = chain[^1].Label.Budget - state.Changes,
+            Previous = BcsFormat.ToBytes(previous.Blob.Id),
+        });
     }
 
     /// <summary>Stores the file in as many blobs as it needs, and returns the last.</summary>
@@ -240,14 +306,32 @@ internal sealed class CatalogSnapshots(
         if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
             throw new S3Exception(404, "NoSuchSnapshot", "A part of the newest snapshot has expired or was deleted.");
 
+        await AppendAsync(chain, file, cancellationToken);
+        file.Position = 0;
+    }
+
+    /// <summary>Returns false if the nodes cannot deliver a blob.</summary>
+    private async Task<bool> TryAppendAsync(List<SnapshotLink> chain, FileStream file, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AppendAsync(chain, file, cancellationToken);
+            return true;
+        }
+        catch (Exception lost) when (lost is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 })
+        {
+            return false;
+        }
+    }
+
+    private async Task AppendAsync(List<SnapshotLink> chain, FileStream file, CancellationToken cancellationToken)
+    {
         ByteSink append = bytes => file.WriteAsync(bytes, cancellationToken);
         foreach ((var blob, SnapshotLabel label) in chain)
         {
             Extent extent = new(Id: 0, (long)blob.Size, label.SealedKey, Data: null, BlobNetwork.Place(blob, bytes: 0).Location);
             await reader.CopyToAsync(extent, new ByteRange(0, label.Length), append, cancellationToken);
         }
-
-        file.Position = 0;
     }
 
     private FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);

@@ -20,7 +20,7 @@ internal sealed partial class MaintenanceDriver(
     private const string TaskName = "start";
     private const int MaxSlowBuckets = 4;
 
-    private static readonly TimeSpan MaxPeriod = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxPeriod = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(7);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
     // The latest call of the periodic rounds to each bucket that was too slow to wait for.
@@ -72,12 +72,17 @@ internal sealed partial class MaintenanceDriver(
         if (!setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
             return;
 
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        CancellationToken abandoned = abandon.Token;
         try
         {
-            await Snapshots.TakeIfChangedAsync(cancellationToken).WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
+            // SQLite never yields, so the timeout needs the work on another thread.
+            Task saving = Task.Run(() => Snapshots.TakeIfChangedAsync(abandoned), abandoned);
+            await saving.WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
         }
         catch (Exception failure)
         {
+            await abandon.CancelAsync();
             LogUnsaved(failure.Message);
         }
     }

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Text;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -7,55 +7,79 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Walks through the versions of a bucket, one page at a time. It applies the lifecycle rules, and stores objects again, encrypted,
+/// Walks through the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects
 /// that are no longer public. Ages go by the machine's clock, as the times of objects do.
 /// </summary>
 internal sealed class ObjectMaintenance(
-    S3Setup setup, CatalogDatabase catalog, ContentStore store, ContentReader reader, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock)
 {
     private const int VersionsPerPage = 500;
+
+    // The other tasks of the bucket wait for a step.
+    private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(3);
 
     // Every overwrite in a public bucket with versions asks for a walk, and a large bucket must not be walked all the time.
     private static readonly TimeSpan RestPerPage = TimeSpan.FromMilliseconds(200);
 
-    private readonly ConcurrentDictionary<long, Walk> _walks = [];
-
     /// <summary>A walk that started under this revision of the settings. Without a position it has ended.</summary>
     private sealed record Walk(long Revision, DateTimeOffset Started, VersionPosition? Position)
     {
-        /// <summary>The last key that it saw, and how many of that key's old versions.</summary>
-        public (string Key, long Noncurrent) Last { get; init; } = ("", 0);
-
         /// <summary>The reason why an object could not be stored again.</summary>
         public string? Failure { get; init; }
 
         public int FullPages { get; init; }
     }
 
+    public int PagesPerStep { get; set; } = 50;
+
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
-    public async Task<IEnumerable<long>> FindBusyBucketsAsync() =>
-        (await catalog.QueryAsync(BucketTable.ListWalkedBucketsAsync)).Where(IsDue).Select(static bucket => bucket.Id);
+    public async Task<IEnumerable<long>> FindBusyBucketsAsync()
+    {
+        List<long> busy = [];
+        foreach (Bucket bucket in await catalog.QueryAsync(BucketTable.ListWalkedBucketsAsync))
+        {
+            if (IsDue(bucket, (await saved.ReadAsync<Walk>(bucket.Id)).Value))
+                busy.Add(bucket.Id);
+        }
 
-    /// <summary>Handles the next page, and returns the number of versions on it.</summary>
+        return busy;
+    }
+
+    /// <summary>
+    /// Handles the next pages, and returns the number of versions on them. In the middle of a walk it returns 0 if none was due, so
+    /// that the next step waits for the next round.
+    /// </summary>
     public async Task<int> WalkAsync(long id, CancellationToken cancellationToken)
     {
-        if (await catalog.QueryAsync(db => db.FindWalkedBucketAsync(id)) is not { } bucket || !IsDue(bucket))
+        if (await catalog.QueryAsync(db => db.FindWalkedBucketAsync(id)) is not { } bucket)
+            return 0;
+        (Walk? last, long stamp) = await saved.ReadAsync<Walk>(id);
+        if (!IsDue(bucket, last))
             return 0;
 
-        Walk walk = _walks.GetValueOrDefault(id) is { Position: not null } running ? running
-            : new Walk(bucket.Settings.Revision, Now, VersionPosition.Start);
+        Walk walk = last is { Position: not null } ? last : new Walk(bucket.Settings.Revision, Now, VersionPosition.Start);
         KeyRange all = new(bucket, prefix: "", delimiter: "");
-        List<ObjectSummary> page = await catalog.QueryAsync(db => all.ScanVersionsAsync(db, walk.Position!, VersionsPerPage));
-        walk = await ExpireAsync(bucket, page, walk, cancellationToken);
-        foreach (ObjectSummary exposed in page.Where(bucket.Exposes))
-            walk = await TryEncryptAsync(bucket, exposed, cancellationToken) is { } failure ? walk with { Failure = failure } : walk;
+        long started = clock.Underlying.GetTimestamp();
+        (int seen, int due) = (0, 0);
+        while (walk.Position is { } position && !IsStepOver())
+        {
+            List<ObjectSummary> page = await catalog.QueryAsync(db => all.ScanVersionsAsync(db, position, VersionsPerPage));
+            seen += page.Count;
+            due += await ExpireAsync(bucket, page, position, cancellationToken) + page.Count(bucket.Exposes);
+            foreach (ObjectSummary exposed in page.Where(bucket.Exposes))
+                walk = walk with { Failure = await TryEncryptAsync(bucket, exposed, cancellationToken) ?? walk.Failure };
+            walk = page.Count == VersionsPerPage
+                ? walk with { Position = VersionPosition.After(page[^1]), FullPages = walk.FullPages + 1 }
+                : walk with { Position = null };
+        }
 
-        if (page.Count == VersionsPerPage)
-            _walks[id] = walk with { Position = VersionPosition.After(page[^1]), FullPages = walk.FullPages + 1 };
-        else
+        if (walk.Position is null)
             await FinishAsync(bucket, walk, cancellationToken);
-        return page.Count;
+        await saved.SaveAsync(id, stamp, walk, cancellationToken);
+        return due > 0 || walk.Position is null ? seen : 0;
+
+        bool IsStepOver() => seen >= PagesPerStep * VersionsPerPage || clock.Underlying.GetElapsedTime(started) >= StepTime;
     }
 
     /// <summary>Stores a version of a public bucket again, encrypted.</summary>
@@ -75,15 +99,17 @@ internal sealed class ObjectMaintenance(
     }
 
     /// <summary>A bucket is walked four times a day, and when its settings change.</summary>
-    private bool IsDue(Bucket bucket) => _walks.GetValueOrDefault(bucket.Id) is not { Position: null } last
+    private bool IsDue(Bucket bucket, Walk? last) => last is not { Position: null }
         || (Now - last.Started).Duration() >= setup.Settings.Day / 4
         || (last.Revision != bucket.Settings.Revision && (Now - last.Started).Duration() >= last.FullPages * RestPerPage);
 
-    private async Task<Walk> ExpireAsync(Bucket bucket, List<ObjectSummary> page, Walk walk, CancellationToken cancellationToken)
+    /// <summary>Returns the number of versions that were due.</summary>
+    private async Task<int> ExpireAsync(Bucket bucket, List<ObjectSummary> page, VersionPosition start, CancellationToken cancellationToken)
     {
         Lifecycle rules = new(bucket.Settings, setup.Settings.Day);
         List<Task> deletions = [];
-        (string key, long noncurrent) = walk.Last;
+        string key = Encoding.UTF8.GetString(start.Key);
+        long noncurrent = await catalog.QueryAsync(db => db.CountNoncurrentBeforeAsync(bucket, start));
         foreach (ObjectSummary version in page)
         {
             long newer = version.Key == key ? noncurrent : 0;
@@ -93,7 +119,7 @@ internal sealed class ObjectMaintenance(
         }
 
         await Task.WhenAll(deletions);
-        return walk with { Last = (key, noncurrent) };
+        return deletions.Count;
     }
 
     /// <summary>The rules, the version's tags and its age may all have changed since the page was read.</summary>
@@ -148,12 +174,11 @@ internal sealed class ObjectMaintenance(
         await AbortUploadsAsync(bucket, cancellationToken);
         if (walk.Failure is { } failure)
         {
-            _walks.TryRemove(bucket.Id, out _);
+            await catalog.WriteAsync(db => ProgressTable.Forget(db, bucket.Id), cancellationToken);
             throw S3Exception.ServiceUnavailable(
                 $"An object of '{bucket.Name}' that is no longer public could not be encrypted: {failure}");
         }
 
-        _walks[bucket.Id] = walk with { Position = null };
         if (bucket.Settings.HasExposedObjects)
             await catalog.WriteAsync(ClearAsync, cancellationToken);
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
@@ -8,23 +10,44 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>
-/// Compares the catalog with the ledger, in both directions. Either may have been restored from a backup, so no fact that one has
-/// copied from the other is trusted for longer than one sweep.
-/// </summary>
-internal sealed class Reconciler(
-    CatalogDatabase catalog, BlobAccount account, CatalogSnapshots snapshots, BlobMaintenance maintenance, NetworkClock clock)
+/// <summary>Where the sweep stands. An audit reads the catalog's rows first, and then the account's objects.</summary>
+internal sealed class SweepProgress
 {
-    private const int RowsPerPage = 1000, MaxDeletions = 1000;
+    public EventCursor? Events { get; set; }
 
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(5), RowRetention = TimeSpan.FromDays(1);
+    /// <summary>The last row that was audited; null when all have been.</summary>
+    public long? Row { get; set; } = 0;
+
+    public byte[]? Object { get; set; }
+
+    /// <summary>The audits, including the current one, that run at full speed because events were missed.</summary>
+    public int UrgentAudits { get; set; }
+}
+
+/// <summary>
+/// Keeps the catalog in line with the ledger. Each sweep follows the ledger's new events, and audits a few more pages of all blobs.
+/// The audit speeds up when events cannot tell what has changed, as after a restore of either side.
+/// </summary>
+internal sealed partial class Reconciler(
+    CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
+    CatalogSnapshots snapshots, BlobMaintenance maintenance, NetworkClock clock, ILogger<Reconciler> logger)
+{
+    private const int MaxEventPages = 100, UrgentAuditPages = 10, MaxAuditPages = 100;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(5), BusyPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AuditTime = TimeSpan.FromDays(7), RowRetention = TimeSpan.FromDays(1);
 
     // Further deletions from the same quilt usually follow, and share one rewrite. The rest of the day is left for retries.
     private static readonly TimeSpan PurgeDelay = TimeSpan.FromHours(6);
 
     private (DateTimeOffset Time, Epoch Epoch, long Failures) _due;
 
-    /// <summary>Returns the number of blobs that it corrected or deleted.</summary>
+    public int PageSize { get; set; } = 1000;
+
+    // Blobs are renewed at half of their lifetime, so a mistake that is found within a quarter does no harm.
+    private uint SafeEpochs => Math.Max(account.MaxEpochs / 4, 1);
+
+    /// <summary>Returns the number of blobs and reservations that it corrected or deleted.</summary>
     public async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
         // With short epochs, a snapshot has to be found before it ends. After a failure, the database may be another one.
@@ -34,69 +57,111 @@ internal sealed class Reconciler(
 
         // This throws if the catalog is outdated: the blobs of the names that it lacks would all look unclaimed.
         await snapshots.KeepAsync(CatalogSnapshots.Retention, cancellationToken);
-        int changed = await CorrectRowsAsync(cancellationToken);
-        foreach (BlobObject[] page in account.ListBlobs().Where(static page => page.Length > 0))
-            await NoteStraysAsync(page, cancellationToken);
+        (SweepProgress? progress, long stamp) = await saved.ReadAsync<SweepProgress>(BlobTable.NoBucket);
+        progress ??= new SweepProgress();
+        ulong end = events.End;
+        int corrected = await FollowEventsAsync(progress, end, cancellationToken);
+        corrected += await comparison.CorrectRowsAsync(await catalog.QueryAsync(db => db.FindLostBlobsAsync(PageSize)), cancellationToken);
+        corrected += await AuditAsync(progress, cancellationToken);
+        await saved.SaveAsync(BlobTable.NoBucket, stamp, progress, cancellationToken);
 
-        while (changed < MaxDeletions && await maintenance.DeleteAsync(BlobTable.NoBucket, cancellationToken) is > 0 and var count)
-            changed += count;
-        foreach (ObjectId[] expired in account.ListExpiredSpace().Chunk(TransactionLimits.MaxCommands))
-            await account.SubmitAsync([.. expired.Select(static id => new DestroyReservation(id))], cancellationToken);
+        int exposed = await catalog.WriteAsync(TidyRowsAsync, cancellationToken);
+        int deleted = await maintenance.DeleteAsync(BlobTable.NoBucket, cancellationToken);
+        int destroyed = await DestroyExpiredSpaceAsync(cancellationToken);
 
-        _due = (clock.GetUtcNow() + Period, account.Epoch.Plus(Math.Max(account.MaxEpochs / 4, 1)), failures);
-        return changed;
+        bool isBehind = progress.UrgentAudits > 0 || progress.Events!.Next < end;
+        bool hasMore = exposed == PageSize || deleted >= BlobMaintenance.MaxDeletions || destroyed > 0;
+        _due = (clock.GetUtcNow() + (isBehind || hasMore ? BusyPeriod : Period), account.Epoch.Plus(SafeEpochs), failures);
+        return corrected + deleted + destroyed;
     }
 
-    /// <summary>From the catalog to the ledger: finds wrong end epochs, blobs that the ledger lacks, and those that it has again.</summary>
-    private async Task<int> CorrectRowsAsync(CancellationToken cancellationToken)
+    private async Task<int> FollowEventsAsync(SweepProgress progress, ulong end, CancellationToken cancellationToken)
     {
+        if (progress.Events is null || !await events.IsValidAsync(progress.Events, cancellationToken))
+            await SkipEventsAsync(progress, cancellationToken);
+
         int corrected = 0;
-        long after = 0;
-        while (await catalog.QueryAsync(db => db.ScanBlobsAsync(after, RowsPerPage)) is [.., var last] rows)
+        for (int pages = 0; pages < MaxEventPages && progress.Events!.Next < end; pages++)
         {
-            // Another gateway may have written a row before this replica has seen its blob.
-            await account.CatchUpAsync(cancellationToken);
-            BlobRow[] revived = [.. rows.Where(IsBack)], orphans = [.. rows.Where(NeedsRescuePlan)];
-            BlobRow[] exposed = [.. rows.Where(row => row.IsExposed && account.Holds(row.Object))];
-            ObjectId[] wrong = [.. rows.Where(IsWrong).Concat(revived.Where(static row => row.Live > 0)).Select(static row => row.Object)];
-            if (revived.Length + exposed.Length + orphans.Length > 0)
+            if (await events.ReadPageAsync(progress.Events, cancellationToken) is not { } page)
             {
-                await catalog.WriteAsync(
-                    db =>
-                    {
-                        Array.ForEach(revived, row => db.Revive(row.Object));
-                        Array.ForEach(exposed, row => db.SchedulePurge(row.Id, PurgeDelay));
-                        Array.ForEach(orphans, row => db.ScheduleRescue(row.Id, isPossible: !row.IsScheduled));
-                    },
-                    cancellationToken);
+                await SkipEventsAsync(progress, cancellationToken);
+                break;
             }
 
-            if (wrong.Length > 0)
-                await maintenance.CopyFromLedgerAsync(wrong, cancellationToken);
-            (after, corrected) = (last.Id, corrected + wrong.Length + revived.Length + orphans.Length);
+            corrected += await comparison.CompareAsync(page.Objects, cancellationToken);
+            progress.Events = page.Next;
         }
 
-        await catalog.WriteAsync(static db => db.ForgetGoneBlobs(RowRetention), cancellationToken);
         return corrected;
     }
 
-    private bool IsWrong(BlobRow row) =>
-        row is { State: BlobState.Kept, Live: > 0 } && !(account.Holds(row.Object) && account.Find(row.Object)?.End.Value == row.EndEpoch);
-
-    /// <summary>
-    /// After a restore, the names may refer to another object of a blob than the ledger has. Locks look after their own blobs.
-    /// </summary>
-    private bool NeedsRescuePlan(BlobRow row) => row is { Live: > 0, IsPermanent: false }
-        && !account.Holds(row.Object) && row.IsScheduled != account.IsCertified(row.Blob);
-
-    private bool IsBack(BlobRow row) =>
-        row.State == BlobState.Gone && (row.Live > 0 ? account.Holds(row.Object) : account.Find(row.Object) is not null);
-
-    /// <summary>From the ledger to the catalog: finds the blobs of stores that failed.</summary>
-    private async Task NoteStraysAsync(BlobObject[] page, CancellationToken cancellationToken)
+    /// <summary>An audit that is under way is finished first, so that repeated gaps cannot keep it from its last pages.</summary>
+    private async Task SkipEventsAsync(SweepProgress progress, CancellationToken cancellationToken)
     {
-        List<ObjectId> known = await catalog.QueryAsync(db => db.ListBlobObjectsAsync(page[0].Id, page[^1].Id));
-        await Task.WhenAll(page.ExceptBy(known, static blob => blob.Id).Select(
-            stray => catalog.WriteAsync(db => db.NoteStrayBlobAsync(BlobNetwork.Place(stray, bytes: 0)), cancellationToken)));
+        if (progress.Events is { } lost)
+            LogGap(lost.Next);
+        progress.Events = await events.FindEndAsync(cancellationToken);
+        progress.UrgentAudits = progress.Row == 0 ? 1 : 2;
     }
+
+    /// <summary>Only full pages count, so a small catalog is audited completely in every sweep.</summary>
+    private async Task<int> AuditAsync(SweepProgress progress, CancellationToken cancellationToken)
+    {
+        int corrected = 0;
+        int pages = progress.UrgentAudits > 0 ? UrgentAuditPages : await CountRoutinePagesAsync();
+        while (pages > 0 && progress.Row is { } after)
+        {
+            List<BlobRow> rows = await catalog.QueryAsync(db => db.ScanBlobsAsync(after, PageSize));
+            corrected += await comparison.CorrectRowsAsync(rows, cancellationToken);
+            progress.Row = rows.Count == PageSize ? rows[^1].Id : null;
+            pages -= rows.Count / PageSize;
+        }
+
+        for (; pages > 0; pages--)
+        {
+            LedgerObject[] objects = account.ListObjects(progress.Object is { } id ? BcsFormat.FromBytes<ObjectId>(id) : null, PageSize);
+            await comparison.FindStraysAsync(objects, cancellationToken);
+            if (objects.Length < PageSize)
+            {
+                (progress.Row, progress.Object) = (0, null);
+                progress.UrgentAudits = Math.Max(progress.UrgentAudits - 1, 0);
+                break;
+            }
+
+            progress.Object = BcsFormat.ToBytes(objects[^1].Id);
+        }
+
+        return corrected;
+    }
+
+    private async Task<int> CountRoutinePagesAsync()
+    {
+        double allPages = 2.0 * await catalog.QueryAsync(UsageTable.CountLiveBlobsAsync) / PageSize;
+        double sweeps = Math.Min(AuditTime / Period, account.EpochDuration / Period * SafeEpochs);
+        return (int)Math.Clamp(Math.Ceiling(allPages / sweeps), 1, MaxAuditPages);
+    }
+
+    /// <summary>Returns the number of purges that it scheduled.</summary>
+    private async Task<int> TidyRowsAsync(SqlSession db)
+    {
+        db.ForgetGoneBlobs(RowRetention);
+        List<long> exposed = await db.FindExposedQuiltsAsync(PageSize);
+        exposed.ForEach(quilt => db.SchedulePurge(quilt, PurgeDelay));
+        return exposed.Count;
+    }
+
+    /// <summary>Later reservations move up as the first ones are used or expire.</summary>
+    private async Task<int> DestroyExpiredSpaceAsync(CancellationToken cancellationToken)
+    {
+        Epoch now = account.Epoch;
+        List<StorageReservation> expired = account.ListFirstReservations().FindAll(space => space.End <= now);
+        foreach (StorageReservation[] batch in expired.Chunk(TransactionLimits.MaxCommands))
+            await account.SubmitAsync([.. batch.Select(static space => new DestroyReservation(space.Id))], cancellationToken);
+        return expired.Count;
+    }
+
+    [LoggerMessage(
+        1, LogLevel.Information, "S3 audits all its blobs: the ledger was restored, or its events from {Position} on cannot be read here.")]
+    private partial void LogGap(ulong position);
 }

@@ -4,6 +4,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Publishing;
 using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
@@ -11,16 +12,17 @@ namespace Walrus.S3.Maintenance;
 /// <summary>The sealed attribute of a snapshot's blob.</summary>
 /// <param name="Number">The snapshot's number; the highest is the newest.</param>
 /// <param name="Taken">The network's time when the rows were read.</param>
-/// <param name="Increments">The snapshots since the last one that had all rows.</param>
+/// <param name="Increments">The snapshots since the last one that had all rows, or that was too large to be merged again.</param>
 /// <param name="Budget">The number of further changes after which a snapshot has all rows again.</param>
 /// <param name="Previous">The blob object before this one in the chain.</param>
 /// <param name="SealedKey">The key of this blob's bytes.</param>
 /// <param name="Length">Their plain length.</param>
 /// <param name="IsLast">Whether the snapshot ends with this blob.</param>
 /// <param name="Token">The token of the database that took it; null from releases that had none.</param>
+/// <param name="LastHold">The number of its last hold, or 0; null from releases that save no holds.</param>
 internal sealed record SnapshotLabel(
     long Number, DateTimeOffset Taken, int Increments, long Budget, byte[]? Previous, byte[]? SealedKey, long Length, bool IsLast,
-    string? Token = null);
+    string? Token = null, long? LastHold = null);
 
 internal sealed record SnapshotLink(BlobObject Blob, SnapshotLabel Label)
 {
@@ -36,13 +38,13 @@ internal sealed record SnapshotLink(BlobObject Blob, SnapshotLabel Label)
 /// </summary>
 internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
 {
-    private const string LabelAttribute = "s3-snapshot", SuccessorAttribute = "s3-successor";
+    private const string LabelAttribute = PublishedObjects.SnapshotAttribute, SuccessorAttribute = "s3-successor";
 
     private volatile Sighting? _last;
 
     private sealed record Sighting(SnapshotLink? Newest, ulong Nonce);
 
-    /// <summary>The last blob of every snapshot, oldest first. This reads all objects of the account.</summary>
+    /// <summary>The last blob of every snapshot, oldest first.</summary>
     public async Task<List<SnapshotLink>> ListHeadsAsync(CancellationToken cancellationToken)
     {
         await account.CatchUpAsync(cancellationToken);
@@ -52,7 +54,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
     private List<SnapshotLink> ListKnownHeads()
     {
         ulong nonce = account.Nonce;
-        IEnumerable<SnapshotLink> links = account.ListBlobs().SelectMany(static page => page).Select(Read).OfType<SnapshotLink>();
+        IEnumerable<SnapshotLink> links = account.ListSnapshotBlobs().Select(id => Find(id)).OfType<SnapshotLink>();
         List<SnapshotLink> heads = [.. links.Where(static link => link.Label.IsLast).OrderBy(static link => link.Rank)];
         _last = new Sighting(heads.LastOrDefault(), nonce);
         return heads;
@@ -88,9 +90,10 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
     public List<SnapshotLink> ChainOf(ObjectId? head)
     {
         Stack<SnapshotLink> chain = [];
+        HashSet<ObjectId> seen = [];
         for (; head is not null; head = chain.Peek().Previous)
         {
-            if (Find(head) is not { } link || chain.Any(known => known.Blob.Id == link.Blob.Id))
+            if (Find(head) is not { } link || !seen.Add(link.Blob.Id))
                 return [];
             chain.Push(link);
         }

@@ -13,7 +13,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Follows every key from the catalog to the ledger and the nodes. It reads no content and changes nothing.</summary>
 internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalog)
 {
-    private const int KeysPerPage = 500, BlobsAtOnce = 8;
+    private const int KeysPerPage = 500, BlobsAtOnce = 8, MaxVerdicts = 100_000;
 
     private static readonly BlobTrouble NoExtent = new(IsLost: true, "the database does not say where its bytes are");
     private static readonly BlobTrouble NoRecord = new(IsLost: false, "the network does not enforce its lock yet");
@@ -43,6 +43,8 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
                 yield return new S3VerifiedBody(Keys: 0, Findings: [], Warnings: warnings);
             await foreach (List<Entry> page in ReadPagesAsync(bucket))
             {
+                if (verdicts.Count > MaxVerdicts)
+                    verdicts.Clear();
                 IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents.Concat(entry.Records))
                     .Select(static extent => extent?.Location).OfType<BlobLocation>()
                     .DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));

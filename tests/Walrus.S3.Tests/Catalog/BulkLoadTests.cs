@@ -19,6 +19,23 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
     public async Task A_million_names_load() =>
         Timing.Report("loading a million names", (await LoadAsync(names: 1_000_000)).Max(), TimeSpan.FromMinutes(2));
 
+    [Fact]
+    public async Task A_restore_that_breaks_off_leaves_a_database_that_no_server_opens()
+    {
+        string database = await networks.Postgres.CreateDatabaseAsync(networks.NewName());
+        using PostgresEngine engine = new(database);
+        using MemoryStream rows = new();
+        await WriteAsync(engine, db => SeedAsync(db, engine, FilesPerQuilt));
+        await WriteAsync(engine, db => SnapshotFormat.SaveAsync(db, rows, onlyChanges: false));
+        IEnumerable<ExtentCopy> unreadable = Enumerable.Range(0, 1).Select(static ExtentCopy (_) => throw new IOException("Unplugged."));
+        SavedCatalog saved = new(Owner, DateTimeOffset.UtcNow, () => new MemoryStream(rows.ToArray()), unreadable);
+
+        await Assert.ThrowsAsync<IOException>(() => CatalogBackup.ForPostgres(database).ImportAsync(saved, Stream.Null, static _ => { }));
+
+        Task opening = WriteAsync(engine, db => CatalogSchema.MigrateAsync(db, engine, Owner));
+        Assert.Contains("unfinished restore", (await Assert.ThrowsAsync<S3Exception>(() => opening)).Message, StringComparison.Ordinal);
+    }
+
     /// <summary>Returns the time of both loads.</summary>
     private async Task<TimeSpan[]> LoadAsync(int names)
     {
@@ -26,17 +43,19 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
         using PostgresEngine engine = new(database);
         await WriteAsync(engine, db => SeedAsync(db, engine, names));
         CatalogBackup catalog = CatalogBackup.ForPostgres(database);
-        using MemoryStream rows = new();
-        CatalogExport export = (await catalog.ExportAsync(write => write(rows), static write => write(Stream.Null), static _ => { }))!;
-        Assert.Equal((names, names), (export.Summary.Objects, export.Packed.Count));
+        using MemoryStream rows = new(), packed = new();
+        ExportTarget target = new(write => write(rows), static write => write(Stream.Null), packed);
+        CatalogExport export = (await catalog.ExportAsync(target, static _ => { }))!;
+        Assert.Equal((names, names), (export.Summary.Objects, export.PackedFiles));
 
         // The last copy is of an extent that had this id in another history.
-        IEnumerable<ExtentCopy> files = export.Packed.Select((extent, index) =>
+        IEnumerable<ExtentCopy> files = PackedExtent.ReadAll(packed).Select((extent, index) =>
             new ExtentCopy(extent.Id, index == names - 1 ? extent.Created + 1 : extent.Created, extent.Blob, new byte[FileBytes]));
         List<long> progress = [];
-        rows.Position = 0;
+        SavedCatalog saved = new(Owner, DateTimeOffset.UtcNow, () => new MemoryStream(rows.ToArray()), files);
+        packed.Position = 0;
         long start = Stopwatch.GetTimestamp();
-        Assert.Equal(names - 1, await catalog.ImportAsync(Owner, rows, files, progress.Add));
+        Assert.Equal(names - 1, await catalog.ImportAsync(saved, otherHolds: Stream.Null, progress.Add));
         TimeSpan backup = Stopwatch.GetElapsedTime(start);
         Assert.Equal(2L * names, progress[^1]);
         await AssertLoadedAsync(engine, names, pending: names - 1);
@@ -52,6 +71,7 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
 
     private static Task AssertLoadedAsync(PostgresEngine engine, long names, long pending) => WriteAsync(engine, async db =>
     {
+        await db.RecountIfStaleAsync(engine);
         Assert.Equal(names, await db.CountObjectsAsync());
         Assert.Equal(pending * FileBytes, await db.NumberAsync("SELECT sum(length(data)) FROM extent WHERE blob IS NULL"));
         Assert.Equal((names - pending) * FileBytes, await db.NumberAsync("SELECT sum(live) FROM blob"));

@@ -89,6 +89,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         Dictionary<string, Func<SqlSession, ISqlEngine, Task>> rounds = new()
         {
             ["an idle round"] = IdleAsync,
+            ["a sweep"] = static (db, _) => SweepAsync(db),
             ["a batch of renewals"] = static (db, _) => RenewAsync(db),
         };
         Dictionary<string, double> ratios = [];
@@ -117,6 +118,19 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         Assert.False(await db.IsUsageStaleAsync(engine));
         Assert.Equal(3, (await db.MeasureUsageAsync()).Count);
         Assert.False((await SnapshotState.ReadAsync(db)).HasChanges);
+    }
+
+    private static async Task SweepAsync(SqlSession db)
+    {
+        await db.KeepSnapshotsAsync([]);
+        db.ForgetGoneBlobs(TimeSpan.Zero);
+        db.MarkLostRecordsPending();
+        Assert.Empty(await db.FindLostBlobsAsync(Batch));
+        Assert.Empty(await db.FindExposedQuiltsAsync(Batch));
+        Assert.Empty(await db.FindDeadBlobsAsync(BlobTable.NoBucket, TimeSpan.Zero, Batch));
+        Assert.Empty(await db.ListActiveHoldsAsync());
+        Assert.NotNull(await db.FindBlobAsync((await db.ScanBlobsAsync(after: 100, limit: 10))[0].Object));
+        Assert.Equal(110, await db.HoldPageAsync(hold: 1, after: 100, limit: 10));
     }
 
     /// <summary>All deletable blobs are due.</summary>

@@ -31,15 +31,17 @@ public sealed class CompletenessTests(Networks networks)
         CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(
             options.Folder);
         using MemoryStream rows = new();
-        CatalogExport export = (await backup.ExportAsync(write => write(rows), static write => write(Stream.Null), static _ => { }))!;
+        ExportTarget archive = new(write => write(rows), static write => write(Stream.Null), Stream.Null);
+        CatalogExport export = (await backup.ExportAsync(archive, static _ => { }))!;
         await SnapshotTests.LoseDatabaseAsync(bucket);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
         Assert.Equal(expected, await ReadAsync());
 
         // A backup must not take a locked file out of its permanent quilt.
-        Assert.Empty(export.Packed);
+        Assert.Equal(0, export.PackedFiles);
         await SnapshotTests.LoseDatabaseAsync(bucket);
-        await backup.ImportAsync(export.Summary.Owner, new MemoryStream(rows.ToArray()), packed: [], static _ => { });
+        SavedCatalog names = new(export.Summary.Owner, DateTimeOffset.UtcNow, () => new MemoryStream(rows.ToArray()), Files: []);
+        await backup.ImportAsync(names, otherHolds: Stream.Null, static _ => { });
         Assert.Equal(expected, await ReadAsync());
         Assert.Empty(await bucket.VerifyAsync());
 
@@ -66,7 +68,7 @@ public sealed class CompletenessTests(Networks networks)
         List<string> tables = await bucket.Service<CatalogDatabase>()
             .QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
         Assert.Equal(
-            ["blob_usage", "change", "migration", "state", "usage_stamp"],
+            ["blob_usage", "change", "held_usage", "migration", "object_usage", "progress", "state", "usage_stamp", "version_usage"],
             tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
 

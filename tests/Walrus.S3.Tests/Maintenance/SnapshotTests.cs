@@ -80,6 +80,31 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    public async Task Many_small_increments_are_merged_instead_of_saving_all_rows_again()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        for (int key = 0; key < 40; key++)
+            await bucket.PutAsync($"{key}", TestBucket.Bytes(1000, key));
+        BlobObject full = Assert.Single(await SnapshotAsync(bucket));
+        bucket.Service<CatalogSnapshots>().MaxIncrements = 3;
+
+        for (int key = 0; key < 8; key++)
+        {
+            await bucket.DeleteAsync($"{key}");
+            BlobObject next = Assert.Single(await SnapshotAsync(bucket));
+            List<SnapshotLink> chain = bucket.Service<SnapshotIndex>().ChainOf(next.Id);
+            Assert.Equal((full.Id, 2 + key % 3), (chain[0].Blob.Id, chain.Count));
+            Assert.InRange(next.Size, 1UL, full.Size / 5);
+        }
+
+        string[] keys = await bucket.ListAsync();
+        await LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        Assert.Equal(keys, await bucket.ListAsync());
+    }
+
+    [Fact]
     public async Task A_label_that_another_account_has_copied_is_ignored()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);

@@ -18,7 +18,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>The calls behind <c>walrus s3</c> and the dashboard. They are signed like any other, and answer JSON.</summary>
 internal sealed class ManagementEndpoints(
     CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, ContentReader reader,
-    NetworkClock clock)
+    BackupHolds holds, NetworkClock clock)
 {
     /// <summary>The first segment of their paths. No bucket can have this name.</summary>
     public const string Prefix = "_walrus";
@@ -45,9 +45,10 @@ internal sealed class ManagementEndpoints(
                 bucket.Name, bucket.Owner, AccessRules.IsPublic(bucket), bucket.Created, used.Blobs, cost, used.PendingFiles,
                 quota, quota is null ? null : bucket.Used);
         long units = BucketUsage.Sum(usage.Values).Units;
+        S3HoldBody[]? active = request.Caller.Key!.IsRoot ? [.. await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)] : null;
         S3StatusBody status = new(
-            request.Caller.Key!, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
-            saved.Taken, [.. buckets]);
+            request.Caller.Key, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
+            saved.Taken, [.. buckets], active);
         await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
     }
 
@@ -99,6 +100,25 @@ internal sealed class ManagementEndpoints(
                 await db.SaveSettingsAsync(bucket, bucket.Settings with { Quota = bytes == 0 ? null : bytes });
             },
             request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task CreateHoldAsync(S3Request request)
+    {
+        long seconds = request.Number("seconds", min: 1, max: (long)S3HoldBody.MaxDuration.TotalSeconds)
+            ?? throw S3Exception.InvalidArgument("The query has no seconds.");
+        string name = request.Parameter("name") ?? "";
+        if (name.Length > byte.MaxValue)
+            throw S3Exception.InvalidValue("name", name, "at most 255 characters");
+
+        S3HoldBody hold = await holds.CreateAsync(name.Visible(), TimeSpan.FromSeconds(seconds), request.Aborted);
+        await request.Response.WriteAsJsonAsync(hold, S3Json.Default.S3HoldBody);
+    }
+
+    public async Task ReleaseHoldAsync(S3Request request, string id)
+    {
+        if (!long.TryParse(id, out long number) || !await holds.ReleaseAsync(number, request.Aborted))
+            throw new S3Exception(404, "NoSuchHold", $"The hold '{id}' does not exist, or has ended.");
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

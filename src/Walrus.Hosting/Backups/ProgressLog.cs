@@ -1,0 +1,39 @@
+using System.Globalization;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>
+/// Prints the latest report every few seconds, so that a step that cannot count its work still shows that it is running. A report is
+/// also the point at which the work can be cancelled.
+/// </summary>
+internal sealed class ProgressLog : IAsyncDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
+
+    private readonly TextWriter _output;
+    private readonly ITimer _timer;
+    private volatile FormattableString? _latest;
+
+    public ProgressLog(TextWriter output, TimeProvider time)
+    {
+        _output = TextWriter.Synchronized(output);
+        long started = time.GetTimestamp();
+        _timer = time.CreateTimer(_ => Print(time.GetElapsedTime(started)), state: null, Period, Period);
+    }
+
+    public void Report(FormattableString line, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _latest = line;
+    }
+
+    public void Warn(string text) => _output.WriteLine($"Warning: {text}");
+
+    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+
+    private void Print(TimeSpan elapsed)
+    {
+        if (_latest is { } line)
+            _output.WriteLine($"{line.ToString(CultureInfo.InvariantCulture)} ({(long)elapsed.TotalSeconds} s)");
+    }
+}

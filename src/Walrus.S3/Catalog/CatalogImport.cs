@@ -1,0 +1,106 @@
+namespace Walrus.S3.Catalog;
+
+/// <summary>What a restore takes from a backup. The rows and the files may be read several times.</summary>
+/// <param name="Owner">The account and the network.</param>
+/// <param name="Taken">The time of the backup.</param>
+/// <param name="OpenRows">Opens its snapshot.</param>
+/// <param name="Files">The files whose bytes it has.</param>
+internal sealed record SavedCatalog(string Owner, DateTimeOffset Taken, Func<Stream> OpenRows, IEnumerable<ExtentCopy> Files)
+{
+    public IEnumerable<PackedExtent> HeldFiles { get; init; } = [];
+
+    public bool HasHoldEnded { get; init; }
+}
+
+/// <summary>Writes a backup into a catalog while no server runs. Each batch of files is a transaction of its own.</summary>
+internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
+{
+    /// <summary>Precedes the owner until the last batch is in. Every release refuses the database of another owner, and names it.</summary>
+    public const string Unfinished = "an unfinished restore (run 'walrus restore --replace' again) for ";
+
+    private const int HeldFilesPerBatch = 10_000;
+
+    /// <summary>Replaces all rows, and makes the packed files pending again. Returns their number.</summary>
+    /// <param name="otherHolds">A snapshot of the holds of the catalog that this one replaces; may be empty.</param>
+    /// <param name="progress">Gets the number of rows so far.</param>
+    public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
+    {
+        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
+        await ChangeAsync(async db =>
+        {
+            await using Stream rows = saved.OpenRows();
+            await SnapshotFormat.LoadAsync(db, rows, progress);
+            await db.MergeHoldsAsync(otherHolds);
+            SnapshotState.RecordRestored(db);
+            db.Execute("UPDATE state SET owner = $1", Unfinished + saved.Owner);
+        });
+
+        long unpacked = 0;
+        foreach (List<ExtentCopy> batch in ExtentCopies.InBatches(saved.Files))
+        {
+            // The next snapshot has all rows, so it needs no record of these changes.
+            await ChangeAsync(async db =>
+            {
+                string resume = await db.SuspendTriggersAsync();
+                unpacked += await db.UnpackAsync(batch, onlyMoved: false);
+                await db.RunScriptAsync(resume);
+            });
+        }
+
+        await ChangeAsync(FinishAsync);
+        return unpacked;
+    }
+
+    /// <summary>
+    /// Fits the present names to the backup's ledger, which lacks the blobs into which files have moved or were encrypted since.
+    /// Returns the number of files that are pending again. It can be repeated after an interruption.
+    /// </summary>
+    public async Task<long> UndoMovesAsync()
+    {
+        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
+        await ChangeAsync(async db =>
+        {
+            await using Stream rows = saved.OpenRows();
+            await db.MergeHoldsAsync(rows);
+        });
+        foreach (PackedExtent[] batch in saved.HeldFiles.Chunk(HeldFilesPerBatch))
+            await ChangeAsync(db => db.MoveBackAsync(batch, saved.HasHoldEnded));
+
+        long unpacked = 0;
+        foreach (List<ExtentCopy> batch in ExtentCopies.InBatches(saved.Files))
+            await ChangeAsync(async db => unpacked += await db.UnpackAsync(batch, onlyMoved: true));
+        await ChangeAsync(async db =>
+        {
+            await using Stream rows = saved.OpenRows();
+            unpacked += await PlainVersions.RestoreAllAsync(db, rows, saved.Files);
+            await FinishAsync(db);
+        });
+        return unpacked;
+    }
+
+    private async Task FinishAsync(SqlSession db)
+    {
+        db.ApplyHolds();
+        await db.RecountIfStaleAsync(engine);
+        ProgressTable.Forget(db, BlobTable.NoBucket);
+        db.Execute("UPDATE state SET owner = $1", saved.Owner);
+    }
+
+    /// <summary>A write that may give out ids.</summary>
+    private Task ChangeAsync(Func<SqlSession, Task> change) => WriteAsync(async db =>
+    {
+        CatalogSchema.AnnounceRelease(db, engine);
+        db.LastId = await db.NumberAsync("SELECT last_id FROM state");
+        await change(db);
+        db.Execute("UPDATE state SET last_id = $1", db.LastId);
+    });
+
+    private async Task WriteAsync(Func<SqlSession, Task> write)
+    {
+        await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
+        db.AllowLongStatements();
+        db.Now = saved.Taken;
+        await write(db);
+        await db.CommitAsync();
+    }
+}

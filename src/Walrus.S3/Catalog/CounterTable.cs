@@ -1,0 +1,45 @@
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// A table that groups the rows of another by one column, counts them, and adds up a second column. Triggers maintain it, and it is
+/// recounted together with <see cref="UsageTable"/>.
+/// </summary>
+internal sealed record CounterTable(string Name, string Source, string Key, string Sum)
+{
+    public static readonly IReadOnlyList<CounterTable> All =
+    [
+        new("object_usage", "object", "bucket", "size"),
+        new("version_usage", "object_version", "bucket", "size"),
+        new("held_usage", "blob", "touched", "units")
+        {
+            Counts = static row => $"{row}.live = 0 AND {row}.state = 0 AND {row}.released = 0 AND {row}.size > 0",
+        },
+    ];
+
+    public string Recount => $"""
+        DELETE FROM {Name};
+        INSERT INTO {Name} SELECT {Key}, count(*), sum({Sum}) FROM {Source} WHERE {Counts(Source)} GROUP BY {Key}
+        """;
+
+    /// <summary>The condition under which the row with this alias is counted.</summary>
+    private Func<string, string> Counts { get; init; } = static _ => "1 = 1";
+
+    public string Create(ISqlEngine engine) => $"""
+        CREATE TABLE {Name} ({Key} bigint PRIMARY KEY, items bigint NOT NULL, total bigint NOT NULL);
+        {CreateTrigger(engine, "INSERT", "NEW", sign: 1)};
+        {CreateTrigger(engine, "UPDATE", "NEW", sign: 1)};
+        {CreateTrigger(engine, "UPDATE", "OLD", sign: -1)};
+        {CreateTrigger(engine, "DELETE", "OLD", sign: -1)}
+        """;
+
+    /// <summary>Triggers fire in no particular order, so a count may be negative for a moment.</summary>
+    private string CreateTrigger(ISqlEngine engine, string change, string row, int sign)
+    {
+        string add = $"""
+            INSERT INTO {Name} VALUES ({row}.{Key}, {sign}, {sign} * {row}.{Sum})
+            ON CONFLICT ({Key}) DO UPDATE SET items = {Name}.items + excluded.items, total = {Name}.total + excluded.total;
+            DELETE FROM {Name} WHERE {Key} = {row}.{Key} AND items = 0 AND total = 0;
+            """;
+        return engine.CreateTrigger($"{Name}_{change}_{row}", $"{change} ON {Source}", Counts(row), add);
+    }
+}

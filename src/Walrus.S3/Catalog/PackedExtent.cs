@@ -1,0 +1,78 @@
+using System.Data.Common;
+using System.Text;
+using Walrus.Client.S3;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Quilts;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>A file that may leave its blob, and its place at the time of a backup. Lists of these are streamed.</summary>
+internal sealed record PackedExtent(long Id, long Length, long Created, bool IsEncrypted, Placement Placement)
+{
+    private const int Marker = 1, IdBytes = 32;
+
+    /// <summary>The id of the blob object.</summary>
+    public byte[] Blob => BcsFormat.ToBytes(Placement.Location.Object);
+
+    /// <summary>The place of an unencrypted file. It is still there for a while after its extent has been replaced.</summary>
+    public S3BlobPlace? PlainPlace => IsEncrypted ? null : new(Placement.Location.Blob, Length, Columns?.Start.Value, Columns?.End.Value);
+
+    public QuiltColumns? Columns => Placement.Location.Columns;
+
+    /// <summary>
+    /// Writes the files of each blob together, and returns their number. An encrypted extent that fills a blob by itself never moves.
+    /// </summary>
+    /// <param name="db">A read.</param>
+    /// <param name="condition">A condition on the blob <c>l</c>.</param>
+    /// <param name="destination">Gets the list.</param>
+    public static async Task<long> ListAsync(SqlSession db, string condition, Stream destination)
+    {
+        await using DbDataReader row = await db.OpenAsync(
+            $"""
+            SELECT e.id, e.length, e.created, e.first_column, e.end_column, l.end_epoch, l.units, l.size,
+                e.sealed_key, l.blob_id, l.object_id
+            FROM extent e JOIN blob l ON l.id = e.blob
+            WHERE e.blob IS NOT NULL AND (e.first_column IS NOT NULL OR e.sealed_key IS NULL) AND {condition}
+            ORDER BY e.blob
+            """);
+        await using BinaryWriter writer = new(destination, Encoding.UTF8, leaveOpen: true);
+        int numbers = row.GetOrdinal("sealed_key");
+        long count = 0;
+        for (; await row.ReadAsync(); count++)
+        {
+            writer.Write((byte)Marker);
+            for (int column = 0; column < numbers; column++)
+                writer.Write7BitEncodedInt64(row.GetNumber(column));
+            writer.Write(row["sealed_key"] is byte[]);
+            writer.Write((byte[])row["blob_id"]);
+            writer.Write((byte[])row["object_id"]);
+        }
+
+        return count;
+    }
+
+    public static IEnumerable<PackedExtent> ReadAll(Stream source)
+    {
+        using BinaryReader reader = new(source, Encoding.UTF8, leaveOpen: true);
+        while (source.ReadByte() == Marker)
+            yield return Read(reader);
+    }
+
+    private static PackedExtent Read(BinaryReader reader)
+    {
+        (long id, long length, long created) = (Number(), Number(), Number());
+        (int first, int end) = ((int)Number(), (int)Number());
+        (long endEpoch, long units, long size) = (Number(), Number(), Number());
+        bool isEncrypted = reader.ReadBoolean();
+        BlobId blob = BcsFormat.FromBytes<BlobId>(reader.ReadBytes(IdBytes));
+        ObjectId blobObject = BcsFormat.FromBytes<ObjectId>(reader.ReadBytes(IdBytes));
+
+        QuiltColumns? columns = first < end ? new QuiltColumns(new SliverIndex(first), new SliverIndex(end)) : null;
+        Placement placement = new(new BlobLocation(blob, blobObject, columns, endEpoch), units, size);
+        return new PackedExtent(id, length, created, isEncrypted, placement);
+
+        long Number() => reader.Read7BitEncodedInt64();
+    }
+}

@@ -1,0 +1,25 @@
+using System.Text.Json;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// The table <c>progress</c>: how far the walk of each bucket has come, and under <see cref="BlobTable.NoBucket"/> the sweep. Any
+/// process resumes from there. A restore by any release changes <see cref="ISqlEngine.LoadStamp"/>, which voids all rows.
+/// </summary>
+internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
+{
+    public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";
+
+    public static void Forget(SqlSession db, long bucket) => db.Execute("DELETE FROM progress WHERE bucket = $1", bucket);
+
+    /// <summary>The value is null if the work has to start over. Pass the stamp to <see cref="SaveAsync"/>.</summary>
+    public Task<(T? Value, long Stamp)> ReadAsync<T>(long bucket) where T : class => catalog.QueryAsync(db => db.FindAsync(
+        $"SELECT (SELECT document FROM progress WHERE bucket = $1 AND stamp = {engine.LoadStamp}), {engine.LoadStamp}",
+        static row => (row[0] is string document ? JsonSerializer.Deserialize<T>(document) : null, row.GetInt64(1)), bucket));
+
+    public Task SaveAsync<T>(long bucket, long stamp, T value, CancellationToken cancellationToken) => catalog.WriteAsync(
+        db => db.Execute(
+            "INSERT INTO progress VALUES ($1, $2, $3) ON CONFLICT (bucket) DO UPDATE SET stamp = $2, document = $3",
+            bucket, stamp, JsonSerializer.Serialize(value)),
+        cancellationToken);
+}

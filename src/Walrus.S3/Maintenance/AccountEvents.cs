@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Events;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>The position of the next event. The hash of the one before it reveals a restored ledger; it is null if unknown.</summary>
+internal sealed record EventCursor(ulong Next, string? LastHash);
+
+/// <summary>Reads from the ledger's events which objects the account may have gained or lost.</summary>
+internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, LedgerHistory history)
+{
+    private const int PageSize = 1000;
+
+    public ulong End => replica.Read(static machine => machine.NextEventPosition);
+
+    public async Task<EventCursor> FindEndAsync(CancellationToken cancellationToken)
+    {
+        ulong end = End;
+        return new EventCursor(end, end > 0 && await TryReadAsync(end - 1, limit: 1, cancellationToken) is [var last] ? Hash(last) : null);
+    }
+
+    /// <summary>Whether the cursor is from this ledger's history. The caller has let the replica catch up.</summary>
+    public async Task<bool> IsValidAsync(EventCursor cursor, CancellationToken cancellationToken)
+    {
+        if (cursor.LastHash is null)
+            return cursor.Next <= End;
+        return await TryReadAsync(cursor.Next - 1, limit: 1, cancellationToken) is [var last] && Hash(last) == cursor.LastHash;
+    }
+
+    /// <summary>The objects in the next page of events; null if this process does not have those events.</summary>
+    public async Task<(ObjectId[] Objects, EventCursor Next)?> ReadPageAsync(EventCursor cursor, CancellationToken cancellationToken)
+    {
+        if (await TryReadAsync(cursor.Next, PageSize, cancellationToken) is not [.., var last] events)
+            return null;
+        ObjectId[] objects = [.. events.Select(item => FindSubject(item.Body)).OfType<ObjectId>().Distinct()];
+        return (objects, new EventCursor(last.Position + 1, Hash(last)));
+    }
+
+    private static string Hash(LedgerEvent item) => Convert.ToHexString(SHA256.HashData(BcsFormat.ToBytes(item)));
+
+    /// <summary>Extensions and expiry need no event: such a row becomes due, and renewals then correct it.</summary>
+    private ObjectId? FindSubject(EventBody body) => body switch
+    {
+        BlobRegistered registered when account.Find(registered.ObjectId) is not null => registered.ObjectId,
+        ObjectTransferred moved when moved.Sender == account.Address || moved.Recipient == account.Address => moved.ObjectId,
+        BlobDeleted deleted => deleted.ObjectId,
+        BlobBurned burned => burned.ObjectId,
+        BlobShared shared => shared.ObjectId,
+        _ => null,
+    };
+
+    private async Task<IReadOnlyList<LedgerEvent>> TryReadAsync(ulong from, int limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await history.ReadAsync(from, limit, cancellationToken);
+        }
+        catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
+        {
+            // The reconciler logs the gap, and makes up for it with an audit.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Starts and ends the holds of <c>walrus backup --hold</c>. <see cref="HoldTable"/> explains how they keep quilts.</summary>
+internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snapshots, NetworkClock clock)
+{
+    // Stores wait for one page at most.
+    private const int BlobsPerPage = 500;
+
+    /// <summary>Holds every quilt that has only encrypted files. It returns when that is durable.</summary>
+    public async Task<S3HoldBody> CreateAsync(string name, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        long number = await catalog.WriteAsync(db => db.AddHoldAsync(name, duration), cancellationToken);
+        try
+        {
+            await HoldQuiltsAsync(number, cancellationToken);
+            string? failure = await TrySnapshotAsync(cancellationToken);
+            S3HoldBody hold = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).Find(active => active.Id == number)
+                ?? throw S3Exception.InvalidRequest("The hold ended before it was complete.");
+            return hold with { SnapshotFailure = failure };
+        }
+        catch
+        {
+            await catalog.WriteAsync(db => db.EndHoldAsync(number), CancellationToken.None);
+            throw;
+        }
+    }
+
+    /// <summary>Returns false if there is no such hold, or it has ended.</summary>
+    public Task<bool> ReleaseAsync(long number, CancellationToken cancellationToken) =>
+        catalog.WriteAsync(db => db.EndHoldAsync(number), cancellationToken);
+
+    /// <summary>Returns the number of holds whose time was up.</summary>
+    public async Task<int> EndDueAsync(CancellationToken cancellationToken)
+    {
+        List<S3HoldBody> due = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).FindAll(hold => hold.Ends <= clock.GetUtcNow());
+        foreach (S3HoldBody hold in due)
+            await ReleaseAsync(hold.Id, cancellationToken);
+        return due.Count;
+    }
+
+    /// <summary>Quilts that are stored meanwhile may be missed. The backup copies their files.</summary>
+    private async Task HoldQuiltsAsync(long number, CancellationToken cancellationToken)
+    {
+        long newest = await catalog.QueryAsync(static db => db.NumberAsync("SELECT max(id) FROM blob"));
+        long after = 0;
+        do
+        {
+            after = await catalog.WriteAsync(db => db.HoldPageAsync(number, after, BlobsPerPage), cancellationToken);
+        }
+        while (after > 0 && after < newest);
+    }
+
+    /// <summary>Returns the reason if it fails. A network that is full or has no quorum must not prevent a backup.</summary>
+    private async Task<string?> TrySnapshotAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await snapshots.TakeIfChangedAsync(cancellationToken);
+            return null;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            return failure.Message;
+        }
+    }
+}

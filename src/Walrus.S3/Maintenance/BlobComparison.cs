@@ -1,0 +1,79 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Compares some blobs in the catalog and on the ledger, and corrects the catalog. Returns the number of corrections.</summary>
+internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount account, BlobMaintenance maintenance)
+{
+    /// <summary>In both directions, for objects that either side may lack.</summary>
+    public async Task<int> CompareAsync(ObjectId[] objects, CancellationToken cancellationToken)
+    {
+        List<BlobRow> rows = [];
+        List<BlobObject> strays = [];
+        foreach (ObjectId id in objects)
+        {
+            if (await catalog.QueryAsync(db => db.FindBlobAsync(id)) is { } row)
+                rows.Add(row);
+            else if (account.Find(id) is { } stray)
+                strays.Add(stray);
+        }
+
+        await NoteStraysAsync(strays, cancellationToken);
+        return await CorrectRowsAsync(rows, cancellationToken);
+    }
+
+    /// <summary>From the catalog to the ledger: finds wrong end epochs, blobs that the ledger lacks, and those that it has again.</summary>
+    public async Task<int> CorrectRowsAsync(List<BlobRow> rows, CancellationToken cancellationToken)
+    {
+        rows = rows.FindAll(row => !IsRight(row));
+        if (rows.Count == 0)
+            return 0;
+
+        // Another gateway may have written a row before this replica has seen its blob.
+        await account.CatchUpAsync(cancellationToken);
+        List<BlobRow> revived = rows.FindAll(IsBack);
+        List<BlobRow> orphans = rows.FindAll(NeedsRescuePlan);
+        if (revived.Count + orphans.Count > 0)
+        {
+            await catalog.WriteAsync(
+                db =>
+                {
+                    revived.ForEach(row => db.Revive(row.Object));
+                    orphans.ForEach(row => db.ScheduleRescue(row.Id, isPossible: !row.IsScheduled));
+                },
+                cancellationToken);
+        }
+
+        IEnumerable<BlobRow> wrong = rows.Where(row => row.IsNeeded && !IsRight(row));
+        ObjectId[] stale = [.. wrong.Concat(revived.Where(row => account.Holds(row.Object))).Select(static row => row.Object)];
+        if (stale.Length > 0)
+            await maintenance.CopyFromLedgerAsync(stale, cancellationToken);
+        return stale.Length + revived.Count + orphans.Count;
+    }
+
+    /// <summary>From the ledger to the catalog: finds the blobs of failed stores in a page of the account's objects.</summary>
+    public async Task FindStraysAsync(LedgerObject[] page, CancellationToken cancellationToken)
+    {
+        if (page.Length == 0)
+            return;
+        List<ObjectId> known = await catalog.QueryAsync(db => db.ListBlobObjectsAsync(page[0].Id, page[^1].Id));
+        await NoteStraysAsync(page.OfType<BlobObject>().ExceptBy(known, static blob => blob.Id), cancellationToken);
+    }
+
+    private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
+
+    /// <summary>
+    /// After a restore, the names may refer to another object of a blob than the ledger has. Locks look after their own blobs.
+    /// </summary>
+    private bool NeedsRescuePlan(BlobRow row) => row is { Live: > 0, IsPermanent: false }
+        && !account.Holds(row.Object) && row.IsScheduled != account.IsCertified(row.Blob);
+
+    private bool IsBack(BlobRow row) =>
+        row.State == BlobState.Gone && (row.Live > 0 ? account.Holds(row.Object) : account.Find(row.Object) is not null);
+
+    private Task NoteStraysAsync(IEnumerable<BlobObject> strays, CancellationToken cancellationToken) => Task.WhenAll(
+        strays.Select(stray => catalog.WriteAsync(db => db.NoteStrayBlobAsync(BlobNetwork.Place(stray, bytes: 0)), cancellationToken)));
+}
