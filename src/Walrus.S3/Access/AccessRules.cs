@@ -23,7 +23,7 @@ internal static class AccessRules
 
         // The owner can always repair a policy.
         bool isOwner = caller.Reaches(bucket!);
-        bool repairs = isOwner && action is S3Action.GetBucketPolicy or S3Action.PutBucketPolicy or S3Action.DeleteBucketPolicy;
+        bool repairs = isOwner && ConcernsPolicy(action);
         Effect? effect = BucketPolicy.Of(bucket!)?.Evaluate(request);
         if (effect == Effect.Deny && !repairs)
             return $"The policy of the bucket '{bucket!.Name}' denies s3:{action}.";
@@ -33,6 +33,10 @@ internal static class AccessRules
             : !IsRestricted(bucket!) && (effect == Effect.Allow || IsOpenTo(request) || IsGranted(request));
         return isAllowed ? null : DescribeRefusal(request);
     }
+
+    /// <summary>Whether only the owner and root may do this, whatever the policy allows. Others could remove its denials.</summary>
+    public static bool IsReservedForOwner(AccessRequest request) =>
+        ConcernsPolicy(request.Action) && !request.Caller.Reaches(request.Bucket!);
 
     /// <summary>The reason why no document could make the request allowed, so that its body need not be read.</summary>
     public static string? FindEarlyRefusal(AccessRequest request)
@@ -55,6 +59,9 @@ internal static class AccessRules
     /// <summary>Whether the bucket's own settings let strangers in.</summary>
     public static bool IsPublic(Bucket bucket) =>
         bucket.IsOpen || (bucket.Settings.Acl ?? []).Any(static grant => grant.IsPublic) || BucketPolicy.Of(bucket)?.IsPublic == true;
+
+    private static bool ConcernsPolicy(S3Action action) =>
+        action is S3Action.GetBucketPolicy or S3Action.PutBucketPolicy or S3Action.DeleteBucketPolicy;
 
     private static string DescribeRefusal(AccessRequest request) => request.Caller.Key is { } key
         ? $"The key {key.AccessKey} may not do s3:{request.Action} in the bucket '{request.Bucket!.Name}'."

@@ -21,6 +21,8 @@ internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
 
         if (implied.Prepend(question).Select(AccessRules.FindRefusal).FirstOrDefault(static refusal => refusal is not null) is { } reason)
             throw S3Exception.AccessDenied(reason);
+        if (AccessRules.IsReservedForOwner(question))
+            throw new S3Exception(405, "MethodNotAllowed", "Only the bucket's owner may read or change its policy.");
         return Of(question, optional);
     }
 

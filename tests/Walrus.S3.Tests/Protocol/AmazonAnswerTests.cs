@@ -25,6 +25,35 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
+    public async Task No_policy_lets_others_manage_the_policy()
+    {
+        TestBucket owner = await networks.CreateBucketAsync();
+        await owner.SetPolicyAsync("""{"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": ["ARN", "ARN/*"]}""");
+        byte[] policy = (await owner.GetAsync("?policy")).Body;
+
+        foreach (TestBucket other in (TestBucket[])[owner with { Key = null }, await owner.WithNewKeyAsync("user=other")])
+        {
+            (await other.SendAsync("GET ?policy")).Is("405 MethodNotAllowed");
+            (await other.SendAsync("PUT ?policy", policy)).Is("405 MethodNotAllowed");
+            (await other.SendAsync("DELETE ?policy")).Is("405 MethodNotAllowed");
+        }
+
+        await owner.DeleteAsync("?policy");
+    }
+
+    [Fact]
+    public async Task An_abort_with_a_condition_is_refused()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string upload = $"key?uploadId={await bucket.StartUploadAsync("key")}";
+
+        Reply reply = await bucket.SendAsync($"DELETE {upload}", headers: "x-amz-if-match-initiated-time: Mon, 01 Jan 2001 00:00:00 GMT");
+
+        reply.Is("501 NotImplemented");
+        await bucket.GetAsync(upload);
+    }
+
+    [Fact]
     public async Task A_provisioning_tool_creates_a_bucket_and_reads_all_its_settings()
     {
         TestBucket bucket = await networks.CreateBucketAsync() with { Name = networks.NewName() };

@@ -55,6 +55,18 @@ public sealed class SignatureTests(Networks networks)
         Assert.Equal(outcome == "200" ? ["key"] : [], await bucket.ListAsync());
     }
 
+    [Theory]
+    [InlineData("x-amz-checksum-crc32", "400 BadDigest")]
+    [InlineData("x-amz-checksum-crc32c", "400 InvalidRequest")]
+    public async Task A_wrong_checksum_header_is_not_ignored_beside_a_right_trailer(string header, string outcome)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string headers = $"x-amz-content-sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER|x-amz-decoded-content-length: 3|{header}: AAAAAA==";
+        byte[] body = "3\r\nabc\r\n0\r\nx-amz-checksum-crc32:NSRBwg==\r\n\r\n".ToUtf8();
+
+        (await bucket.SendAsync("PUT key", body, $"{headers}|x-amz-trailer: x-amz-checksum-crc32")).Is(outcome);
+    }
+
     [Fact]
     public async Task Old_foreign_and_incomplete_signatures_are_refused()
     {

@@ -7,6 +7,21 @@ public sealed class WebsiteTests(Networks networks)
     private const string Index = "<IndexDocument><Suffix>home.html</Suffix></IndexDocument>";
 
     [Fact]
+    public async Task An_object_redirects_visitors_but_its_copy_does_not()
+    {
+        const string Redirect = "x-amz-website-redirect-location";
+        TestBucket bucket = await networks.CreateBucketAsync(isPublic: true);
+        await bucket.SetAsync("?website", "WebsiteConfiguration", Index);
+        await bucket.PutAsync("old", [1], $"{Redirect}: /new page");
+        await bucket.PutAsync("copy", [], $"x-amz-copy-source: {bucket.Name}/old");
+
+        Assert.Equal("/new%20page", (await VisitAsync(bucket, "/old")).Is("301").Headers["Location"]);
+        Assert.Equal("/new page", (await bucket.GetAsync("old")).Headers[Redirect]);
+        (await VisitAsync(bucket, "/copy")).Is("200");
+        (await bucket.SendAsync("PUT bad", [], $"{Redirect}: new")).Is("400 InvalidRedirectLocation");
+    }
+
+    [Fact]
     public async Task A_bucket_serves_index_and_error_pages_and_follows_its_rules()
     {
         TestBucket bucket = await networks.CreateBucketAsync();

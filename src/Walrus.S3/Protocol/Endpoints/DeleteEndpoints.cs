@@ -22,6 +22,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog)
 
     public async Task DeleteManyAsync(S3Request request)
     {
+        ObjectHeaders.RefuseMissingFeatures(request);
         (Deletion[] entries, bool isQuiet) = request.Deletions;
         XElement?[] results = Array.ConvertAll(entries, static entry => entry.Refusal is { } refusal ? Describe(entry, refusal) : null);
         if (results.Contains(null))

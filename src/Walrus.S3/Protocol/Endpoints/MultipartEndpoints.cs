@@ -110,6 +110,8 @@ internal sealed class MultipartEndpoints(
 
     public async Task AbortAsync(S3Request request)
     {
+        ObjectHeaders.RefuseMissingFeatures(request);
+
         // Clients clean up after a completion whose answer they have missed.
         if (request.Found.Object?.Upload != request.Query["uploadId"])
             await catalog.WriteAsync(async db => await db.DeleteUploadAsync((await GetUploadAsync(db, request)).Id), request.Aborted);

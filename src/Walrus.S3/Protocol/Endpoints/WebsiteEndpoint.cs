@@ -37,6 +37,12 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
 
         (request.Key, request.Found, request.Permit) =
             answer.File ?? throw new S3Exception(404, "NoSuchKey", $"'{path}' does not exist, or is not public.");
+        if (answer.Status == StatusCodes.Status200OK && request.Found.Object!.Headers.TryGetValue(ObjectHeaders.Redirect, out string? to))
+        {
+            request.Response.Redirect(SiteFiles.EscapeTarget(to), permanent: true);
+            return;
+        }
+
         // They were meant for another object than the error page.
         foreach (string condition in answer.Status == StatusCodes.Status200OK ? [] : Conditions)
             request.Http.Request.Headers.Remove(condition);

@@ -48,7 +48,9 @@ internal sealed class WriteEndpoints(
         ChecksumAlgorithm? wanted = ChecksumAlgorithm.Parse(request.Header("x-amz-checksum-algorithm"));
         StoredObject source = PartReceiver.RequireSource(request);
         ObjectSummary original = source.Summary;
-        ObjectMetadata metadata = request.Replaces(S3Request.MetadataDirective) ? sent : sent with { Headers = source.Headers };
+        ObjectMetadata metadata = request.Replaces(S3Request.MetadataDirective)
+            ? sent
+            : sent with { Headers = ObjectHeaders.Inherit(source.Headers, sent.Headers) };
         if (request.Source!.Name == new CopyName(request.BucketName, request.Key, Version: null) && !ChangesSomething(request))
         {
             throw S3Exception.InvalidRequest(
@@ -84,7 +86,7 @@ internal sealed class WriteEndpoints(
 
     private static bool ChangesSomething(S3Request request)
     {
-        string[] headers = ["x-amz-checksum-algorithm", NewObject.StorageClassHeader, EncryptionHeaders.Own];
+        string[] headers = ["x-amz-checksum-algorithm", NewObject.StorageClassHeader, EncryptionHeaders.Own, ObjectHeaders.Redirect];
         return request.Replaces(S3Request.MetadataDirective) || request.Replaces(S3Request.TaggingDirective)
             || headers.Any(name => request.Header(name) is not null) || request.Bucket.Settings.EncryptsAll
             || EncryptionHeaders.ReadCustomerKey(request) is not null

@@ -7,6 +7,8 @@ namespace Walrus.S3.Protocol.Requests;
 /// <summary>The headers that are stored with an object, and those that ask for a feature which this server lacks.</summary>
 internal static class ObjectHeaders
 {
+    public const string Redirect = "x-amz-website-redirect-location";
+
     private const string MetadataPrefix = "x-amz-meta-";
 
     // Amazon takes 2 KiB.
@@ -19,8 +21,7 @@ internal static class ObjectHeaders
     private static readonly (string Prefix, string Feature)[] MissingFeatures =
     [
         ("x-amz-server-side-encryption-aws-kms", "KMS"), ("x-amz-server-side-encryption-context", "KMS"), ("x-amz-mfa", "MFA delete"),
-        ("x-amz-website-", "websites"), ("x-amz-write-offset-bytes", "appending to objects"),
-        ("x-amz-if-match-", "conditions on size or time"),
+        ("x-amz-write-offset-bytes", "appending to objects"), ("x-amz-if-match-", "conditions on size or time"),
     ];
 
     /// <summary>The headers that a new object keeps, with lower-case names.</summary>
@@ -32,11 +33,17 @@ internal static class ObjectHeaders
             .ToDictionary(static name => name, name => RequireSendable(name, request.Header(name)!));
         if (headers.Remove("content-encoding", out string? encodings) && WithoutChunking(encodings) is { Length: > 0 } rest)
             headers["content-encoding"] = rest;
+        if (request.Header(Redirect) is { Length: > 0 } target)
+            headers[Redirect] = RequireTarget(target);
 
         return Encoding.UTF8.GetByteCount(StoredHeaders.Encode(headers)) <= MaxBytes
             ? headers
             : throw new S3Exception(400, "MetadataTooLarge", $"The metadata of an object may have {MaxBytes} bytes at most.");
     }
+
+    /// <summary>The headers of a copy that keeps its source's metadata. As on Amazon, only the request can give it a redirect.</summary>
+    public static Dictionary<string, string> Inherit(Dictionary<string, string> source, Dictionary<string, string> sent) =>
+        source.Where(static header => header.Key != Redirect).Concat(sent.Where(static header => header.Key == Redirect)).ToDictionary();
 
     /// <summary>Sets the stored headers, and the request's <c>response-*</c> overrides.</summary>
     public static void Write(S3Request request, Dictionary<string, string> headers)
@@ -69,6 +76,10 @@ internal static class ObjectHeaders
                 throw S3Exception.NotImplemented($"{feature} ({name})");
         }
     }
+
+    private static string RequireTarget(string target) => target[0] == '/' || target.Split("://", 2) is ["http" or "https", _]
+        ? RequireSendable(Redirect, target)
+        : throw new S3Exception(400, "InvalidRedirectLocation", $"{Redirect} must start with '/', 'http://' or 'https://'.");
 
     private static string WithoutChunking(string encodings) =>
         string.Join(',', encodings.Split(',').Where(static encoding => encoding.Trim() != "aws-chunked")).Trim();

@@ -65,6 +65,9 @@ internal sealed class RequestBody(
 
     private async Task CopyToAsync(ByteSink sink, Digests digests, ChecksumAlgorithm? algorithm)
     {
+        if (algorithm is not null && request.FindChecksumHeader() is { } other && other != algorithm)
+            throw S3Exception.InvalidRequest($"The request has both {other.Header} and the trailer {algorithm.Header}. Send only one.");
+
         byte[]? md5 = request.Header("Content-MD5") is { } text ? ChecksumAlgorithm.Md5.Decode(text, "Content-MD5", "InvalidDigest") : null;
         byte[]? checksum = Decode(algorithm is null ? null : request.Header(algorithm.Header));
         long? announced = Length;
