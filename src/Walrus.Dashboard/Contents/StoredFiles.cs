@@ -34,6 +34,9 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     private const int ChunkSize = 200;
     private const int MaxOwners = 16;
 
+    // An open list is read again after every block, and all of the newest blobs may be hidden.
+    private const int MaxListed = 2000;
+
     /// <summary>Blobs that a search looks at.</summary>
     public const int MaxSearched = 20_000;
 
@@ -55,7 +58,8 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     {
         List<StoredFile> found = [];
         int size = text.Length == 0 && hiddenOwners.Count == 0 ? count : ChunkSize;
-        for (int searched = 0; searched < MaxSearched; searched += size)
+        int limit = text.Length == 0 ? MaxListed : MaxSearched;
+        for (int searched = 0; searched < limit; searched += size)
         {
             (CertifiedBlob Entry, BlobView? Blob)[] chunk = replica.Read(machine => ReadChunk(machine, before, size, hiddenOwners));
             foreach ((CertifiedBlob entry, BlobView? blob) in chunk)

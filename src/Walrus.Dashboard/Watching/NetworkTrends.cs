@@ -23,7 +23,7 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
     /// <summary>The server errors of one sample. Merged points have none.</summary>
     internal ImmutableArray<RequestFailure> Failures { get; init; } = [];
 
-    /// <summary>The size of all certified blobs before encoding; null until they are counted.</summary>
+    /// <summary>The size of all certified blobs before encoding.</summary>
     internal ulong? UserBytes { get; init; }
 
     /// <summary>The fewest nodes that were up at once; null if they were not probed.</summary>
@@ -56,7 +56,6 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
     internal static readonly TimeSpan RecentSpan = TimeSpan.FromHours(1);
 
     private const int MaxPoints = 180;
-    private const int BlobsPerSample = 20_000;
     private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(8);
 
     /// <summary>The points of the last day, oldest first.</summary>
@@ -64,8 +63,6 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; private set; } = [];
-
-    internal UserBytes UserBytes { get; } = new();
 
     internal NodeSampler? Nodes { get; set; }
 
@@ -116,7 +113,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
             Counts = requests.Counts,
             S3 = requests.S3,
             Failures = requests.Failures,
-            UserBytes = UserBytes.Count(replica, BlobsPerSample),
+            UserBytes = replica.Read(static machine => machine.CertifiedBytes),
         };
         return Nodes is not null && await Nodes.SampleAsync(cancellationToken) is { } nodes
             ? point with { Nodes = nodes, NodesUp = nodes.Values.Sum(static node => node.Answers) }

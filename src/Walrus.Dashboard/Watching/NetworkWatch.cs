@@ -176,7 +176,7 @@ public sealed partial class NetworkWatch(
             HasGateway = traffic.HasGateway,
             Trends = trends?.Points ?? [],
             Recent = trends?.Recent ?? [],
-            UserBytes = trends?.UserBytes.Count(replica, maxBlobs: 4 * UserBytes.PageSize),
+            UserBytes = replica.Read(static machine => machine.CertifiedBytes),
             AccountNames = Names?.Read(_ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
             Outlook = Status is null ? [] : status?.Outlook,
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],

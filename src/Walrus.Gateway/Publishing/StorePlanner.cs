@@ -30,6 +30,9 @@ internal abstract record StoreStep
 /// </summary>
 internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
 {
+    // The replica is locked during the search, and anyone can send the account reservations.
+    private const int MaxReservations = 1000;
+
     private readonly StoreRequest _request = store.Request;
     private readonly Epoch _end = machine.Epoch.Plus(store.Request.Epochs);
 
@@ -109,7 +112,7 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         .OrderBy(MissingEpochs).ThenBy(static found => found.CertifiedEpoch is null)
         .FirstOrDefault();
 
-    private ObjectId? FindSpace() => !_request.ReuseResources ? null : machine.OwnedReservations(store.Account)
+    private ObjectId? FindSpace() => !_request.ReuseResources ? null : machine.OwnedReservations(store.Account).Take(MaxReservations)
         .FirstOrDefault(space => space.Covers(machine.Epoch) && space.End == _end && space.Size == store.EncodedLength)?.Id;
 
     /// <summary>Whether the store may take over a registration whose client left or whose gateway died.</summary>

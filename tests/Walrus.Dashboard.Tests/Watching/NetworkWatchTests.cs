@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Ledger;
 using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests;
@@ -24,17 +23,14 @@ public sealed class NetworkWatchTests
         Assert.Equal((Level.Good, 0), (first.Health.Level, first.Moment.Ledger.Blobs));
 
         using Signal signal = new(watch);
-        (UserBytes bytes, LedgerReplica replica) = (new(), services.GetRequiredService<LedgerReplica>());
         await network.Client.StoreAsync(new byte[1000], epochs: 3);
-        Assert.Equal(1000UL, bytes.Count(replica, UserBytes.PageSize));
         await network.Client.StoreAsync(new byte[234], epochs: 1);
-        Assert.Equal(1234UL, bytes.Count(replica, UserBytes.PageSize));
-        await signal.WaitAsync(static view => view.Moment.Ledger.Blobs == 2);
+        await signal.WaitAsync(static view => view.Moment is { Ledger.Blobs: 2, UserBytes: 1234 });
         await network.Nodes[3].StopAsync();
         await signal.WaitAsync(static view => view.Health.Sentence.StartsWith("1 of 10 nodes is down", StringComparison.Ordinal));
         await network.Clock.AdvanceEpochsAsync(1);
         await signal.WaitAsync(static view => view.Clock.Epoch == 2 && view.Moment.History.Find(1) is { Rewards.Bucket: > 0 });
-        Assert.Equal(1000UL, bytes.Count(replica, 2 * UserBytes.PageSize));
+        Assert.Equal(1000UL, watch.Current!.Moment.UserBytes);
     }
 
     [Fact]
