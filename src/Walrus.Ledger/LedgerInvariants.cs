@@ -77,8 +77,8 @@ public static class LedgerInvariants
         LiveSpace live = state.Renewals.Space.Value;
         if (live.Bytes > state.System.Value.UsedCapacity)
             yield return $"Renewals 1: {live.Bytes} bytes are live, but only {state.System.Value.UsedCapacity} are sold";
-        IEnumerable<KeyValuePair<Epoch, ulong>> bytesByEnd = LiveSpace.ListOccupancies(state)
-            .AggregateBy(static space => space.Storage.End, 0UL, static (sum, space) => sum + space.LiveBytes);
+        IEnumerable<KeyValuePair<Epoch, ulong>> bytesByEnd = ReservedPeriod.List(state)
+            .AggregateBy(static period => period.End, 0UL, static (sum, period) => sum + period.LiveBytes);
         foreach ((Epoch end, ulong bytes) in bytesByEnd)
         {
             if (bytes > live.EndingAt(end))

@@ -83,8 +83,14 @@ public sealed partial class LedgerMachine
     /// <summary>
     /// The objects of a blob that have not ended, inside shared blobs and storage pools too, each with the attributes that it has.
     /// </summary>
-    public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob) =>
-        FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info)] : [];
+    public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob) => RegistrationsOf(blob, int.MaxValue);
+
+    /// <summary>The first <paramref name="limit"/> of them. Each costs a read, and anybody can add more.</summary>
+    internal IReadOnlyList<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob, int limit) =>
+        FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info).Take(limit)] : [];
+
+    /// <summary>A blob's unencoded size; null if the ledger does not know it.</summary>
+    internal ulong? FindSize(BlobId blob) => FindBlob(blob) is { } info ? BlobRegistry.FindSize(_state, info) : null;
 
     /// <summary>The storage node, or null.</summary>
     public StorageNode? FindNode(ObjectId id) => _state.Nodes.Find(id);

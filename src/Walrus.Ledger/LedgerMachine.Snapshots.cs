@@ -34,9 +34,9 @@ public sealed partial class LedgerMachine
             throw new InvalidOperationException("One snapshot is taken at a time.");
         if (_session is not null)
             return BeginSnapshot(_session);
-        _frozen = _state;
-        _state = _frozen.Fork();
-        return new LedgerSnapshot(Head, _frozen, _recent.List());
+        LedgerState frozen = _frozen = _state;
+        _state = frozen.Fork();
+        return new LedgerSnapshot(Head, () => frozen, _recent.List());
     }
 
     /// <summary>

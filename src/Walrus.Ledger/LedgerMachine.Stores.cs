@@ -53,9 +53,10 @@ public sealed partial class LedgerMachine
         machine.Use(session);
         session.IsRestoring = true;
         header = machine.Load(frames);
-        session.IsRestoring = false;
         StoredHead.Save(session, header.Head);
-        return machine;
+
+        // The machine that filled the store has every large pool in its cache.
+        return Open(genesis, verifier, store, options);
     }
 
     private void Use(StoreSession session)
@@ -72,7 +73,7 @@ public sealed partial class LedgerMachine
         try
         {
             StoreSession frozen = new(session.Options, _view);
-            return new LedgerSnapshot(Head, StateLayout.Open(frozen, _state), new StoredTransactions(frozen).List());
+            return new LedgerSnapshot(Head, () => StateLayout.Open(frozen, _state), new StoredTransactions(frozen).List());
         }
         catch
         {

@@ -249,5 +249,6 @@ public sealed partial class LedgerMachine
             return;
         _recent.DropExpired(_state.Now);
         _state.Expiry.Drop(_state.Now);
+        _session?.BeginEpoch();
     }
 }

@@ -38,6 +38,10 @@ internal static class BlobRegistry
         }
     }
 
+    /// <summary>The unencoded size; null if all objects were burned before the ledger noted their sizes.</summary>
+    public static ulong? FindSize(LedgerState state, BlobInfo blob) =>
+        blob.BurnedSize ?? Registrations(state, blob).Select(static copy => (ulong?)copy.Size).FirstOrDefault();
+
     public static void Put(LedgerState state, BlobInfo info)
     {
         CertifiedBlobs.Follow(state, state.Blobs.Find(info.BlobId), info);

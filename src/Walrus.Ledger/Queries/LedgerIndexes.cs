@@ -110,7 +110,7 @@ internal sealed class LedgerIndexes
 
         if (after?.CertifiedPosition is { } position)
         {
-            ulong size = BlobRegistry.Registrations(state, after).FirstOrDefault().Size;
+            ulong size = BlobRegistry.FindSize(state, after) ?? 0;
             _certified.Replace(null, (after.BlobId, size));
             _certifiedByPosition.Replace(null, (position, after.BlobId));
             _certifiedBytes.Value = new Total(unchecked(CertifiedBytes + size));

@@ -4,8 +4,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Objects;
-using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
@@ -56,16 +54,16 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
     /// Counts from scratch, when a network adopts the feature. The ledger has forgotten the sizes of burned blobs, so sold space that
     /// no object accounts for is counted as live.
     /// </summary>
-    public static LiveSpace Count(LedgerState state, ulong capacity)
+    public static LiveSpace Count(LedgerState state, IReadOnlyList<ReservedPeriod> reserved, ulong capacity)
     {
         LiveSpace live = None with { Capacity = capacity };
         uint now = state.Now.Value;
         ulong[] unexplained = [.. state.System.Value.Ring.Entries.Select(static entry => entry.UsedCapacity), 0];
-        foreach ((StorageReservation storage, ulong bytes) in ListOccupancies(state))
+        foreach (ReservedPeriod period in reserved)
         {
-            live = live.Plus(storage.End, bytes);
-            for (uint epoch = Math.Max(storage.Start.Value, now); epoch < storage.End.Value; epoch++)
-                unexplained[epoch - now] -= Math.Min(unexplained[epoch - now], storage.Size);
+            live = live.Plus(period.End, period.LiveBytes);
+            for (uint epoch = period.Start.Value; epoch < period.End.Value; epoch++)
+                unexplained[epoch - now] -= Math.Min(unexplained[epoch - now], period.Bytes);
         }
 
         // A burned blob takes its space in every epoch from now until it ends.
@@ -76,24 +74,6 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
         }
 
         return live;
-    }
-
-    /// <summary>Every reservation that has not ended, in no order. It visits all objects.</summary>
-    public static IEnumerable<Occupancy> ListOccupancies(LedgerState state)
-    {
-        foreach ((_, LedgerObject item) in state.Objects.Unordered())
-        {
-            Occupancy? found = item switch
-            {
-                StorageReservation empty => new Occupancy(empty, LiveBytes: 0),
-                BlobObject blob => Occupancy.Of(state, blob),
-                SharedBlob shared => Occupancy.Of(state, shared.Blob),
-                StoragePool pool => Occupancy.Of(pool),
-                _ => null,
-            };
-            if (found is { } occupancy && occupancy.Storage.End > state.Now)
-                yield return occupancy;
-        }
     }
 
     public static LiveSpace Read(ref BcsReader reader) => new(

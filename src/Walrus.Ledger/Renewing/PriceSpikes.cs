@@ -3,7 +3,6 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Objects;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
@@ -49,17 +48,17 @@ internal static class PriceSpikes
 
     /// <summary>
     /// Starts the history where the state has none. Today's price may be a spike, so the average price at which the next epoch was sold
-    /// counts if it is lower. It visits all objects.
+    /// counts if it is lower.
     /// </summary>
-    public static void EstimateHistory(LedgerState state)
+    public static void EstimateHistory(LedgerState state, IReadOnlyList<ReservedPeriod> reserved)
     {
         SystemState system = state.System.Value;
         RingEntry next = system.Ring.Entries.ElementAtOrDefault(1);
         ulong units = 0, unexplained = next.UsedCapacity;
-        foreach ((StorageReservation storage, _) in LiveSpace.ListOccupancies(state).Where(space => space.Storage.Covers(next.Epoch)))
+        foreach (ReservedPeriod period in reserved.Where(period => period.Covers(next.Epoch)))
         {
-            units += Pricing.Units(storage.Size);
-            unexplained -= Math.Min(unexplained, storage.Size);
+            units += period.Units;
+            unexplained -= Math.Min(unexplained, period.Bytes);
         }
 
         units += Pricing.Units(unexplained);

@@ -19,9 +19,10 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
     /// <summary>Fills the state at the end of block 0, and again when the feature is adopted.</summary>
     public static void Start(LedgerState state, ulong votedCapacity)
     {
-        PriceSpikes.EstimateHistory(state);
+        IReadOnlyList<ReservedPeriod> reserved = ReservedPeriod.List(state);
+        PriceSpikes.EstimateHistory(state, reserved);
         if (state.IsActive(Feature.AssuredRenewals))
-            state.Renewals.Space.Value = LiveSpace.Count(state, votedCapacity);
+            state.Renewals.Space.Value = LiveSpace.Count(state, reserved, votedCapacity);
     }
 
     /// <summary>Call it after the new epoch's prices and features have taken effect.</summary>

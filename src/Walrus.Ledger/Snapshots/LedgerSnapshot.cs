@@ -13,11 +13,11 @@ namespace Walrus.Ledger.Snapshots;
 /// </summary>
 public sealed class LedgerSnapshot
 {
-    private readonly LedgerState _state;
+    private readonly Func<LedgerState> _openState;
     private readonly IReadOnlyList<RememberedEffects> _remembered;
 
-    internal LedgerSnapshot(LedgerHead head, LedgerState state, IReadOnlyList<RememberedEffects> remembered) =>
-        (Head, _state, _remembered) = (head, state, remembered);
+    internal LedgerSnapshot(LedgerHead head, Func<LedgerState> openState, IReadOnlyList<RememberedEffects> remembered) =>
+        (Head, _openState, _remembered) = (head, openState, remembered);
 
     /// <summary>The last block in it.</summary>
     public LedgerHead Head { get; }
@@ -28,10 +28,11 @@ public sealed class LedgerSnapshot
     /// <param name="openTurns">Changes of epoch up to the head of which the hand-over is not kept yet.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Write(ulong journalPosition, ulong clockOffsetMs, ImmutableArray<EpochTurn> openTurns)
     {
+        LedgerState state = _openState();
         yield return BcsFormat.ToBytes(
-            new SnapshotHeader(journalPosition, clockOffsetMs, Head.Header, openTurns) { HasChallenge = !_state.Challenge.Value.IsNone });
+            new SnapshotHeader(journalPosition, clockOffsetMs, Head.Header, openTurns) { HasChallenge = !state.Challenge.Value.IsNone });
         Blake2b256Hasher hasher = StateHasher.Begin();
-        foreach (ReadOnlyMemory<byte> frame in StateFormat.Write(_state))
+        foreach (ReadOnlyMemory<byte> frame in StateFormat.Write(state))
         {
             hasher.Update(frame.Span);
             yield return frame;

@@ -85,7 +85,7 @@ internal static class StateFormat
         if (state.IsActive(Feature.AssuredRenewals))
             state.Renewals.Read(source);
         else
-            PriceSpikes.EstimateHistory(state);
+            PriceSpikes.EstimateHistory(state, ReservedPeriod.List(state));
         state.Certified.Value = CertifiedBlobs.Of(state);
         return state;
     }

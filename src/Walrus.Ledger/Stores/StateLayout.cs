@@ -9,7 +9,6 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.EventBlobs;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Governance;
-using Walrus.Ledger.Pools;
 using Walrus.Ledger.Reads;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
@@ -21,9 +20,6 @@ namespace Walrus.Ledger.Stores;
 /// <summary>Connects each part of the state's bottom layer to its section of a store.</summary>
 internal static class StateLayout
 {
-    /// <summary>Pools with more blobs, and blobs with more copies, stay cached: no fee pays for decoding them at each use.</summary>
-    public const int MaxUnpinnedItems = 64;
-
     private static readonly KeyFormat<ObjectId> ById = KeyFormats.ObjectId;
     private static readonly KeyFormat<ChannelParties> ByParties = KeyFormats.Address.Then(KeyFormats.Address)
         .As<ChannelParties>(static parties => (parties.Reader, parties.Gateway), static pair => new(pair.Item1, pair.Item2));
@@ -72,7 +68,6 @@ internal static class StateLayout
         session.Mirror(Section.Nodes, state.Nodes, ById, new(StorageNode.Read, static (v, w) => v.Write(w)));
         session.Mirror(Section.StakingPools, state.Pools, ById, new(StakingPool.Read, static (v, w) => v.Write(w)));
         session.Mirror(Section.Slashings, state.Slashings, ById, new(SlashingProposal.Read, static (v, w) => v.Write(w)));
-        session.Mirror(Section.PoolEnds, markets.PoolEnds, KeyFormats.Epoch, new(PoolSchedule.Read, static (v, w) => v.Write(w)));
         session.Mirror(Section.Capabilities, markets.Capabilities, ById, new(CapabilityState.Read, static (v, w) => v.Write(w)));
         session.Mirror(Section.Channels, markets.Channels, ByParties, new(ReadChannel.Read, static (v, w) => v.Write(w)));
         session.Mirror(Section.Proposals, markets.Proposals, ById, new(Proposal.Read, static (v, w) => v.Write(w)));
@@ -99,7 +94,7 @@ internal static class StateLayout
         state.Blobs.MoveTo(new(session, Section.Blobs, KeyFormats.BlobId, blobs, CacheShare.Large)
         {
             Follow = (before, after) => byFirstEnd.Replace(FindFirstEnd(before), FindFirstEnd(after)),
-            IsPinned = static blob => blob.Objects.Count + blob.Pooled.Count > MaxUnpinnedItems,
+            CountItems = static blob => blob.Objects.Count + blob.Pooled.Count,
         });
     }
 

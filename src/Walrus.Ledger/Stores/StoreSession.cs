@@ -9,15 +9,19 @@ namespace Walrus.Ledger.Stores;
 internal sealed class StoreSession(StoreOptions options, IStateView? view = null)
 {
     private const int ChangesPerRestoreBatch = 8192;
+    private const int EntriesPerProgress = 1024;
 
     private readonly IStateReader _reader = (IStateReader?)view ?? options.Store;
     private readonly BcsWriter _writer = new();
     private List<StateChange> _batch = [];
     private int _changes;
+    private long _restoreEntries;
     private Exception? _failure;
 
     /// <summary>Asks tables and cells to add what they have changed to the batch.</summary>
     public event Action? Saving;
+
+    public event Action? EpochBegan;
 
     /// <summary>Whether the store began empty. If so, tables bring their contents; if not, they load them.</summary>
     public bool IsNew { get; init; }
@@ -56,6 +60,7 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
             (byte[] key, byte[] value) = entries.Current;
             if (key.Length != 1 + keys.Length)
                 throw Unusable($"a key of {section} is damaged");
+            CountProgress();
             yield return (keys.Read(key.AsSpan(1)), value);
         }
     }
@@ -98,6 +103,7 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
     /// <summary>Call it after each change, so that a restore needs little memory.</summary>
     public void CountChange()
     {
+        CountProgress();
         if (IsRestoring && ++_changes >= ChangesPerRestoreBatch)
             Save();
     }
@@ -117,6 +123,8 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
         });
     }
 
+    public void BeginEpoch() => EpochBegan?.Invoke();
+
     /// <summary>A block was not saved, so memory and store disagree. Nothing can be read or written from now on.</summary>
     public void Abandon(Exception cause) => _failure ??= cause;
 
@@ -128,6 +136,12 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
 
     /// <summary>Reports that the contents are at fault, and returns the exception to throw.</summary>
     public StateStoreException Unusable(string reason, Exception? cause = null) => Report(StateStoreException.Unusable(reason, cause));
+
+    private void CountProgress()
+    {
+        if (IsRestoring && ++_restoreEntries % EntriesPerProgress == 0)
+            options.Progress?.Invoke(_restoreEntries);
+    }
 
     private T Guard<T>(Func<T> access)
     {

@@ -13,14 +13,20 @@ internal sealed class StoredObjects(StoreSession session)
     private static readonly KeyFormat<(ObjectId Pool, BlobId Blob)> PooledKeys = KeyFormats.ObjectId.Then(KeyFormats.BlobId);
     private static readonly ValueFormat<PooledBlob> PooledValues = new(PooledBlob.Read, static (blob, w) => blob.Write(w));
 
+    private readonly SortedKeys<(Epoch, ObjectId)> _poolsByEnd = new(session, Section.PoolEnds, KeyFormats.Epoch.Then(KeyFormats.ObjectId));
+
     public void Attach(LedgerState state)
     {
         state.Objects.MoveTo(new(session, Section.Objects, KeyFormats.ObjectId, new(Read, Write), CacheShare.Large)
         {
             Follow = Follow,
-            IsPinned = static item => item is StoragePool { Blobs.Count: > StateLayout.MaxUnpinnedItems },
+            CountItems = static item => (item as StoragePool)?.Blobs.Count ?? 0,
         });
         state.Markets.PoolChanges.Committed = Put;
+
+        // The schedule lists exactly the pools that have not ended. Saving it as it is would rewrite many ids for each new pool.
+        foreach ((Epoch end, ObjectId pool) in session.IsNew ? [] : _poolsByEnd.From((state.Now.Plus(1), default)))
+            PoolSchedule.Add(state, end, pool);
     }
 
     private static void Write(LedgerObject item, BcsWriter writer)
@@ -47,9 +53,13 @@ internal sealed class StoredObjects(StoreSession session)
         return blobs.Count == reader.U32() ? pool with { Blobs = blobs } : throw session.Unusable($"pool {pool.Id} is damaged");
     }
 
-    // A pool from a snapshot arrives with its blobs. Only an empty pool can be destroyed.
+    private static (Epoch, ObjectId)? FindPoolEnd(LedgerObject? item) => item is StoragePool pool ? (pool.End, pool.Id) : null;
+
     private void Follow(LedgerObject? before, LedgerObject? after)
     {
+        _poolsByEnd.Replace(FindPoolEnd(before), FindPoolEnd(after));
+
+        // A pool from a snapshot arrives with its blobs. Only an empty pool can be destroyed.
         if (before is not null || after is not StoragePool pool)
             return;
         foreach ((BlobId id, PooledBlob blob) in pool.Blobs)

@@ -31,6 +31,7 @@ internal sealed class StoredTable<TKey, TValue>
         else
             Count = _savedCount = (long)session.Get(CountKey, Total.Format).Value;
         session.Saving += Save;
+        session.EpochBegan += () => _cache.BeginEpoch();
     }
 
     public long Count { get; private set; }
@@ -38,8 +39,8 @@ internal sealed class StoredTable<TKey, TValue>
     /// <summary>Called with the old and the new value of each row that is set or removed.</summary>
     public Action<TValue?, TValue?>? Follow { get; init; }
 
-    /// <summary>Selects the values that are too costly to decode again and again. Once used, they stay in memory.</summary>
-    public Func<TValue, bool>? IsPinned { get; init; }
+    /// <summary>The size of a value that can grow without limit: the blobs of a pool, or the copies of a blob.</summary>
+    public Func<TValue, int>? CountItems { get; init; }
 
     private byte[] CountKey => [(byte)Section.RowCounts, (byte)_section];
 
@@ -101,7 +102,7 @@ internal sealed class StoredTable<TKey, TValue>
     }
 
     private void Cache(TKey key, TValue? value, int length) =>
-        _cache.Set(key, value, length, value is not null && IsPinned?.Invoke(value) == true);
+        _cache.Set(key, value, length, value is null ? 0 : CountItems?.Invoke(value) ?? 0);
 
     private void Save()
     {

@@ -3,15 +3,22 @@ namespace Walrus.Ledger.Stores;
 /// <summary>
 /// Remembers recently used values, and keys that have none. When the young half is full, the old half is dropped. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A value with many items is pinned outside the capacity, until an epoch passes without a use. Otherwise cheap requests that alternate
+/// between a few such values would stall the ledger by decoding them again and again.
+/// </remarks>
 internal sealed class ValueCache<TKey, TValue>(long capacityBytes)
     where TKey : notnull
     where TValue : class
 {
     private const long BytesPerEntry = 128;
     private const long BytesPerEncodedByte = 4;
+    private const long BytesPerItem = 256;
+    private const int MaxUnpinnedItems = 128;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<TKey, TValue?> _pinned = [];
+    private Dictionary<TKey, TValue?> _pinned = [];
+    private Dictionary<TKey, TValue?> _pinnedLastEpoch = [];
     private Dictionary<TKey, Entry> _young = [];
     private Dictionary<TKey, Entry> _old = [];
     private long _youngBytes;
@@ -25,7 +32,7 @@ internal sealed class ValueCache<TKey, TValue>(long capacityBytes)
             if (!_young.TryGetValue(key, out Entry entry))
             {
                 if (!_old.Remove(key, out entry))
-                    return _pinned.TryGetValue(key, out value);
+                    return TryFindPinned(key, out value);
                 AddYoung(key, entry);
             }
 
@@ -34,20 +41,33 @@ internal sealed class ValueCache<TKey, TValue>(long capacityBytes)
         }
     }
 
-    /// <summary>A pinned value stays until it is replaced, and does not count towards the capacity.</summary>
-    public void Set(TKey key, TValue? value, int encodedLength, bool isPinned)
+    public void Set(TKey key, TValue? value, int encodedLength, int items)
     {
         lock (_lock)
         {
             _pinned.Remove(key);
+            _pinnedLastEpoch.Remove(key);
             _old.Remove(key);
             if (_young.Remove(key, out Entry former))
                 _youngBytes -= former.Bytes;
-            if (isPinned)
+            if (items > MaxUnpinnedItems)
                 _pinned.Add(key, value);
             else
-                AddYoung(key, new Entry(value, BytesPerEntry + BytesPerEncodedByte * encodedLength));
+                AddYoung(key, new Entry(value, BytesPerEntry + Math.Max(BytesPerEncodedByte * encodedLength, BytesPerItem * items)));
         }
+    }
+
+    public void BeginEpoch()
+    {
+        lock (_lock)
+            (_pinnedLastEpoch, _pinned) = (_pinned, []);
+    }
+
+    private bool TryFindPinned(TKey key, out TValue? value)
+    {
+        if (_pinnedLastEpoch.Remove(key, out value))
+            _pinned.Add(key, value);
+        return _pinned.TryGetValue(key, out value);
     }
 
     private void AddYoung(TKey key, Entry entry)

@@ -19,7 +19,7 @@ public sealed class StoreCostTests
     }
 
     [Fact]
-    public void A_change_in_a_pool_neither_reads_nor_writes_its_other_blobs() => Assert.Equal(ChangePool(100), ChangePool(1000));
+    public void A_change_in_a_pool_neither_reads_nor_writes_its_other_blobs() => Assert.Equal(ChangePool(130), ChangePool(1300));
 
     [Fact]
     public void The_cache_keeps_what_is_used_and_drops_the_rest()
@@ -27,11 +27,71 @@ public sealed class StoreCostTests
         ValueCache<int, string> cache = new(capacityBytes: 100_000);
         for (int key = 0; key < 1000; key++)
         {
-            cache.Set(key, "value", encodedLength: 250, isPinned: false);
+            cache.Set(key, "value", encodedLength: 250, items: 0);
             Assert.True(cache.TryFind(0, out _));
         }
 
         Assert.InRange(Enumerable.Range(0, 1000).Reverse().Count(key => cache.TryFind(key, out _)), 40, 100);
+    }
+
+    [Fact]
+    public void A_large_pool_is_cached_from_its_first_use_until_an_epoch_passes_without_one()
+    {
+        TestLedger ledger = new();
+        ObjectId pool = FillPool(ledger, blobs: 130);
+        MemoryStateStore store = new();
+        LedgerMachine machine = ledger.CopyTo(store);
+
+        Assert.Equal((true, false, false, true), (IsReadAfter(epochs: 0), IsReadAfter(1), IsReadAfter(1), IsReadAfter(2)));
+
+        bool IsReadAfter(int epochs)
+        {
+            ledger.PassEpochs(epochs);
+            machine.Follow(ledger);
+            long before = store.Reads;
+            Assert.Equal(130, machine.FindStoragePool(pool)!.Blobs.Count);
+            return store.Reads > before;
+        }
+    }
+
+    [Fact]
+    public void A_new_pool_does_not_rewrite_the_others_that_end_with_it()
+    {
+        TestLedger ledger = new();
+        MemoryStateStore store = new();
+        LedgerMachine machine = ledger.CopyTo(store);
+        HashSet<long> costs = [];
+        for (int pools = 0; pools < 20; pools++)
+        {
+            long before = store.WrittenBytes;
+            FillPool(ledger, blobs: 0);
+            machine.Follow(ledger);
+            costs.Add(store.WrittenBytes - before);
+        }
+
+        Assert.Single(costs);
+    }
+
+    [Fact]
+    public void The_size_of_a_blob_comes_from_one_of_its_copies()
+    {
+        TestLedger ledger = FeeBench.Closed();
+        ledger.StoreAll(Enumerable.Repeat(1UL, 50), epochs: 3);
+        MemoryStateStore store = new();
+        LedgerMachine machine = ledger.CopyTo(store);
+        long before = store.Reads;
+
+        Assert.Equal(1000UL, machine.FindSize(Make.Blob(1, 1000)));
+
+        Assert.Equal(2, store.Reads - before);
+    }
+
+    private static ObjectId FillPool(TestLedger ledger, ulong blobs)
+    {
+        ObjectId pool = ledger.CreatePool(ledger.Developer, capacity: (blobs + 1) * 100_000, epochs: 10).Id;
+        for (ulong root = 1; root <= blobs; root++)
+            ledger.RegisterPooled(ledger.Developer, pool, root);
+        return pool;
     }
 
     private static Dictionary<string, long> CountReads(int blobs)
@@ -79,11 +139,10 @@ public sealed class StoreCostTests
     private static (long Reads, long WrittenBytes) ChangePool(ulong blobs)
     {
         TestLedger ledger = new();
-        ObjectId pool = ledger.CreatePool(ledger.Developer, capacity: 200_000_000, epochs: 2).Id;
-        for (ulong root = 1; root <= blobs; root++)
-            ledger.RegisterPooled(ledger.Developer, pool, root);
+        ObjectId pool = FillPool(ledger, blobs);
         MemoryStateStore store = new();
         LedgerMachine machine = ledger.CopyTo(store);
+        Assert.NotNull(machine.FindStoragePool(pool));
         (long reads, long written) = (store.Reads, store.WrittenBytes);
 
         ledger.Register(ledger.Developer, root: 0);

@@ -112,6 +112,27 @@ public sealed class StoreFailureTests
         NeedsRebuild("incomplete", () => _ledger.OpenOn(store));
     }
 
+    [Fact]
+    public void A_restore_can_be_canceled_after_its_last_frame()
+    {
+        TestLedger ledger = FeeBench.Closed();
+        ledger.StoreAll(Enumerable.Range(1, 500).Select(static root => (ulong)root), epochs: 3);
+        using CancellationTokenSource stop = new();
+        StoreOptions store = new(new MemoryStateStore()) { Progress = _ => stop.Token.ThrowIfCancellationRequested() };
+
+        Assert.Throws<OperationCanceledException>(() =>
+            LedgerMachine.Restore(ledger.Machine.Genesis, FakeBls.Certificates, store, Frames(), out _, StoreComparison.Options));
+
+        NeedsRebuild("incomplete", () => ledger.OpenOn(store.Store));
+
+        IEnumerable<ReadOnlyMemory<byte>> Frames()
+        {
+            foreach (byte[] frame in StoreComparison.TakeSnapshot(ledger.Machine))
+                yield return frame;
+            stop.Cancel();
+        }
+    }
+
     private static void NeedsRebuild(string reason, Func<object?> use)
     {
         StateStoreException failure = Assert.Throws<StateStoreException>(use);

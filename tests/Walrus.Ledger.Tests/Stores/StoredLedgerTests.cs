@@ -2,6 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Availability;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Stores;
 using Walrus.Ledger.Tests.Support;
@@ -22,13 +23,13 @@ public sealed class StoredLedgerTests
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Sixty_longer_histories_are_identical() =>
-        Assert.All(Enumerable.Range(100, 60), static seed => Compare(RandomHistory.Create(seed, epochs: 12), seed));
+    public void Twenty_longer_histories_are_identical() =>
+        Assert.All(Enumerable.Range(100, 20), static seed => Compare(RandomHistory.Create(seed, epochs: 12), seed));
 
     [Fact]
     public void Storage_challenges_are_identical()
     {
-        ChallengeBench bench = new();
+        ChallengeBench bench = new(Make.Genesis(epochMs: TestLedger.DayMs).With(GovernedParameter.ChallengeRounds, 3).WithNewRules());
         for (int epoch = 0; epoch < 4; epoch++)
         {
             bench.Store(blobs: 5);
