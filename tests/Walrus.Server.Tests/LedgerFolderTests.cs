@@ -31,6 +31,26 @@ public sealed class LedgerFolderTests
     }
 
     [Fact]
+    public async Task A_missed_snapshot_is_made_up_once()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        await StoreAsync(ports, data.Path, SmallNetwork);
+        File.Delete(Snapshots(data.Path).Single());
+        await using HostedServer again = await HostedServer.StartAsync(
+            ServerProcessHandle.Arguments(ports, data.Path), environment: null,
+            static services => services.AddSingleton(new LedgerSnapshotOptions { BlocksBetweenChecks = 1 }));
+        string folder = Path.Combine(data.Path, "ledger", "snapshots");
+        for (int size = 1; size <= 3; size++)
+        {
+            await new WalrusTestClient(again.Gateway).StoreAsync(new byte[size], epochs: 1);
+            await Until("there is a snapshot", () => Directory.GetFiles(folder, "snapshot-*").Length > 0);
+        }
+
+        Assert.Single(Directory.GetFiles(folder));
+    }
+
+    [Fact]
     public async Task A_small_ledger_whose_store_cannot_be_written_runs_in_memory_and_reports_that()
     {
         using DataFolder data = new();

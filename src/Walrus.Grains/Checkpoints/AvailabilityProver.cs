@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Ledger;
 using Walrus.Ledger.Availability;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
@@ -25,6 +26,9 @@ public sealed class AvailabilityProver(
     private const int Together = 256;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(8);
+
+    // Proofs may read from the disk, and blocks wait meanwhile.
+    private static readonly TimeSpan MaxLockTime = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<Request> _requests =
         Channel.CreateBounded<Request>(new BoundedChannelOptions(Waiting) { SingleReader = true });
@@ -73,22 +77,36 @@ public sealed class AvailabilityProver(
     {
         while (await _requests.Reader.WaitToReadAsync(stoppingToken))
         {
-            List<Request> batch = [];
-            while (batch.Count < Together && _requests.Reader.TryRead(out Request? request))
-                batch.Add(request);
             Checkpoint? before = keeper.Newest;
-            await AnswerAsync(batch);
+            await AnswerAsync();
             if (!ReferenceEquals(before, keeper.Newest))
                 await Task.Delay(Pause, clock.Underlying, stoppingToken);
         }
     }
 
-    private async Task AnswerAsync(List<Request> batch)
+    /// <summary>Moves waiting requests to the batch and proves them, until the batch is full or the time is up.</summary>
+    private List<AvailabilityEvidence> ProveWaiting(LedgerMachine machine, List<Request> batch)
     {
+        long started = clock.Underlying.GetTimestamp();
+        List<AvailabilityEvidence> evidence = [];
+        while (batch.Count < Together && _requests.Reader.TryRead(out Request? request))
+        {
+            batch.Add(request);
+            evidence.Add(machine.ProveAvailability(request.Blob));
+            if (clock.Underlying.GetElapsedTime(started) > MaxLockTime)
+                break;
+        }
+
+        return evidence;
+    }
+
+    private async Task AnswerAsync()
+    {
+        List<Request> batch = [];
         try
         {
-            (BlockHeader header, List<AvailabilityEvidence> evidence) = replica.Read(machine =>
-                (machine.Head.Header, batch.ConvertAll(request => machine.ProveAvailability(request.Blob))));
+            (BlockHeader header, List<AvailabilityEvidence> evidence) =
+                replica.Read(machine => (machine.Head.Header, ProveWaiting(machine, batch)));
             Checkpoint checkpoint = await keeper.CertifyAsync(header) ?? FindEquivalent(header)
                 ?? throw new ProofUnavailableException("too few storage nodes signed in time");
             for (int i = 0; i < batch.Count; i++)

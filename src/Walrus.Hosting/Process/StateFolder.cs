@@ -13,9 +13,7 @@ namespace Walrus.Hosting.Process;
 internal sealed class StateFolder : IStateFolder, IDisposable
 {
     private const string Marker = "intact";
-
-    // In memory, a state takes about twice its size on disk.
-    private const long FitsInMemoryBytes = 128 << 20;
+    private const long FitsInMemoryBytes = 256 << 20;
 
     private readonly LocalDevice _device;
     private readonly IDisposable _lock;
@@ -31,6 +29,8 @@ internal sealed class StateFolder : IStateFolder, IDisposable
         _lock = _device.Lock("lock");
         try
         {
+            if (Directory.Exists(ScratchPath))
+                Directory.Delete(ScratchPath, recursive: true);
             _store = OpenExisting(isExpected) ?? Create();
         }
         catch
@@ -48,6 +48,8 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     /// <summary>The failure that has stopped the replica.</summary>
     public StateStoreException? Failure { get; private set; }
+
+    private string ScratchPath => Path.Combine(_device.Location, "scratch");
 
     private string StorePath => Path.Combine(_device.Location, "store");
 
@@ -97,7 +99,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     public async Task<T> WithScratchAsync<T>(Func<StoreOptions, Task<T>> use)
     {
-        using ScratchStateStore scratch = new(Path.Combine(_device.Location, "scratch"));
+        using ScratchStateStore scratch = new(ScratchPath);
         return await use(scratch.Options);
     }
 
@@ -109,8 +111,16 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     private static bool IsOfFiles(Exception failure) => failure is IOException or UnauthorizedAccessException;
 
-    private static bool IsSmall(string folder) => !Directory.Exists(folder)
-        || new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length) < FitsInMemoryBytes;
+    /// <summary>The store may be missing, so the snapshots and events beside it count too.</summary>
+    private static bool IsSmall(string folder)
+    {
+        string ledger = Path.GetDirectoryName(folder)!;
+        return SizeOf(folder) + SizeOf(Path.Combine(ledger, "snapshots")) + SizeOf(Path.Combine(ledger, "events")) < FitsInMemoryBytes;
+    }
+
+    private static long SizeOf(string folder) => Directory.Exists(folder)
+        ? new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length)
+        : 0;
 
     private RocksStateStore? OpenExisting(bool isExpected)
     {

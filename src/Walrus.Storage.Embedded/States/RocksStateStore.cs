@@ -10,7 +10,7 @@ namespace Walrus.Storage.States;
 internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
 {
     /// <summary>
-    /// Half of the write buffer. RocksDB flushes by itself only at the write after the one that has filled the buffer, so a caller that
+    /// Half of the write buffer. RocksDB flushes by itself only after two buffers have filled, so a caller that
     /// flushes at this many <see cref="UnflushedBytes"/> decides which states reach the disk.
     /// </summary>
     public const long FlushBytes = 16 << 20;
@@ -26,6 +26,8 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         + "block_based_table_factory={block_cache=32M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
         + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
+        // A block that fills a buffer must reach the disk together with the small write that follows it.
+        + "min_write_buffer_number_to_merge=2;"
         + "memtable_prefix_bloom_size_ratio=0.02;memtable_whole_key_filtering=true;"
         + "avoid_flush_during_shutdown=true;wal_recovery_mode=kTolerateCorruptedTailRecords;max_manifest_file_size=4M;"
         + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";

@@ -171,6 +171,29 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
+    public async Task The_past_of_a_large_ledger_is_refused()
+    {
+        await using (DiskProcess old = await DiskProcess.StartAsync(_disks, inMemory: true))
+            await old.OrderAsync(blocks: 1);
+        await using DiskProcess process = await DiskProcess.StartAsync(_disks);
+        await _disks.Snapshots.WriteAsync(2, [await _disks.Snapshots.ReadAsync(2).FirstAsync(), new byte[64 << 20]]);
+        using LedgerPast past = new(process.Founding, process.Journal, process.Replica, _disks.Snapshots);
+        await Assert.ThrowsAsync<LedgerPastException>(() => past.ReadAsync(1, static machine => machine.Epoch));
+    }
+
+    [Fact]
+    public void A_large_ledger_does_not_fall_back_to_memory()
+    {
+        string blocked = Path.Combine(_disks.State, "state");
+        File.WriteAllText(blocked, "in the way");
+        Assert.NotNull(StateFolder.TryOpen(blocked, isExpected: true).Obstacle);
+        string snapshots = Directory.CreateDirectory(Path.Combine(_disks.State, "snapshots")).FullName;
+        using (FileStream snapshot = File.Create(Path.Combine(snapshots, "snapshot")))
+            snapshot.SetLength(300 << 20);
+        Assert.ThrowsAny<IOException>(() => StateFolder.TryOpen(blocked, isExpected: true));
+    }
+
+    [Fact]
     public void A_second_process_leaves_the_store_alone()
     {
         using StateFolder first = new(_disks.State, isExpected: false);

@@ -47,6 +47,7 @@ public sealed class RocksStateStoreTests : IDisposable
             for (int i = 0; store.UnflushedBytes < RocksStateStore.FlushBytes; i++)
                 store.Write([new(Key(i), new byte[100])]);
             store.Write([new(Key(0), new byte[40 << 20])]);
+            store.Write([new(Key(1), [])]);
         }
 
         using RocksStateStore again = new(_folder);

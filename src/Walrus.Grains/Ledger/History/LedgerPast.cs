@@ -23,6 +23,9 @@ public sealed class LedgerPast(
     /// <summary>Blocks that are executed again at most.</summary>
     public const long MostBlocks = 2000;
 
+    // A visitor must not fill the disk with a second copy of a large state.
+    private const int MaxSnapshotMiB = 64;
+
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>Runs a query on the state after the block at a height.</summary>
@@ -62,6 +65,8 @@ public sealed class LedgerPast(
                 + $"No more than {MostBlocks} blocks can be replayed.");
         if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
             throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
+        if (snapshot is not null && store is not null)
+            RequireSmall(snapshot, cancellationToken);
         LedgerMachine machine = snapshot is null
             ? founding.CreateMachine(store)
             : founding.RestoreMachine(snapshot.ReadFrames(cancellationToken), store);
@@ -77,6 +82,17 @@ public sealed class LedgerPast(
         }
 
         throw new LedgerPastException($"The journal ends before block {height}.");
+    }
+
+    private static void RequireSmall(SavedSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        long bytes = 0;
+        foreach (ReadOnlyMemory<byte> frame in snapshot.ReadFrames(cancellationToken))
+        {
+            bytes += frame.Length;
+            if (bytes > MaxSnapshotMiB << 20)
+                throw new LedgerPastException($"The ledger is too large to replay here: its snapshot has over {MaxSnapshotMiB} MiB.");
+        }
     }
 
     /// <summary>The newest state up to a height: its own height, and its snapshot unless it is the genesis.</summary>

@@ -14,4 +14,7 @@ public sealed record LedgerSnapshotOptions
 
     /// <summary>How long a process that stops waits for its last snapshot; without it, the next start executes more blocks.</summary>
     public TimeSpan StopWait { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often a process whose ledger is on disk checks that the epoch has a snapshot.</summary>
+    internal long BlocksBetweenChecks { get; init; } = 1000;
 }

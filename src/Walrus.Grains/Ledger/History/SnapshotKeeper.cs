@@ -1,10 +1,14 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Walrus.Core;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
+using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Snapshots;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
 namespace Walrus.Grains.Ledger;
@@ -14,6 +18,7 @@ namespace Walrus.Grains.Ledger;
 /// the machine is only touched between two blocks, by its writer, while no query runs and no proposed block is executed.
 /// </summary>
 /// <param name="store">Where they go.</param>
+/// <param name="journal">Tells the epoch of a snapshot.</param>
 /// <param name="options">When one is due.</param>
 /// <param name="clock">The network's clock, whose offset they carry.</param>
 /// <param name="headers">Knows the changes of epoch that are open.</param>
@@ -22,13 +27,17 @@ namespace Walrus.Grains.Ledger;
 /// <param name="state">The lock of queries.</param>
 /// <param name="logger">Logs failed writes.</param>
 internal sealed partial class SnapshotKeeper(
-    ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock,
+    ILedgerSnapshots store, ILedgerJournal journal, LedgerSnapshotOptions options, NetworkClock clock,
     ExecutedHeaders headers, EventKeeper? events, Lock executing, Lock state, ILogger logger)
 {
     // Enough for the snapshot of a small ledger.
     private static readonly TimeSpan FinishWait = TimeSpan.FromSeconds(1);
 
+    // A snapshot that has run this long may finish. With short epochs and a large state, none ever would otherwise.
+    private static readonly TimeSpan WorthFinishing = TimeSpan.FromSeconds(10);
+
     private Writing? _writing;
+    private long _begun;
     private long _position;
     private long _blocks;
     private long _bytes;
@@ -46,23 +55,29 @@ internal sealed partial class SnapshotKeeper(
     /// <summary>Takes the snapshot with which each epoch begins; null if this process offers none.</summary>
     public EpochSnapshots? Epochs { get; set; }
 
+    private bool IsDueInMemory => _blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength);
+
     /// <summary>A block was appended: ends a snapshot that is written, or begins one that is due.</summary>
     public async ValueTask AfterBlockAsync(LedgerFollower follower, long bytes)
     {
         _blocks++;
         _bytes += bytes;
-        if ((Epochs is not null || follower.Store is not null) && BeginsPresentEpoch(follower.Machine))
+        LedgerMachine machine = follower.Machine;
+        if (_writing?.Length.IsCompleted == true)
+            End(machine);
+        if (_writing is not null && clock.Underlying.GetElapsedTime(_begun) > WorthFinishing)
+            return;
+        bool beginsEpoch = machine.Epoch > machine.Head.Header.Epoch && IsPresent(machine);
+        if (beginsEpoch && (Epochs is not null || follower.Store is not null))
         {
             // This state is needed now or never. Any later one will do for a start.
-            await GiveUpAsync(follower.Machine);
+            await GiveUpAsync(machine);
             Begin(follower, Epochs, isOfEpoch: true);
         }
-
-        if (_writing?.Length.IsCompleted == true)
-            End(follower.Machine);
-        bool isDue = _blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength);
-        if (_writing is null && follower.Store is null && isDue)
+        else if (_writing is null && (follower.Store is null ? IsDueInMemory : await IsMissedAsync(machine)))
+        {
             Begin(follower);
+        }
     }
 
     /// <summary>Writes a last snapshot, if there is anything new and it does not take too long.</summary>
@@ -88,8 +103,28 @@ internal sealed partial class SnapshotKeeper(
     }
 
     /// <summary>Epochs that are long over are passed by without a snapshot, as when history is replayed.</summary>
-    private bool BeginsPresentEpoch(LedgerMachine machine) => machine.Epoch > machine.Head.Header.Epoch
-        && -clock.Behind(machine.Head.Header.TimestampMs).TotalMilliseconds < machine.Genesis.EpochDurationMs;
+    private bool IsPresent(LedgerMachine machine) =>
+        -clock.Behind(machine.Head.Header.TimestampMs).TotalMilliseconds < machine.Genesis.EpochDurationMs;
+
+    /// <summary>Looks now and then whether this epoch lacks a snapshot, as after a stop that has interrupted it.</summary>
+    private async ValueTask<bool> IsMissedAsync(LedgerMachine machine)
+    {
+        if (_blocks % options.BlocksBetweenChecks != 0 || Failure is not null || machine.Epoch.Value == 1 || !IsPresent(machine))
+            return false;
+        try
+        {
+            if ((await SavedSnapshot.ListAsync([store, Epochs?.Stores.States], default)).FirstOrDefault() is not { } newest)
+                return true;
+            // A header names the epoch before its block.
+            SnapshotHeader header = await newest.ReadHeaderAsync(default);
+            Block? next = await JournalBlocks.FindAsync(journal, header.Head.Height + 1);
+            return next is not null && next.Header.Epoch < machine.Epoch;
+        }
+        catch (Exception unreadable) when (unreadable is ProtocolException or StorageException or IOException)
+        {
+            return true;
+        }
+    }
 
     private async Task GiveUpAsync(LedgerMachine machine)
     {
@@ -116,6 +151,7 @@ internal sealed partial class SnapshotKeeper(
         CancellationTokenSource givingUp = new();
         IEnumerable<ReadOnlyMemory<byte>> frames = snapshot.Write(position, offset, openTurns);
         _position = follower.Position;
+        _begun = clock.Underlying.GetTimestamp();
         if (epochs is null)
             _blocks = _bytes = 0;
         return _writing = new Writing(Task.Run(() => WriteAsync((long)position, frames, epochs, givingUp.Token)), givingUp, isOfEpoch);

@@ -80,7 +80,7 @@ public sealed partial class LedgerReplica : BackgroundService
         {
             _loader = new StateLoader(snapshots, journal, founding, checkpoints, _progress, logger);
             _options = options ?? new LedgerSnapshotOptions();
-            _keeper = new SnapshotKeeper(snapshots, _options, clock, Headers, _events, _executing, _state, logger);
+            _keeper = new SnapshotKeeper(snapshots, journal, _options, clock, Headers, _events, _executing, _state, logger);
         }
 
         _follower = new LedgerFollower(founding, clock, Headers, signatures: null);

@@ -86,7 +86,10 @@ internal sealed class StoredState(
         _savedAt = clock.Underlying.GetTimestamp();
     }
 
-    /// <summary>A power failure must not leave the store ahead of the events, or of what the journal shows to a reader.</summary>
+    /// <summary>
+    /// A power failure must not leave the store ahead of the events, or of what the journal shows to a reader. An event log that has failed
+    /// does not hold the store back, and restarts with the process.
+    /// </summary>
     private async ValueTask SyncHistoryAsync()
     {
         if (events is not null)
