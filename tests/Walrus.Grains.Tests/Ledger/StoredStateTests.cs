@@ -207,12 +207,14 @@ public sealed class StoredStateTests : IDisposable
         Warnings log = new();
         StartProgress progress = new(log, time);
         progress.Begin(journalHead: 90);
-        foreach (ReadOnlyMemory<byte> _ in progress.Loading(height: 7, [new byte[1 << 20], new byte[1 << 20]]))
-            time.Advance(StartProgress.Interval);
+        time.Advance(StartProgress.Interval);
+        progress.Loading(height: 7, entries: 2048);
+        time.Advance(StartProgress.Interval);
         progress.Replayed(40);
         progress.Replayed(41);
         Assert.Equal(
-            ["Loaded 2 MiB of the ledger's snapshot of block 7.", "Replayed the ledger's journal up to entry 40 of 90."], log.Lines);
+            ["Loading the ledger's snapshot of block 7: 2048 entries so far.", "Replayed the ledger's journal up to entry 40 of 90."],
+            log.Lines);
     }
 
     private static async Task<Bytes32> RunAsync(LedgerDisks disks, int blocks, ulong amount = 1)

@@ -25,16 +25,10 @@ internal sealed partial class StartProgress(ILogger logger, TimeProvider time)
         Log.Rebuilding(logger, reason);
     }
 
-    public IEnumerable<ReadOnlyMemory<byte>> Loading(ulong height, IEnumerable<ReadOnlyMemory<byte>> frames)
+    public void Loading(ulong height, long entries)
     {
-        long bytes = 0;
-        foreach (ReadOnlyMemory<byte> frame in frames)
-        {
-            bytes += frame.Length;
-            if (StartsLine())
-                Log.Loading(logger, bytes >> 20, height);
-            yield return frame;
-        }
+        if (StartsLine())
+            Log.Loading(logger, height, entries);
     }
 
     public void Replayed(long position)
@@ -64,8 +58,8 @@ internal sealed partial class StartProgress(ILogger logger, TimeProvider time)
         [LoggerMessage(1, LogLevel.Warning, "{Reason} Rebuilding it from the newest snapshot and the journal.")]
         public static partial void Rebuilding(ILogger logger, string reason);
 
-        [LoggerMessage(2, LogLevel.Warning, "Loaded {MiB} MiB of the ledger's snapshot of block {Height}.")]
-        public static partial void Loading(ILogger logger, long miB, ulong height);
+        [LoggerMessage(2, LogLevel.Warning, "Loading the ledger's snapshot of block {Height}: {Entries} entries so far.")]
+        public static partial void Loading(ILogger logger, ulong height, long entries);
 
         [LoggerMessage(3, LogLevel.Warning, "Replayed the ledger's journal up to entry {Position} of {Head}.")]
         public static partial void Replaying(ILogger logger, long position, long head);

@@ -87,13 +87,19 @@ internal sealed partial class StateLoader(
             return Skip(snapshot, mismatch);
         try
         {
-            IEnumerable<ReadOnlyMemory<byte>> frames = progress.Loading(header.Head.Height, snapshot.ReadFrames(cancellationToken));
-            RestoredLedger loaded = new(founding.RestoreMachine(frames, store?.Clear()), header);
+            StoreOptions? empty = store is null ? null : store.Clear() with { Progress = Report };
+            RestoredLedger loaded = new(founding.RestoreMachine(snapshot.ReadFrames(cancellationToken), empty), header);
             return FindLostHandover(loaded) is { } lost ? Skip(snapshot, lost) : loaded;
         }
         catch (Exception bad) when (IsUnreadable(bad))
         {
             return Skip(snapshot, bad.Message);
+        }
+
+        void Report(long entries)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            progress.Loading(header.Head.Height, entries);
         }
     }
 
