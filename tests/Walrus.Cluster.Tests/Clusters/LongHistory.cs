@@ -18,7 +18,7 @@ internal sealed class LongHistory(Genesis genesis, ILedgerJournal journal)
 {
     private const int BlocksAtOnce = 10_000;
 
-    // As many as come between two snapshots: what a process that was killed has to execute at most.
+    // The blocks after the snapshot, which a process replays to build its store.
     private const long Newest = 9_999;
 
     private readonly LedgerFounding _founding = new(genesis, new BlsAggregateVerifier());
