@@ -14,6 +14,7 @@ using Walrus.Grains;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Outlook;
 using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
@@ -27,6 +28,7 @@ using Walrus.Keeper;
 using Walrus.Ledger.Releases;
 using Walrus.Node;
 using Walrus.Node.Challenges;
+using Walrus.Node.Healing;
 using Walrus.Node.Lifecycle;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
@@ -135,6 +137,8 @@ public static class WalrusHostingExtensions
         // One hosted service opens all listeners at once: a hosted service type is registered once, nodes are many.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();
+        if (nodes.Count > 0)
+            builder.Services.AddJob<RepairDeclarer>().AddSingleton<IOutlookSource, RepairOutlook>();
         builder.Services.AddSingleton<NodeControls>();
         builder.Services.AddSingleton<INodeControls>(static services => services.GetRequiredService<NodeControls>());
         builder.Services.AddSingleton<INodeAdministration>(static services => services.GetRequiredService<NodeControls>());

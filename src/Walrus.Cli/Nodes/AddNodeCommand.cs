@@ -212,6 +212,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         string[] next = shards == node.Shards ? [] :
         [
             $"It gets {shards} of {now.Body.Shards} shards {now.When}.",
+            MoveEstimate.Describe(now),
             owner.Folder is null
                 ? "`walrus status` shows its progress."
                 : $"It must be running by then. {owner.DescribeStart(node.Name, node.Url)}",

@@ -87,7 +87,7 @@ internal static class RetireNodeCommand
         string next = market.Forecast().GetValueOrDefault(node.Id) is > 0 and var kept
             ? $"It keeps {HumanText.Count(kept, "shard")} until other accounts withdraw their {HumanText.Wal(node.Stake)}. Keep it running."
             : $"The other nodes take over its shards {market.When}. Keep it running until `walrus status` no longer lists it.";
-        return NodeReports.Of(market, node, [$"Retired {node.Name}, and withdrew its stake.", next]);
+        return NodeReports.Of(market, node, [$"Retired {node.Name}, and withdrew its stake.", next, MoveEstimate.Describe(market)]);
     }
 
     /// <summary>Refuses if the other nodes could not take over, and returns a warning if they could not survive a failure.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
@@ -31,6 +32,10 @@ public sealed partial class BlobRebuilder(
     // Within one process bytes are free, but for each proof a node reads and hashes a whole sliver. Symbols pay only if few are lost.
     private const int LocalProofFactor = 16;
 
+    private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<LocalNode, long> _healed = new(), _diskTriedAt = new();
+
     internal RepairBudget Budget { get; init; } = new(isPaused: static () => false, TimeProvider.System);
 
     /// <summary>Without it, the slivers of gained shards are recovered like lost ones.</summary>
@@ -57,6 +62,7 @@ public sealed partial class BlobRebuilder(
         {
             if (node.Store.HoldsAll(blob, committees.ShardsOf(node.Name)))
                 return [];
+            RequireDisk(node);
             VerifiedBlobMetadata metadata = await FetchMetadataAsync(node, blob, cancellation);
             await TransferAsync(node, metadata);
             HashSet<ShardIndex> rebuilt = [];
@@ -67,6 +73,7 @@ public sealed partial class BlobRebuilder(
                 rebuilt.UnionWith(lost.Select(static key => key.Shard));
             }
 
+            _healed.AddOrUpdate(node, 1, static (_, count) => count + 1);
             return [.. rebuilt];
         }
         catch (InconsistentSliverException inconsistent)
@@ -84,6 +91,19 @@ public sealed partial class BlobRebuilder(
 
     /// <inheritdoc/>
     public void Dispose() => Budget.Dispose();
+
+    /// <summary>The blobs that the node has fetched or rebuilt something of since the start.</summary>
+    internal long CountHealed(LocalNode node) => _healed.GetValueOrDefault(node);
+
+    /// <summary>Fetches nothing for a disk that refuses writes, except now and then: only a write shows that it works again.</summary>
+    private void RequireDisk(LocalNode node)
+    {
+        if (node.DiskFailure is not { } cause)
+            return;
+        if (_diskTriedAt.TryGetValue(node, out long triedAt) && Budget.Time.GetElapsedTime(triedAt) < DiskRetry)
+            throw new IOException($"The node cannot store slivers: {cause}");
+        _diskTriedAt[node] = Budget.Time.GetTimestamp();
+    }
 
     private static ShardIndex[] ShardsOf(SliverKey[] keys) => [.. keys.Select(static key => key.Shard).Distinct()];
 
@@ -106,7 +126,7 @@ public sealed partial class BlobRebuilder(
         await RunStepAsync(node, bytes: 0, async _ =>
             metadata = await reader.ReadMetadataAsync(blob, reading.For(blob), cancellationToken));
         await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellationToken);
-        return node.DiskFailure is { } cause ? throw new IOException($"The node cannot store slivers: {cause}") : metadata;
+        return metadata;
     }
 
     private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata)

@@ -63,6 +63,8 @@ public sealed partial class NodeHealer(
         }
     }
 
+    internal long Healed => rebuilder.CountHealed(node);
+
     internal NodeRepair Repair =>
         LazyInitializer.EnsureInitialized(ref _repair, () => new(node, this, rebuilder, replica, grains, clock.Underlying, logger));
 

@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
+using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Queries;
 using Walrus.Node.Lifecycle;
 
@@ -19,7 +20,7 @@ internal sealed partial class NodeRepair(
     LocalNode node, NodeHealer healer, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time,
     ILogger logger)
 {
-    private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1), StallTime = TimeSpan.FromMinutes(15);
 
     // Two blobs that keep failing may have millions of complete ones between them.
     private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
@@ -33,9 +34,16 @@ internal sealed partial class NodeRepair(
     private bool _isRunning;
     private bool _wasAbsent = true;
     private long _wokenAt;
+    private long _progressAt;
     private (long Timestamp, long Done) _measuredFrom;
 
     public RepairCursor Cursor => _cursor;
+
+    /// <summary>The node's shards in the epoch that it entered last.</summary>
+    public ShardPlan Plan { get; private set; } = NodeEpoch.None.Plan;
+
+    /// <summary>Whether it has not completed a blob for longer than any storage challenge lasts.</summary>
+    public bool IsStalled => _cursor.Left > 0 && time.GetElapsedTime(Volatile.Read(ref _progressAt)) > StallTime;
 
     /// <summary>Whether the node holds everything that an attestation speaks for. Single missed uploads do not count.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
@@ -48,7 +56,7 @@ internal sealed partial class NodeRepair(
             lock (_lock)
             {
                 long done = _cursor.Done - _measuredFrom.Done;
-                if (!_isRunning || done <= 0)
+                if (!_isRunning || done <= 0 || IsStalled)
                     return null;
                 double seconds = time.GetElapsedTime(_measuredFrom.Timestamp).TotalSeconds * _cursor.Left / done;
                 return TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue));
@@ -81,8 +89,11 @@ internal sealed partial class NodeRepair(
         (ulong head, Epoch attested) = replica.Read(machine => (machine.NextEventPosition, LastAttested(machine)));
         RepairCursor before = _cursor;
         bool isTrusted = _isKnown && before.Followed <= head && before.Epoch <= epoch.Epoch;
-        ImmutableSortedSet<ShardIndex> gained = isTrusted ? owned.Except(before.Shards) : attested < epoch.Epoch ? epoch.Plan.Gained : [];
-        bool missedEpochs = (isTrusted ? before.Epoch : attested).Plus(1) < epoch.Epoch;
+        Epoch last = isTrusted ? before.Epoch : attested;
+        ImmutableSortedSet<ShardIndex> gained = last < epoch.Epoch ? epoch.Plan.Gained : [];
+        if (isTrusted)
+            gained = gained.Union(owned.Except(before.Shards));
+        bool missedEpochs = last.Plus(1) < epoch.Epoch;
         bool owes = !gained.IsEmpty || missedEpochs || (!isTrusted && isFilling);
 
         if (!isTrusted || !gained.IsEmpty || owned.IsEmpty)
@@ -96,6 +107,7 @@ internal sealed partial class NodeRepair(
                 CoverAbsence(owes: true);
         }
 
+        Plan = epoch.Plan;
         _isKnown = true;
 
         RepairCursor Assign(RepairCursor cursor) => cursor with { Epoch = epoch.Epoch, Shards = owned };
@@ -185,6 +197,8 @@ internal sealed partial class NodeRepair(
         lock (_lock)
         {
             RepairCursor next = change(_cursor).Settle();
+            if (next.Done != _cursor.Done || _cursor.Left == 0)
+                _progressAt = time.GetTimestamp();
             node.Shards.Repair = new ShardRepair(next.Incoming, next.Lacking, next.Left);
             _cursor = next;
         }
@@ -206,6 +220,8 @@ internal sealed partial class NodeRepair(
 
     private async Task RunAsync()
     {
+        if (_cursor is { Done: > 0, OwedUntil: > 0 } resumed)
+            Log.Resumed(logger, node.Name, resumed.Done, resumed.Left);
         Backoff backoff = RepairPass.CreateBackoff(time);
         while (BeginPass() is ({ } pass, { } newWork))
         {
@@ -264,6 +280,9 @@ internal sealed partial class NodeRepair(
 
     private static partial class Log
     {
+        [LoggerMessage(4, LogLevel.Warning, "Node {Node} continues its repair (blobs done: {Done}, left: {Left}).")]
+        public static partial void Resumed(ILogger logger, string node, long done, long left);
+
         [LoggerMessage(2, LogLevel.Information, "Node {Node} cannot repair everything yet, and will try again (blobs: {Count}).")]
         public static partial void Incomplete(ILogger logger, string node, long count, Exception failure);
     }

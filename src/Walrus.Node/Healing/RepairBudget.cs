@@ -31,6 +31,8 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
     /// <summary>Whether the process is stopping.</summary>
     public bool IsStopped { get; private set; }
 
+    public TimeProvider Time => time;
+
     private bool HasUsers => time.GetTimestamp() < Volatile.Read(ref _usersUntil);
 
     /// <summary>Records that a user has just read or written.</summary>

@@ -24,6 +24,9 @@ internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerRe
             "walrus.node.repairs", () => Measure(node => healers.For(node).Backlog), "{blob}",
             "Certified blobs that the node does not hold completely.");
         meter.CreateObservableCounter(
+            "walrus.node.healed", () => Measure(node => healers.For(node).Healed), "{blob}",
+            "Blobs that the node has completed from other nodes.");
+        meter.CreateObservableCounter(
             "walrus.node.damage", () => Measure(static node => node.Store.GetStatistics().DamagedRecords), "{record}",
             "Damaged records that were found in the node's store since it was opened.");
         meter.CreateObservableGauge(

@@ -60,7 +60,7 @@ internal sealed partial class NodeProblems(
             ? "holds the slivers of another ledger, so it is idle. Start it with the right ledger or folder."
             : null);
         Watch(new("node_repairs") { Grace = TimeSpan.FromHours(1) }, () => healers.For(node).Backlog is > 0 and var blobs
-            ? $"has lacked parts of blobs for an hour ({blobs} now). Check that it reaches the other nodes."
+            ? $"has lacked parts of blobs for an hour ({blobs} now). If `walrus status` shows no progress, check its network."
             : null);
         Watch(new("node_idle") { Grace = TimeSpan.FromMinutes(1) }, () => replica.Read(machine => FindIdleness(machine, node)));
         Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }

@@ -16,6 +16,8 @@ internal static class S3Benchmark
         ["baseline"] = Ratios.MeasureBaselineAsync,
         ["other"] = OtherServer.MeasureAsync,
         ["outages"] = Outages.MeasureAsync,
+        ["healing"] = Healing.MeasureLargeAsync,
+        ["distant"] = Healing.MeasureDistantAsync,
         ["downloads"] = Downloads.CompareAsync,
         ["overload"] = Downloads.OverloadAsync,
         ["large"] = MeasureLargeAsync,

@@ -44,7 +44,7 @@ internal sealed record S3BenchmarkOptions
 
     private string? MissingOption(string row) => row switch
     {
-        "baseline" when Baseline is null => "--baseline",
+        "baseline" or "healing" or "distant" when Baseline is null => "--baseline",
         "other" or "outages" when Other is null || OtherServer.Credentials is null =>
             "--other, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
         "outages" when OtherDrives is null || OtherProcess is null => "--other-drives and --other-pid",

@@ -38,6 +38,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         Assert.Matches(
             @"^Added node-4 with 256 GiB, and staked [\d.]+ WAL from the treasury\.\n"
             + "It gets 12 of 60 shards in about .*, when epoch 2 begins", first);
+        Assert.Matches(@"Up to [\d.]+ KiB will move, which takes about 1 second at 50 MB/s", first);
         Assert.Contains("nothing was changed", await DoAsync("add", "http://node-4.test/"), StringComparison.Ordinal);
         Assert.Contains("stakes were lowered to match", await DoAsync("add", "http://node-5.test"), StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
@@ -46,7 +47,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         // After the selection, changes count an epoch later.
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Cancel);
         Assert.Contains("when epoch 4 begins", await DoAsync("retire", "node-0", "--yes"), StringComparison.Ordinal);
-        await DoAsync("retire", "node-4", "--yes");
+        Assert.Contains("KiB will move", await DoAsync("retire", "node-4", "--yes"), StringComparison.Ordinal);
         Assert.Contains(
             "survives its failure", await DoAsync("add", "http://node-6.test", "--capacity", "100000GB"), StringComparison.Ordinal);
         Assert.Matches(@"node-0 +up, leaving +10 -> 0 ", (await _live.RunAsync("status")).Out);
@@ -57,6 +58,13 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await network.AssertAvailableAsync(blob.BlobId);
         await network.AssertConservedAsync();
     }
+
+    [Theory]
+    [InlineData(new[] { 20, -10, -10 }, "Up to 1.82 TiB will move, which takes about 11 hours at 50 MB/s.")]
+    [InlineData(new[] { 5, 5, 5, 5, -10, -10 }, "Up to 1.82 TiB will move, which takes about 6 hours at 50 MB/s.")]
+    [InlineData(new[] { 0, 0 }, "No data has to move.")]
+    public void The_busiest_node_decides_how_long_a_move_takes(int[] changes, string expected) =>
+        Assert.Equal(expected, Cli.Nodes.MoveEstimate.Describe(changes, bytesPerShard: 100e9));
 
     [Fact]
     public async Task What_would_harm_the_network_is_refused_before_anything_changes()

@@ -1,0 +1,69 @@
+using Walrus.Client.Text;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Nodes;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>The repairs of this process's nodes, and the shards that they still keep for later owners.</summary>
+internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock) : IOutlookSource
+{
+    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
+        new(nodes.All.Select(DescribeRepair).Concat(nodes.All.Select(DescribeHandover)).OfType<OutlookEntry>().ToArray());
+
+    private OutlookEntry? DescribeRepair(LocalNode node)
+    {
+        NodeRepair repair = healers.For(node).Repair;
+        (RepairCursor cursor, TimeSpan? timeLeft) = (repair.Cursor, repair.TimeLeft);
+        if (cursor.Left == 0)
+            return null;
+        long percent = 100 * cursor.Done / (cursor.Done + cursor.Left);
+        string time = timeLeft is { } left ? $"about {RoundText.Duration((long)left.TotalSeconds + 1)} left" : "the time left is unknown";
+        string state = $"{percent}% done, {RoundText.Count(cursor.Left, "blob")} to go; {time}.";
+        OutlookEntry entry = new(OutlookKind.Repair, node.Name, $"The repair of {node.Name}", state);
+        if (repair.IsStalled)
+            entry = entry with { IsAtRisk = true, Remedy = "It makes no progress. Check its disk, and that it reaches the other nodes." };
+        if (cursor.OwedUntil == 0)
+            return entry;
+        DateTimeOffset? end = clock.GetUtcNow() + timeLeft;
+        return replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name) is { } registered
+            ? AddDeadline(entry, machine, registered, end)
+            : entry);
+    }
+
+    private static OutlookEntry AddDeadline(OutlookEntry entry, LedgerMachine machine, StorageNode node, DateTimeOffset? end)
+    {
+        string? obstacle = machine.RefuseRepair(node.Id) switch
+        {
+            Reason.EUnknownCommand => "the network has not adopted the rules of release 1.2",
+            Reason.ERepairTooSoon => "it has used up its time for repairs",
+            Reason.ETooManyRepairs => "a third of the shards would be under repair",
+            _ => null,
+        };
+        if (obstacle is not null && end > machine.StartOf(machine.Epoch.Value + 1))
+            return entry with { IsAtRisk = true, Consequence = $"The node may lose its shards. It cannot declare a repair: {obstacle}." };
+        if (obstacle is not null || node.Repair is not { } declared || declared.Last.Plus(1) < machine.Epoch)
+            return entry;
+
+        entry = entry with { State = $"{entry.State} It is declared: the node is unpaid, and has until epoch {declared.Until}." };
+        return end > machine.StartOf(declared.Until.Value)
+            ? entry with { IsAtRisk = true, Consequence = "At this speed it will not finish by then, and the node may lose its shards." }
+            : entry;
+    }
+
+    private OutlookEntry? DescribeHandover(LocalNode node)
+    {
+        ShardPlan plan = healers.For(node).Repair.Plan;
+        int shards = plan.Lost.Union(plan.Old).Count(node.Store.HoldsAnyOf);
+        if (shards == 0)
+            return null;
+        double bytes = (double)node.Store.GetStatistics().LiveBytes * shards / (shards + plan.Owned.Count);
+        string state = $"It keeps {RoundText.Count(shards, "shard")}, about {RoundText.Size(bytes)}, until the new owners have them.";
+        return new OutlookEntry(OutlookKind.Handover, node.Name, $"The former shards of {node.Name}", state);
+    }
+}

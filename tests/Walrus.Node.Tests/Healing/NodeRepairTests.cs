@@ -1,0 +1,186 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Recovery;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Development;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Outlook;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Ledger.Committees;
+using Walrus.Node.Healing;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Healing;
+
+public sealed class NodeRepairTests : IAsyncDisposable
+{
+    private static readonly WalrusNetworkOptions FourNodes = new() { Nodes = 4, Shards = 12, CreateStore = GatedStore.CreateStore };
+
+    private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private WalrusNetwork _network = null!;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    private WalrusTestNode Node => _network.Nodes[^1];
+
+    private LocalNode Local => Node.Services.GetRequiredService<LocalNodes>().Get(Node.Name);
+
+    private NodeHealer Healer => Node.Services.GetRequiredService<NodeHealers>().For(Local);
+
+    private GatedStore Disk => (GatedStore)Node.Store;
+
+    private StorageNode Record => _network.Ledger.Read(machine => machine.Nodes().Single(node => node.Name == Node.Name));
+
+    public ValueTask DisposeAsync()
+    {
+        _open.TrySetResult();
+        return _network.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(RepairPass.Window / 10 + 1)]
+    [InlineData(RepairPass.Window + 10)]
+    public async Task A_health_probe_and_the_state_of_a_repair_do_not_grow_with_the_blobs(int count)
+    {
+        await StartAsync(FourNodes, count);
+        await WipeAsync(_ => _open.Task);
+        int started = Math.Min(count, RepairPass.Window);
+        await Until("the repair waits for the disk", () => Disk.Count(nameof(ISliverStore.PutMetadataAsync)) >= started);
+
+        // The node's audit may run beside one of the probes.
+        List<int> lookups = [];
+        while (lookups.Count < 3)
+        {
+            int before = Disk.Calls.Count;
+            NodeHealth health = await NodeWatch.Client(_network, Node.Index).GetHealthAsync(detailed: true, Test);
+            lookups.Add(Disk.Calls.Count - before);
+            Assert.Equal(((ulong)count, 3), (health.EventProgress.Pending, health.ShardSummary.InRecovery));
+        }
+
+        Assert.Equal(0, lookups.Min());
+        Assert.Equal(started, Disk.Count(nameof(ISliverStore.PutMetadataAsync)));
+        Assert.Null(Healer.FindQueuedRange());
+        Assert.InRange(Healer.Repair.Save()!.Length, 1, 100);
+        _open.SetResult();
+        await Until("the node has healed", () => Healer.Backlog == 0);
+        Assert.Equal(count * 2 * 3, Node.Store.GetStatistics().Slivers);
+    }
+
+    [Fact]
+    public async Task A_repair_shows_its_progress_and_resumes_at_its_cursor()
+    {
+        BlobId[] blobs = await StartAsync(FourNodes, 10);
+        await WipeAsync(blob => blobs[..6].Contains(blob) ? Task.CompletedTask : _open.Task);
+        await Until("six blobs are done", () => Healer.Backlog == 4 && Disk.Count(nameof(ISliverStore.PutMetadataAsync)) == 10);
+        Assert.Matches(@"^60% done, 4 blobs to go; about \d+ seconds? left\.$", Assert.Single(await ReadOutlookAsync()).State);
+
+        NodeRepair resumed = ActivatorUtilities.CreateInstance<NodeHealer>(Node.Services, Local).Repair;
+        resumed.Resume(Healer.Repair.Save());
+        Assert.False(resumed.IsComplete);
+        Disk.Gate = static _ => Task.CompletedTask;
+        Disk.Calls.Clear();
+        await resumed.FollowAsync();
+
+        await Until("the repair is complete", () => resumed.IsComplete);
+        Assert.Equal(blobs[6..].ToHashSet(), Disk.Calls.Select(static call => call.Blob).ToHashSet());
+    }
+
+    [Fact]
+    public async Task A_blob_that_fails_holds_up_the_attestation_but_no_other_blob()
+    {
+        BlobId[] blobs = await StartAsync(FourNodes, 5);
+        await WipeAsync(blob => blob == blobs[1] ? Task.FromException(new IOException("Not now.")) : Task.CompletedTask);
+        await Until("the others are healed", () => Healer.Backlog == 1 && Node.Store.GetStatistics().Slivers == 4 * 2 * 3);
+        await _network.Clock.AdvanceEpochsAsync(1, Test);
+        await Until("the node is in the next epoch", () => Healer.Repair.Cursor.Epoch.Value == 2);
+        Assert.False(Healer.Repair.IsComplete);
+        Assert.Equal(new Epoch(1), Record.LastSyncDone);
+
+        Disk.Gate = static _ => Task.CompletedTask;
+
+        await Until("the node has attested", () => Record.LastSyncDone.Value == 2);
+        await NodeWatch.AssertServesAsync(_network, Node.Index, blobs[1]);
+    }
+
+    [Fact]
+    public async Task Damage_is_saved_with_the_cursor_and_healed_even_if_the_queue_is_full()
+    {
+        BlobId[] blobs = await StartAsync(FourNodes, 2);
+        await Node.StopAsync();
+        await Node.Store.DeleteBlobAsync(blobs[0], Test);
+        await Node.Store.DeleteBlobAsync(blobs[1], Test);
+        Healer.Add(blobs[0]);
+        for (int i = 0; i < 2 * NodeHealer.Capacity; i++)
+            Healer.Add(new BlobId(System.Security.Cryptography.SHA256.HashData(BitConverter.GetBytes(i))));
+
+        Assert.False(Healer.TryQueue(blobs[1]));
+        Assert.Equal(NodeHealer.Capacity + 1, Healer.Backlog);
+        RepairRange saved = RepairCursor.FromBytes(Healer.Repair.Save())!.Later!;
+        Assert.Equal(blobs, _network.Ledger.ListCertified(saved.From, saved.Until).Select(static blob => blob.BlobId));
+
+        await Node.StartAsync();
+        await NodeWatch.EventuallyHoldsAsync(_network, Node.Index, blobs[1]);
+    }
+
+    [Fact]
+    public Task A_transfer_of_ten_epochs_costs_neither_the_shards_nor_their_old_copies() => TransferForTenEpochsAsync(isOpen: false);
+
+    [Fact]
+    [Suite(Suite.Epochs)]
+    public Task A_transfer_of_ten_epochs_does_not_make_a_node_absent() => TransferForTenEpochsAsync(isOpen: true);
+
+    private async Task TransferForTenEpochsAsync(bool isOpen)
+    {
+        BlobId[] blobs = await StartAsync(FourNodes with { Newcomers = 1, Shards = 20, OpenNetwork = isOpen }, 3);
+        Disk.Gate = _ => _open.Task;
+        await Node.RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
+        await _network.Holder.StakeAsync(Node, 400_000_000_000_000_000);
+        await _network.Clock.AdvanceEpochsAsync(1, Test);
+        ShardIndex[] gained = [.. NodeWatch.Member(_network, Node.Index).Shards];
+        Assert.InRange(gained.Length, 2, 6);
+
+        for (int epoch = 0; epoch < 10; epoch++)
+        {
+            await _network.Clock.AdvanceEpochsAsync(1, Test);
+            Assert.Equal(gained, NodeWatch.Member(_network, Node.Index).Shards);
+            Assert.Equal(gained.Length, CountOldCopies());
+        }
+
+        Assert.Equal((new Epoch(0), new Epoch(11)), (Record.LastSyncDone, Record.Repair?.Last));
+        IReadOnlyList<OutlookEntry> outlook = await ReadOutlookAsync();
+        Assert.Contains(outlook, static entry => entry.State.Contains("It is declared", StringComparison.Ordinal));
+        Assert.Contains(outlook, static entry => entry.Kind == OutlookKind.Handover);
+
+        _open.SetResult();
+        await Until("the node has attested", () => Record.LastSyncDone.Value == 12);
+        Assert.True(Node.Services.GetRequiredService<RecoveryTally>().TransferSlivers >= 2 * gained.Length * blobs.Length);
+        Assert.Equal(0, Disk.Count(nameof(ISliverStore.PutSliverAsync)));
+        await _network.Clock.AdvanceEpochsAsync(2, Test);
+        await Until("the old copies are gone", () => CountOldCopies() == 0);
+        Assert.Equal((gained.Length, new Epoch(11)), (Node.Weight, Record.Repair?.Last));
+
+        int CountOldCopies() => _network.Nodes.SkipLast(1).Sum(node => gained.Count(shard => node.Store.HoldsPair(blobs[0], shard)));
+    }
+
+    /// <summary>Returns the blobs in the order of their certification.</summary>
+    private async Task<BlobId[]> StartAsync(WalrusNetworkOptions options, int count)
+    {
+        _network = await WalrusNetwork.StartAsync(options);
+        ParallelOptions eight = new() { MaxDegreeOfParallelism = 8, CancellationToken = Test };
+        await Parallel.ForAsync(0, count, eight, async (i, _) => await _network.Client.StoreAsync(Content.Of(i, 100), epochs: 20));
+        var blobs = _network.Ledger.ListCertified(0, ulong.MaxValue).ToArray();
+        await Until("the node has every blob", () => Healer.Repair.Cursor.Followed > blobs[^1].Position && Healer.Backlog == 0);
+        return [.. blobs.Select(static blob => blob.BlobId)];
+    }
+
+    private Task WipeAsync(Func<BlobId, Task> gate)
+    {
+        Disk.Gate = gate;
+        Disk.Calls.Clear();
+        return Node.InjectAsync(new NodeFault(NodeFaultKind.Wipe));
+    }
+
+    private ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync() =>
+        Node.Services.GetServices<IOutlookSource>().OfType<RepairOutlook>().Single().ReadOutlookAsync(Test);
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Node.Healing;
+
+namespace Walrus.Node.Tests.Healing;
+
+public sealed class RepairBudgetTests : IDisposable
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly TaskCompletionSource _end = new();
+    private readonly RepairBudget _budget;
+    private bool _isPaused;
+    private int _started;
+
+    public RepairBudgetTests() => _budget = new RepairBudget(() => _isPaused, _time);
+
+    public void Dispose() => _budget.Dispose();
+
+    [Theory]
+    [InlineData(1000, false, RepairBudget.MaxBlobs)]
+    [InlineData(1000, true, RepairBudget.BlobsBesideUsers)]
+    [InlineData(RepairBudget.MaxBytes / 8, false, 8)]
+    [InlineData(RepairBudget.MaxBytes / 8, true, 2)]
+    [InlineData(RepairBudget.MaxBytes * 2, true, 1)]
+    public async Task Memory_and_users_limit_how_many_run_at_a_time(long bytes, bool hasUsers, int expected)
+    {
+        await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
+        if (hasUsers)
+            _budget.NoteUser();
+
+        Task all = StartMany(bytes);
+
+        Assert.Equal(expected, _started);
+        _end.SetResult();
+        await all;
+    }
+
+    [Fact]
+    public async Task Fewer_run_at_a_time_when_they_are_slow()
+    {
+        await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
+        await RunStepsAsync(20, TimeSpan.FromSeconds(5));
+
+        _ = StartMany(bytes: 1000);
+
+        Assert.Equal(RepairBudget.MinBlobs, _started);
+    }
+
+    [Fact]
+    public async Task Nothing_starts_during_a_challenge()
+    {
+        _isPaused = true;
+        _end.SetResult();
+        Task all = StartMany(bytes: 1000);
+        Assert.Equal(0, _started);
+
+        _isPaused = false;
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        await Until("all have run", () => all.IsCompletedSuccessfully);
+    }
+
+    private async Task RunStepsAsync(int count, TimeSpan each)
+    {
+        for (int i = 0; i < count; i++)
+            await _budget.RunAsync(bytes: 0, _ => Task.Run(() => _time.Advance(each)));
+    }
+
+    private Task StartMany(long bytes) => Task.WhenAll(Enumerable.Range(0, 150).Select(_ => _budget.RunAsync(bytes, _ =>
+    {
+        Interlocked.Increment(ref _started);
+        return _end.Task;
+    })));
+}

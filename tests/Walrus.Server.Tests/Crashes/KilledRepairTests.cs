@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Grains.Nodes;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests;
+
+public sealed partial class KilledRepairTests
+{
+    private const int Blobs = 40;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    [Suite(Suite.Crashes)]
+    public async Task A_repair_continues_where_it_was_killed()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "12"))
+        {
+            WalrusTestClient client = new(server.Gateway);
+            for (int blob = 0; blob < Blobs; blob++)
+                await client.StoreAsync(Content.Of(blob, 1000), epochs: 5);
+            for (int node = 1; node < 4; node++)
+                await InjectAsync(server.Gateway, node, "slow");
+            await InjectAsync(server.Gateway, 0, "wipe");
+            await Until(
+                "half of the blobs are healed",
+                async () => await ReadBacklogAsync(server.Gateway) is > 0 and <= Blobs / 2,
+                limit: TimeSpan.FromMinutes(3));
+            await server.KillAsync();
+        }
+
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+
+        LocalNode healing = again.Services.GetRequiredService<LocalNodes>().Get("node-0");
+        await Until("the node has healed", () => healing.Store.GetStatistics().Slivers == Blobs * 2 * 3);
+        Match resumed = Assert.Single(Resumption().Matches(string.Join('\n', again.Log)));
+        Assert.InRange(int.Parse(resumed.Groups[1].Value, CultureInfo.InvariantCulture), 1, Blobs - 1);
+    }
+
+    private static async Task InjectAsync(HttpClient gateway, int node, string kind)
+    {
+        using HttpResponseMessage response = await gateway.PostAsJsonAsync($"/dev/v1/nodes/{node}/faults", new { kind, rate = 1 }, Test);
+        response.EnsureSuccessStatusCode();
+    }
+
+    private static async Task<int> ReadBacklogAsync(HttpClient gateway) =>
+        (await gateway.GetFromJsonAsync<JsonElement>("/dev/v1/nodes", Test)).GetProperty("nodes")[0].GetProperty("backlog").GetInt32();
+
+    [GeneratedRegex(@"Node node-0 continues its repair \(blobs done: (\d+)")]
+    private static partial Regex Resumption();
+}
