@@ -23,6 +23,8 @@ internal sealed class NetworkSurvey(
 {
     private const string JournalPeer = "the ledger's journal";
 
+    private const int MaxFormerMembers = 16;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan GoneMemory = TimeSpan.FromHours(1);
 
@@ -44,7 +46,7 @@ internal sealed class NetworkSurvey(
     private async Task<NetworkStatusBody> SurveyAsync()
     {
         ulong height = replica.Read(static machine => machine.Head.Height);
-        Task<ProbeResult[]> probing = probe.AskAsync(NodesWithDuties, CancellationToken.None);
+        Task<ProbeResult[]> probing = AskNodesAsync();
         (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
         replica.Contact?.Note(probed);
@@ -117,6 +119,27 @@ internal sealed class NetworkSurvey(
             .Select(member => machine.FindNode(member.Node)!)
             .OrderBy(static node => node.Name.Length).ThenBy(static node => node.Name, StringComparer.Ordinal)
             .Select(static node => node.Id).Distinct();
+    }
+
+    /// <summary>A transfer can take many epochs, so former members are listed for as long as they say that they keep shards.</summary>
+    private async Task<ProbeResult[]> AskNodesAsync()
+    {
+        Task<ProbeResult[]> asking = probe.AskAsync(PossibleSources, CancellationToken.None);
+        ProbeResult[] withDuties = await probe.AskAsync(NodesWithDuties, CancellationToken.None);
+        IEnumerable<ProbeResult> sources = (await asking).Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
+        return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];
+    }
+
+    /// <summary>The nodes that left before the previous epoch, if some member has not attested since then.</summary>
+    private static IEnumerable<ObjectId> PossibleSources(LedgerMachine machine)
+    {
+        uint? oldest = machine.CurrentCommittee.Members.Min(member => (uint?)machine.FindNode(member.Node)!.LastSyncDone.Value);
+        return machine.Nodes()
+            .Where(node => node.LastSyncDone.Value > 0 && node.LastSyncDone.Value >= oldest)
+            .Where(node => (machine.CurrentCommittee.Find(node.Id) ?? machine.PreviousCommittee?.Find(node.Id)) is null)
+            .OrderByDescending(static node => node.LastSyncDone.Value)
+            .Take(MaxFormerMembers)
+            .Select(static node => node.Id);
     }
 
     private static bool IsFetching(LedgerMachine machine, CommitteeMember member) =>

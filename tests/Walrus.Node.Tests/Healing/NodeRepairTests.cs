@@ -130,13 +130,41 @@ public sealed class NodeRepairTests : IAsyncDisposable
     [Suite(Suite.Epochs)]
     public Task A_transfer_of_ten_epochs_does_not_make_a_node_absent() => TransferForTenEpochsAsync(isOpen: true);
 
+    [Fact]
+    public async Task The_status_lists_a_node_that_has_left_until_its_shards_have_arrived()
+    {
+        await StartAsync(FourNodes with { Newcomers = 2, Shards = 20 }, 1);
+        WalrusTestNode leaving = _network.Nodes[4];
+        ObjectId stake = await JoinAsync(leaving);
+        await Until("it has attested", () => _network.Ledger.Read(machine => machine.Nodes().All(node => node.LastSyncDone.Value == 2)));
+        await _network.Holder.RequestWithdrawalAsync(stake);
+        Disk.Gate = _ => _open.Task;
+        await JoinAsync(Node);
+        await _network.Clock.AdvanceEpochsAsync(2, Test);
+        Assert.Equal(0, leaving.Weight);
+        Assert.True(await IsListedAsync());
+
+        _open.SetResult();
+
+        await Until("the status no longer lists it", async () => !await IsListedAsync());
+
+        async Task<bool> IsListedAsync() => (await _network.Gateway.GetStringAsync(new Uri("/v1/network/status", UriKind.Relative), Test))
+            .Contains($"{leaving.Id}", StringComparison.Ordinal);
+    }
+
+    private async Task<ObjectId> JoinAsync(WalrusTestNode node)
+    {
+        await node.RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
+        ObjectId stake = await _network.Holder.StakeAsync(node, 400_000_000_000_000_000);
+        await _network.Clock.AdvanceEpochsAsync(1, Test);
+        return stake;
+    }
+
     private async Task TransferForTenEpochsAsync(bool isOpen)
     {
         BlobId[] blobs = await StartAsync(FourNodes with { Newcomers = 1, Shards = 20, OpenNetwork = isOpen }, 3);
         Disk.Gate = _ => _open.Task;
-        await Node.RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
-        await _network.Holder.StakeAsync(Node, 400_000_000_000_000_000);
-        await _network.Clock.AdvanceEpochsAsync(1, Test);
+        await JoinAsync(Node);
         ShardIndex[] gained = [.. NodeWatch.Member(_network, Node.Index).Shards];
         Assert.InRange(gained.Length, 2, 6);
 
