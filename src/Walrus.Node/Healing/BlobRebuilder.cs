@@ -64,17 +64,10 @@ public sealed partial class BlobRebuilder(
                 return [];
             RequireDisk(node);
             VerifiedBlobMetadata metadata = await FetchMetadataAsync(node, blob, cancellation);
-            await TransferAsync(node, metadata);
-            HashSet<ShardIndex> rebuilt = [];
-            // Own slivers that recovery works with may turn out to be damaged: they are lost then as well.
-            for (int round = 0; round < Rounds && Lost(node, blob) is { Length: > 0 } lost; round++)
-            {
-                await RecoverAsync(node, metadata, lost, cancellation);
-                rebuilt.UnionWith(lost.Select(static key => key.Shard));
-            }
-
+            await TransferAsync(node, metadata, isLastResort: false);
+            IReadOnlyList<ShardIndex> rebuilt = await RecoverAllAsync(node, metadata, cancellation);
             _healed.AddOrUpdate(node, 1, static (_, count) => count + 1);
-            return [.. rebuilt];
+            return rebuilt;
         }
         catch (InconsistentSliverException inconsistent)
         {
@@ -129,13 +122,36 @@ public sealed partial class BlobRebuilder(
         return metadata;
     }
 
-    private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata)
+    private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata, bool isLastResort)
     {
         SliverKey[] incoming = Array.FindAll(Lost(node, metadata.BlobId), key => node.Incoming.Contains(key.Shard));
         if (Transfer is null || incoming.Length == 0 || !replica.Read(machine => machine.MovesWithShards(metadata.BlobId)))
             return Task.CompletedTask;
         long bytes = BundleTransfer.MemoryOf(metadata, ShardsOf(incoming).Length);
-        return RunStepAsync(node, bytes, work => Transfer.FetchAsync(node, metadata, incoming, work));
+        return RunStepAsync(node, bytes, work => Transfer.FetchAsync(node, metadata, incoming, isLastResort, work));
+    }
+
+    private async Task<ShardIndex[]> RecoverAllAsync(LocalNode node, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
+    {
+        HashSet<ShardIndex> rebuilt = [];
+        try
+        {
+            // Own slivers that recovery works with may turn out to be damaged: they are lost then as well.
+            for (int round = 0; round < Rounds && Lost(node, metadata.BlobId) is { Length: > 0 } lost; round++)
+            {
+                await RecoverAsync(node, metadata, lost, cancellationToken);
+                rebuilt.UnionWith(ShardsOf(lost));
+            }
+        }
+        catch (BlobUnavailableException)
+        {
+            // If most shards have moved, a slow former owner may be the only source.
+            await TransferAsync(node, metadata, isLastResort: true);
+            if (Lost(node, metadata.BlobId).Length > 0)
+                throw;
+        }
+
+        return [.. rebuilt];
     }
 
     private async Task RecoverAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)

@@ -102,14 +102,13 @@ public sealed partial class NodeHealer(
             rebuilder.Budget.NoteUser();
     }
 
-    /// <summary>A range that contains the certified blobs of the queue; null if there are none.</summary>
-    internal RepairRange? FindQueuedRange()
+    /// <summary>The certified blobs of the queue.</summary>
+    internal IEnumerable<RepairRange> ListQueued()
     {
         BlobId[] queued;
         lock (_lock)
             queued = [.. _backlog.Keys];
-        ulong[] positions = [.. queued.Select(FindPosition).OfType<ulong>()];
-        return positions is [] ? null : new RepairRange(positions.Min(), positions.Max() + 1, positions.Length, IsSparse: true);
+        return queued.Select(FindPosition).OfType<ulong>().Order().Select(RepairRange.Of);
     }
 
     private ulong? FindPosition(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.CertifiedPosition);

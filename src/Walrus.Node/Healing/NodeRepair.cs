@@ -22,7 +22,7 @@ internal sealed partial class NodeRepair(
 {
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1), StallTime = TimeSpan.FromMinutes(15);
 
-    // Two blobs that keep failing may have millions of complete ones between them.
+    // Blobs that keep failing may have millions of complete ones between them.
     private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
@@ -44,6 +44,11 @@ internal sealed partial class NodeRepair(
 
     /// <summary>Whether it has not completed a blob for longer than any storage challenge lasts.</summary>
     public bool IsStalled => _cursor.Left > 0 && time.GetElapsedTime(Volatile.Read(ref _progressAt)) > StallTime;
+
+    /// <summary>The next blob that it will try; null if there is none.</summary>
+    public BlobId? NextBlob => _cursor is { Left: > 0 } cursor && cursor.BeginPass().Current is { } range
+        ? replica.ListCertified(range.From, range.Until).Select(static blob => (BlobId?)blob.BlobId).FirstOrDefault()
+        : null;
 
     /// <summary>Whether the node holds everything that an attestation speaks for. Single missed uploads do not count.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
@@ -77,13 +82,13 @@ internal sealed partial class NodeRepair(
     {
         // The cursor is read first: it passes a blob only after that blob is in the queue.
         RepairCursor cursor = _cursor;
-        return _isKnown ? cursor.Postpone(healer.FindQueuedRange()).ToBytes() : null;
+        return _isKnown ? healer.ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
     }
 
     /// <summary>Takes on the shards of an epoch.</summary>
     /// <param name="epoch">The epoch.</param>
-    /// <param name="isFilling">Whether the node's status says so. It matters only without a cursor.</param>
-    public void Enter(NodeEpoch epoch, bool isFilling)
+    /// <param name="isRecovering">Whether the node's status says so. It matters only without a cursor.</param>
+    public void Enter(NodeEpoch epoch, bool isRecovering)
     {
         ImmutableSortedSet<ShardIndex> owned = epoch.Plan.Owned;
         (ulong head, Epoch attested) = replica.Read(machine => (machine.NextEventPosition, LastAttested(machine)));
@@ -94,7 +99,11 @@ internal sealed partial class NodeRepair(
         if (isTrusted)
             gained = gained.Union(owned.Except(before.Shards));
         bool missedEpochs = last.Plus(1) < epoch.Epoch;
-        bool owes = !gained.IsEmpty || missedEpochs || (!isTrusted && isFilling);
+
+        // Without a cursor, any shard may be left over from an unfinished transfer.
+        if (!isTrusted && missedEpochs)
+            gained = owned;
+        bool owes = !gained.IsEmpty || (!isTrusted && (isRecovering || LacksMostBlobs()));
 
         if (!isTrusted || !gained.IsEmpty || owned.IsEmpty)
         {
@@ -147,6 +156,10 @@ internal sealed partial class NodeRepair(
         EnsureRunning();
     }
 
+    /// <summary>A restored ledger may certify blobs that all nodes have erased. Waiting for those would stop the epochs.</summary>
+    private bool LacksMostBlobs() =>
+        !node.LedgerWasRestored && 2 * node.Store.GetStatistics().Blobs < replica.Read(static machine => machine.CertifiedCount);
+
     private Epoch LastAttested(LedgerMachine machine) =>
         machine.Nodes().FirstOrDefault(known => known.Name == node.Name)?.LastSyncDone ?? default;
 
@@ -160,7 +173,7 @@ internal sealed partial class NodeRepair(
             {
                 Followed = head,
                 Current = blobs == 0 || cursor.Shards.IsEmpty ? null : new RepairRange(0, head, blobs),
-                Later = null,
+                Later = [],
                 OwedUntil = owes ? head : cursor.OwedUntil,
                 Done = 0,
             };

@@ -10,7 +10,9 @@ namespace Walrus.Node.Healing;
 /// </summary>
 internal sealed record RepairCursor
 {
-    private const byte Version = 1;
+    public const int MaxLaterRanges = 16;
+
+    private const byte Version = 2;
 
     /// <summary>The last epoch that the node entered.</summary>
     public Epoch Epoch { get; init; }
@@ -30,8 +32,8 @@ internal sealed record RepairCursor
     /// <summary>What is left of the running pass.</summary>
     public RepairRange? Current { get; init; }
 
-    /// <summary>The next pass: blobs that failed, were missed, or did not fit into the healer's queue.</summary>
-    public RepairRange? Later { get; init; }
+    /// <summary>The next passes: blobs that failed, were missed, or did not fit into the healer's queue.</summary>
+    public ImmutableList<RepairRange> Later { get; init; } = [];
 
     /// <summary>The node attests only when it holds all blobs before this position. Zero once it does.</summary>
     public ulong OwedUntil { get; init; }
@@ -40,11 +42,21 @@ internal sealed record RepairCursor
     public long Done { get; init; }
 
     /// <summary>An estimate of the blobs that are left. Zero only if none are.</summary>
-    public long Left => (Current?.Blobs ?? 0) + (Later?.Blobs ?? 0);
+    public long Left => (Current?.Blobs ?? 0) + Later.Sum(static range => range.Blobs);
 
-    public RepairCursor Postpone(RepairRange? range) => range is null ? this : this with { Later = range.Join(Later) };
+    /// <summary>Adds a later pass. If there are too many, the two nearest become one.</summary>
+    public RepairCursor Postpone(RepairRange range)
+    {
+        ImmutableList<RepairRange> later = Later.Contains(range) ? Later : Later.Add(range);
+        if (later.Count <= MaxLaterRanges)
+            return this with { Later = later };
+        RepairRange[] sorted = [.. later.OrderBy(static other => other.From)];
+        (RepairRange first, RepairRange second) =
+            sorted.Zip(sorted[1..]).MinBy(static pair => (long)pair.Second.From - (long)pair.First.Until);
+        return this with { Later = later.Remove(second).Replace(first, first.Join(second)) };
+    }
 
-    public RepairCursor BeginPass() => Current is null ? this with { Current = Later, Later = null } : this;
+    public RepairCursor BeginPass() => Current is null ? this with { Current = Later[0], Later = Later.RemoveAt(0) } : this;
 
     /// <summary>Moves past a blob of the running pass.</summary>
     public RepairCursor Advance(BlobOutcome blob)
@@ -62,7 +74,7 @@ internal sealed record RepairCursor
     /// <summary>Forgets what the ranges no longer hold up.</summary>
     public RepairCursor Settle()
     {
-        bool owes = Current?.From < OwedUntil || Later?.From < OwedUntil;
+        bool owes = Current?.From < OwedUntil || Later.Exists(range => range.From < OwedUntil);
         RepairCursor next = owes ? this : this with { OwedUntil = 0, Incoming = [] };
         return Left > 0 ? next : next with { Lacking = [], Done = 0 };
     }
@@ -75,8 +87,8 @@ internal sealed record RepairCursor
         foreach (ImmutableSortedSet<ShardIndex> shards in new[] { Shards, Incoming, Lacking })
             writer.Vector(shards, static (target, shard) => target.U16(shard.Value));
         writer.U64(Followed);
-        RepairRange.Write(writer, Current);
-        RepairRange.Write(writer, Later);
+        writer.Vector<RepairRange>(Current is null ? [] : [Current], RepairRange.Write);
+        writer.Vector(Later, RepairRange.Write);
         writer.U64(OwedUntil);
         writer.U64((ulong)Done);
         return writer.ToArray();
@@ -95,8 +107,8 @@ internal sealed record RepairCursor
             Incoming = ReadShards(ref reader),
             Lacking = ReadShards(ref reader),
             Followed = reader.U64(),
-            Current = RepairRange.Read(ref reader),
-            Later = RepairRange.Read(ref reader),
+            Current = reader.Vector(RepairRange.Read).SingleOrDefault(),
+            Later = [.. reader.Vector(RepairRange.Read)],
             OwedUntil = reader.U64(),
             Done = (long)reader.U64(),
         };
@@ -116,22 +128,18 @@ internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsS
     public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
 
     /// <summary>The smallest range that contains both.</summary>
-    public RepairRange Join(RepairRange? other) =>
-        other is null ? this : new(Math.Min(From, other.From), Math.Max(Until, other.Until), Blobs + other.Blobs, IsSparse: true);
+    public RepairRange Join(RepairRange other) =>
+        new(Math.Min(From, other.From), Math.Max(Until, other.Until), Blobs + other.Blobs, IsSparse: true);
 
-    public static void Write(BcsWriter writer, RepairRange? range)
+    public static void Write(BcsWriter writer, RepairRange range)
     {
-        writer.Bool(range is not null);
-        if (range is null)
-            return;
         writer.U64(range.From);
         writer.U64(range.Until);
         writer.U64((ulong)range.Blobs);
         writer.Bool(range.IsSparse);
     }
 
-    public static RepairRange? Read(ref BcsReader reader) =>
-        reader.Bool() ? new RepairRange(reader.U64(), reader.U64(), (long)reader.U64(), reader.Bool()) : null;
+    public static RepairRange Read(ref BcsReader reader) => new(reader.U64(), reader.U64(), (long)reader.U64(), reader.Bool());
 }
 
 /// <summary>What a pass found at one blob.</summary>

@@ -27,7 +27,15 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         string state = $"{percent}% done, {RoundText.Count(cursor.Left, "blob")} to go; {time}.";
         OutlookEntry entry = new(OutlookKind.Repair, node.Name, $"The repair of {node.Name}", state);
         if (repair.IsStalled)
-            entry = entry with { IsAtRisk = true, Remedy = "It makes no progress. Check its disk, and that it reaches the other nodes." };
+        {
+            entry = entry with
+            {
+                IsAtRisk = true,
+                State = repair.NextBlob is { } blob ? $"{state} It makes no progress at blob {blob}." : state,
+                Remedy = "Check the node's disk and network. A blob that no node has must be deleted, or expire.",
+            };
+        }
+
         if (cursor.OwedUntil == 0)
             return entry;
         DateTimeOffset? end = clock.GetUtcNow() + timeLeft;

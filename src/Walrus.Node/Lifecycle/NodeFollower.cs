@@ -88,7 +88,7 @@ internal sealed partial class NodeFollower(
             await upkeep.RecheckAsync();
         StoreContinuity continuity = RecognizeStore(out Guid store);
         _standing.Enter(_epoch, lostStore: continuity == StoreContinuity.Lost);
-        _repair.Enter(_epoch, isFilling: _standing.Status.Kind != NodeStatusKind.Active);
+        _repair.Enter(_epoch, isRecovering: _standing.Status.Kind == NodeStatusKind.RecoveryInProgress);
         if (continuity == StoreContinuity.Lost)
             _repair.StartOver();
         else if (continuity == StoreContinuity.Doubtful)

@@ -29,8 +29,8 @@ internal sealed partial class BundleTransfer(
     public static long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
         3 * RepairedSlivers.BytesPerPair(metadata) * Math.Min(shards, RepairedSlivers.PairsPerBundle(metadata));
 
-    /// <summary>Stores as many of the slivers as former owners supply.</summary>
-    public async Task FetchAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] wanted, BoundedWork work)
+    /// <summary>Stores as many of the slivers as former owners supply. As a last resort, it also asks those that are avoided.</summary>
+    public async Task FetchAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] wanted, bool isLastResort, BoundedWork work)
     {
         ILookup<ShardIndex, SliverKey> byShard = wanted.ToLookup(static key => key.Shard);
         foreach (ShardIndex[] shards in byShard.Select(static keys => keys.Key).Chunk(RepairedSlivers.PairsPerBundle(metadata)))
@@ -44,7 +44,7 @@ internal sealed partial class BundleTransfer(
                 SliverSlot[][] fetched = await Task.WhenAll(
                     from key in missing
                     let owner = ownerOf(key.Shard)
-                    where owner is { IsAvoided: false } && owner.Name != node.Name
+                    where owner is not null && owner.Name != node.Name && (isLastResort || !owner.IsAvoided)
                     group key.Shard by (owner, key.Axis) into request
                     select FetchAsync(request.Key.owner, request.Key.Axis, request, bundle));
                 HashSet<SliverSlot> slots = [.. fetched.SelectMany(static some => some)];
@@ -65,11 +65,15 @@ internal sealed partial class BundleTransfer(
             shards.Select(shard => parameters.SliverOf(parameters.PairOf(shard, bundle.Metadata.BlobId), axis));
         SliverFetcher fetcher = new(bundle.Metadata, owner.AsCommittee, clients, bundle.Work, reader.Reputation);
         using CancellationTokenSource timeout = new(BundleTimeout, clock.Underlying);
+        long started = clock.Underlying.GetTimestamp();
         SliverSlot?[] slots = await Task.WhenAll(
             from request in fetcher.Group(indices, axis)
             from sliver in fetcher.FetchGroup(request, axis, timeout.Token)
             select TakeAsync(owner, sliver, bundle));
-        return [.. slots.OfType<SliverSlot>()];
+        SliverSlot[] arrived = [.. slots.OfType<SliverSlot>()];
+        if (owner.NoteSpeed((long)arrived.Length * bundle.Metadata.SliverLength(axis), clock.Underlying.GetElapsedTime(started)))
+            Log.Avoided(logger, owner.Name, "it is too slow.");
+        return arrived;
     }
 
     private async Task<SliverSlot?> TakeAsync(FormerOwner owner, Task<FetchedSliver> fetching, Bundle bundle)

@@ -91,16 +91,19 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
     private sealed record Survey(Epoch Epoch, long Started, Task<ILookup<ShardIndex, FormerOwner>> Claims);
 }
 
-/// <summary>A node that shards are copied from. After a failure it is avoided for a while.</summary>
+/// <summary>A node that shards are copied from. If it fails or is slow, it is avoided for a while.</summary>
 internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters parameters, TimeProvider time)
 {
     // A source can waste at most about a tenth of a transfer's time with its failures.
     private const int PenaltyFactor = 10;
+    private const double MinBytesPerSecond = 2e6;
 
     private static readonly TimeSpan MinPenalty = TimeSpan.FromSeconds(10), PenaltyForWrongData = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan PromptRefusal = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PromptResponse = TimeSpan.FromSeconds(2), MaxDelay = TimeSpan.FromMinutes(1);
 
+    private readonly Lock _lock = new();
     private long _avoidedUntil = long.MinValue;
+    private TimeSpan _delay;
 
     public string Name => member.Name;
 
@@ -116,11 +119,32 @@ internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters par
     public bool NoteFailure(Exception failure, TimeSpan took)
     {
         // A node that lacks one blob serves the others.
-        if (failure is StorageNodeRefusedException { IsTransient: false } && took < PromptRefusal)
+        if (failure is StorageNodeRefusedException { IsTransient: false })
             return false;
-        TimeSpan penalty = failure is InvalidNodeAnswerException ? PenaltyForWrongData : MinPenalty + PenaltyFactor * took;
-        long now = time.GetTimestamp();
-        return Interlocked.Exchange(ref _avoidedUntil, now + (long)(penalty.TotalSeconds * time.TimestampFrequency)) <= now;
+        return Avoid(failure is InvalidNodeAnswerException ? PenaltyForWrongData : MinPenalty + PenaltyFactor * took);
+    }
+
+    /// <summary>Adds up by how much its responses are late. Returns the same as <see cref="NoteFailure"/>.</summary>
+    public bool NoteSpeed(long bytes, TimeSpan took)
+    {
+        lock (_lock)
+        {
+            _delay += took - PromptResponse - TimeSpan.FromSeconds(bytes / MinBytesPerSecond);
+            bool isSlow = _delay > MaxDelay;
+            if (isSlow || _delay < TimeSpan.Zero)
+                _delay = TimeSpan.Zero;
+            return isSlow && Avoid(PenaltyFactor * MaxDelay);
+        }
+    }
+
+    private bool Avoid(TimeSpan penalty)
+    {
+        lock (_lock)
+        {
+            bool wasAvoided = IsAvoided;
+            _avoidedUntil = Math.Max(_avoidedUntil, time.GetTimestamp() + (long)(penalty.TotalSeconds * time.TimestampFrequency));
+            return !wasAvoided;
+        }
     }
 
     private static CommitteeMember WithAllShards(CommitteeMember member, RedStuffParameters parameters)

@@ -15,7 +15,7 @@ namespace Walrus.Benchmarks.S3;
 /// </summary>
 internal static class Healing
 {
-    private const int Megabyte = 1_000_000, ObjectMegabytes = 100, SmallBlobs = 400, Rounds = 3;
+    private const int Megabyte = 1_000_000, ObjectMegabytes = 100, SmallBlobs = 300, MaxRounds = 3, EnoughSeconds = 12;
 
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(50);
 
@@ -31,6 +31,7 @@ internal static class Healing
         string folder;
         await using (S3UnderTest baseline = await s3.StartBaselineAsync())
             (before, folder) = (await measure(baseline), baseline.Server.Folder);
+        await Console.Error.WriteLineAsync($"The baseline is done: {before}");
         Directory.Delete(folder, recursive: true);
         Figure now = await measure(s3);
         double ratio = now.Rate / before.Rate;
@@ -69,7 +70,7 @@ internal static class Healing
         }
 
         Figure figure = await HealAsync(s3, SmallBlobs);
-        return proxies.Delayed >= Rounds * SmallBlobs ? figure : throw new InvalidOperationException("The nodes bypassed the proxies.");
+        return proxies.Delayed >= SmallBlobs ? figure : throw new InvalidOperationException("The nodes bypassed the proxies.");
     }
 
     private static async Task EndEpochAsync(ServerUnderTest server)
@@ -79,7 +80,7 @@ internal static class Healing
         response.EnsureSuccessStatusCode();
     }
 
-    /// <summary>Wipes one node after another, and returns the median.</summary>
+    /// <summary>Wipes a node. If it heals quickly, more follow, and the median counts.</summary>
     private static async Task<Figure> HealAsync(S3UnderTest s3, int amount)
     {
         WalrusSide side = new(s3);
@@ -87,7 +88,7 @@ internal static class Healing
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(15));
         using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(50));
         s3.Server.ResetPeakMemory();
-        for (int node = 0; node < Rounds; node++)
+        for (int node = 0; node < MaxRounds && costs.Sum(static cost => cost.Wall.TotalSeconds) < EnoughSeconds; node++)
         {
             side.Uncache();
             await side.ReplaceAsync(node);
@@ -105,7 +106,7 @@ internal static class Healing
 
     private sealed record Figure(int Amount, List<ServerCost> Costs, long PeakMemory)
     {
-        public double Rate => Amount / Costs.Select(static cost => cost.Wall.TotalSeconds).Order().ElementAt(Rounds / 2);
+        public double Rate => Amount / Costs.Select(static cost => cost.Wall.TotalSeconds).Order().ElementAt(Costs.Count / 2);
 
         public override string ToString() =>
             $"{Rate:F0} ({List(static cost => cost.Wall)} s; CPU {List(static cost => cost.Cpu)} s; peak {PeakMemory / Megabyte} MB)";

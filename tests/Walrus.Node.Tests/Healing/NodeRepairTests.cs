@@ -8,6 +8,7 @@ using Walrus.Grains.Outlook;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
 using Walrus.Node.Healing;
+using Walrus.Node.Lifecycle;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
@@ -60,7 +61,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
         Assert.Equal(0, lookups.Min());
         Assert.Equal(started, Disk.Count(nameof(ISliverStore.PutMetadataAsync)));
-        Assert.Null(Healer.FindQueuedRange());
+        Assert.Empty(Healer.ListQueued());
         Assert.InRange(Healer.Repair.Save()!.Length, 1, 100);
         _open.SetResult();
         await Until("the node has healed", () => Healer.Backlog == 0);
@@ -116,11 +117,30 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
         Assert.False(Healer.TryQueue(blobs[1]));
         Assert.Equal(NodeHealer.Capacity + 1, Healer.Backlog);
-        RepairRange saved = RepairCursor.FromBytes(Healer.Repair.Save())!.Later!;
-        Assert.Equal(blobs, _network.Ledger.ListCertified(saved.From, saved.Until).Select(static blob => blob.BlobId));
+        IEnumerable<BlobId> saved =
+            from range in RepairCursor.FromBytes(Healer.Repair.Save())!.Later
+            from blob in _network.Ledger.ListCertified(range.From, range.Until)
+            select blob.BlobId;
+        Assert.Equal(blobs.ToHashSet(), saved.ToHashSet());
 
         await Node.StartAsync();
         await NodeWatch.EventuallyHoldsAsync(_network, Node.Index, blobs[1]);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public async Task Without_a_cursor_a_node_attests_unless_it_lacks_most_blobs(int erased, bool attests)
+    {
+        BlobId[] blobs = await StartAsync(FourNodes, 3);
+        await Until("the node has attested", () => Record.LastSyncDone.Value == 1);
+        await Node.StopAsync();
+        foreach (BlobId blob in blobs[..erased])
+            await Node.Store.DeleteBlobAsync(blob, Test);
+
+        NodeRepair repair = EnterWithoutCursor();
+
+        Assert.Equal((attests, 3L), (repair.IsComplete, repair.Cursor.Left));
     }
 
     [Fact]
@@ -179,6 +199,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         IReadOnlyList<OutlookEntry> outlook = await ReadOutlookAsync();
         Assert.Contains(outlook, static entry => entry.State.Contains("It is declared", StringComparison.Ordinal));
         Assert.Contains(outlook, static entry => entry.Kind == OutlookKind.Handover);
+        Assert.Equal(gained, EnterWithoutCursor().Cursor.Incoming.ToArray());
 
         _open.SetResult();
         await Until("the node has attested", () => Record.LastSyncDone.Value == 12);
@@ -200,6 +221,13 @@ public sealed class NodeRepairTests : IAsyncDisposable
         var blobs = _network.Ledger.ListCertified(0, ulong.MaxValue).ToArray();
         await Until("the node has every blob", () => Healer.Repair.Cursor.Followed > blobs[^1].Position && Healer.Backlog == 0);
         return [.. blobs.Select(static blob => blob.BlobId)];
+    }
+
+    private NodeRepair EnterWithoutCursor()
+    {
+        NodeRepair repair = ActivatorUtilities.CreateInstance<NodeHealer>(Node.Services, Local).Repair;
+        repair.Enter(_network.Ledger.Read(machine => NodeEpoch.Of(machine, Node.Name, stored: [])), isRecovering: false);
+        return repair;
     }
 
     private Task WipeAsync(Func<BlobId, Task> gate)

@@ -1,0 +1,19 @@
+using Walrus.Node.Healing;
+
+namespace Walrus.Node.Tests.Healing;
+
+public sealed class RepairCursorTests
+{
+    [Fact]
+    public void Postponed_blobs_stay_covered_by_a_few_ranges_that_leave_out_large_gaps()
+    {
+        ulong[] positions = [.. Enumerable.Range(0, 5000).Select(static i => (ulong)(i % 3 * 1_000_000 + i))];
+
+        RepairCursor cursor = positions.Aggregate(new RepairCursor(), static (all, next) => all.Postpone(RepairRange.Of(next)));
+
+        Assert.Equal((RepairCursor.MaxLaterRanges, 5000L), (cursor.Later.Count, cursor.Left));
+        Assert.All(positions, position => Assert.Contains(cursor.Later, range => range.From <= position && position < range.Until));
+        Assert.InRange(cursor.Later.Sum(static range => (long)(range.Until - range.From)), 5000, 15_000);
+        Assert.Equal(cursor.Later, RepairCursor.FromBytes(cursor.ToBytes())!.Later);
+    }
+}
