@@ -26,7 +26,8 @@ internal static class MoveEstimate
         double bytes = changes.Where(static change => change > 0).Sum() * bytesPerShard;
         if (bytes == 0)
             return "No data has to move.";
-        long seconds = (long)Math.Ceiling(changes.Max(Math.Abs) * bytesPerShard / (MegabytesPerSecond * 1e6));
+        int busiest = Math.Max(changes.Max(), -changes.Min());
+        long seconds = (long)Math.Ceiling(busiest * bytesPerShard / (MegabytesPerSecond * 1e6));
         return $"Up to {RoundText.Size(bytes)} will move, which takes about {RoundText.Duration(seconds)} at {MegabytesPerSecond} MB/s.";
     }
 }

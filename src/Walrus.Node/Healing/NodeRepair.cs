@@ -31,6 +31,7 @@ internal sealed partial class NodeRepair(
     // The outcomes of any other pass come too late, and are ignored.
     private RepairPass? _pass;
     private TaskCompletionSource _newWork = new();
+    private volatile bool _hasFollowed;
     private bool _isRunning;
     private bool _wasAbsent = true;
     private long _wokenAt;
@@ -153,8 +154,14 @@ internal sealed partial class NodeRepair(
             Update(cursor => cursor with { Followed = blob.Position + 1 });
         }
 
+        _hasFollowed = true;
         EnsureRunning();
     }
+
+    /// <summary>Right after a start, a lower bound of the blobs that were certified while the node was away. Later, zero.</summary>
+    public int CountUnseen() => _hasFollowed || node.HasForeignSlivers || _cursor.Shards.IsEmpty
+        ? 0
+        : replica.ListCertified(_cursor.Followed, ulong.MaxValue).Take(RepairPass.Window).Count();
 
     /// <summary>A restored ledger may certify blobs that all nodes have erased. Waiting for those would stop the epochs.</summary>
     private bool LacksMostBlobs() =>

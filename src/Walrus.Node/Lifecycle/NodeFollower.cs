@@ -39,7 +39,7 @@ internal sealed partial class NodeFollower(
         memory.State.StoreId != Guid.Empty && HasOtherStore() ? nameof(NodeStatusKind.RecoveryCatchUp) : _standing.Text;
 
     /// <summary>Certified blobs that it lacks something of.</summary>
-    public int Backlog => healer.Backlog;
+    public int Backlog => _repair.CountUnseen() + healer.Backlog;
 
     /// <summary>Position of the next event that it has not dealt with.</summary>
     public ulong Cursor => _repair.Cursor.Followed;
@@ -73,7 +73,7 @@ internal sealed partial class NodeFollower(
         if (IsHere() && (_standing.HaveMetadata() || _standing.Recover()))
             await _cursors.SaveAsync();
         if (IsHere() && !_epoch.Plan.Owned.IsEmpty)
-            await _attester.AttestAsync(_epoch.Epoch);
+            await _attester.AttestAsync(_epoch.Epoch, memory.State.StoreId);
         if (_cursors.IsSaveDue)
             await _cursors.SaveAsync();
         await ledger.KeepAsync();
@@ -158,7 +158,7 @@ internal sealed partial class NodeFollower(
 
     private static partial class Log
     {
-        [LoggerMessage(3, LogLevel.Warning, "Node {Node} has an older copy of its store, and is rebuilding what is missing.")]
+        [LoggerMessage(3, LogLevel.Warning, "Node {Node} has an old or incomplete copy of its store, and is rebuilding its data.")]
         public static partial void OldStore(ILogger logger, string node);
 
         [LoggerMessage(
@@ -175,13 +175,13 @@ internal sealed partial class NodeAttester(
     private Epoch? _refusedIn;
 
     /// <summary>Submits the attestation. Nothing happens when it is not due, or the node is stopped.</summary>
-    public async Task AttestAsync(Epoch epoch)
+    public async Task AttestAsync(Epoch epoch, Guid store)
     {
         if (epoch == _refusedIn || committees.Find(node.Name) is not { } me || !IsDue(me, epoch))
             return;
         await node.Store.FlushAsync();
-        // The node may have been stopped since it was woken, even before this epoch began.
-        if (node.Stopped)
+        // The node may have been stopped since it was woken, even before this epoch began. The flush may have lost a disk.
+        if (node.Stopped || node.Store.StoreId != store)
             return;
         try
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Walrus.Cli.Nodes;
 using Walrus.Cli.Tests.Support;
 using Walrus.Ledger.Networks;
 using Walrus.Testing;
@@ -64,7 +65,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     [InlineData(new[] { 5, 5, 5, 5, -10, -10 }, "Up to 1.82 TiB will move, which takes about 6 hours at 50 MB/s.")]
     [InlineData(new[] { 0, 0 }, "No data has to move.")]
     public void The_busiest_node_decides_how_long_a_move_takes(int[] changes, string expected) =>
-        Assert.Equal(expected, Cli.Nodes.MoveEstimate.Describe(changes, bytesPerShard: 100e9));
+        Assert.Equal(expected, MoveEstimate.Describe(changes, bytesPerShard: 100e9));
 
     [Fact]
     public async Task What_would_harm_the_network_is_refused_before_anything_changes()

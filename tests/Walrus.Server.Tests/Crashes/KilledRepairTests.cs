@@ -24,7 +24,7 @@ public sealed partial class KilledRepairTests
         {
             WalrusTestClient client = new(server.Gateway);
             for (int blob = 0; blob < Blobs; blob++)
-                await client.StoreAsync(Content.Of(blob, 1000), epochs: 5);
+                await client.StoreAsync(new byte[1000 + blob], epochs: 5);
             for (int node = 1; node < 4; node++)
                 await InjectAsync(server.Gateway, node, "slow");
             await InjectAsync(server.Gateway, 0, "wipe");
