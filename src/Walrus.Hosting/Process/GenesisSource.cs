@@ -2,6 +2,7 @@ using Walrus.Client.Founding;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Networks;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Process;
@@ -53,11 +54,18 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
             NodeUrls = [.. Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(new Listeners(options).NodeUrl)],
             Capacity = ProcessNodes.FindCapacity(options, options.Nodes ?? ServerOptions.DefaultNodes),
             OneProcess = true,
+            NodesPerDisk = CountNodesPerDisk(),
             Tls = options.NodeTls == true,
             FundsS3 = !options.Dev,
             Development = options.Dev,
         };
         return NetworkFounder.Found(plan, keys);
+    }
+
+    private int CountNodesPerDisk()
+    {
+        int disks = options.Disks?.DistinctBy(static folder => Mount.Of(folder).Disk).Count() ?? 1;
+        return (int)Math.Ceiling((double)(options.Nodes ?? ServerOptions.DefaultNodes) / disks);
     }
 
     private void RequireNodeRole()

@@ -104,7 +104,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await Operators[0].RunAsync(Adopt);
         await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
         await _network.UntilAsync("the features are on", async () =>
-            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == (opensNetwork ? 2 : 1));
+            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == (opensNetwork ? 4 : 3));
         await UntilFeesAsync();
     }
 

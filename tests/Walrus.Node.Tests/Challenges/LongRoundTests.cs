@@ -1,11 +1,15 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.Founding;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.Grains.Placement;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Node.Challenges;
 using Walrus.Node.Tests.Support;
@@ -40,23 +44,40 @@ public sealed class LongRoundTests
     }
 
     [Fact]
-    public async Task With_several_operators_reads_are_held()
+    public async Task With_several_operators_reads_are_held_unless_one_has_all_keys()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
-        BlobId blob = await StoreAndPauseAsync(network);
-        using CancellationTokenSource stop = new();
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 2 });
+        BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
+        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Test);
+        DateTimeOffset start = network.Clock.Read().Now + TimeUntil(network, static schedule => schedule.RevealMs(0) + 5000);
+        using DataFolder right = new(), wrong = new();
 
-        Task read = PauseOf(network).WaitAsync(blob, stop.Token).AsTask();
+        Assert.True(IsHeld(PauseOf(network).Operator!));
+        Assert.True(IsHeld(WithKeys(wrong, Options.Seed + 1)));
+        Assert.False(IsHeld(WithKeys(right, Options.Seed)));
 
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => read);
+        bool IsHeld(SoleOperator owner)
+        {
+            ReadPause pause = new(network.Ledger, new NetworkClock(new FakeTimeProvider(), start)) { Operator = owner };
+            return !pause.WaitAsync(blob, Test).AsTask().IsCompleted;
+        }
+
+        SoleOperator WithKeys(DataFolder folder, ulong seed)
+        {
+            KeyRing keys = new(folder.Path, seed);
+            keys.Account("node-1").Dispose();
+            keys.Account("node-3").Dispose();
+            return new SoleOperator(network.Ledger, network.Services(0).GetRequiredService<ClusterNodes>(), keys);
+        }
     }
 
     [Fact, Suite(Suite.Epochs)]
     public async Task No_read_of_our_clients_fails_during_a_round_of_two_minutes()
     {
         await using WalrusNetwork sole = await WalrusNetwork.StartAsync(Options);
-        await using WalrusNetwork open = await WalrusNetwork.StartAsync(Options with { Operators = 4 });
+        await using WalrusNetwork open = await WalrusNetwork.StartAsync(Options with { Silos = 3 });
+        // The others lack this node's key, so they must take it for another operator's.
+        await open.KillSiloAsync(2);
         await StoreAndPauseAsync(sole);
         BlobId blob = await StoreAndPauseAsync(open);
         using WalrusClient verifying = open.CreateClient(open.CreateVerifyingOptions() with { MaxAttempts = 2 });
@@ -128,7 +149,7 @@ public sealed class LongRoundTests
     private static async Task<BlobId> StoreAndPauseAsync(WalrusNetwork network)
     {
         BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
-        await Until("all nodes hold it", () => network.Nodes.All(node => node.Store.ListSlivers(blob).Count == 2 * node.Weight));
+        await Until("the last node holds it", () => network.Nodes[3].Store.ListSlivers(blob).Count == 2 * network.Nodes[3].Weight);
         await network.Clock.AdvanceAsync(TimeUntil(network, static schedule => schedule.PauseMs(0)), Test);
         Assert.True(PauseOf(network).IsOn);
         return blob;
