@@ -87,13 +87,13 @@ public sealed partial class LedgerMachine
     /// <summary>The certified blobs that a round with this seed would ask for if it were opened now, ascending: for rehearsals.</summary>
     public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed) => PlanRehearsal(seed).Blobs;
 
-    /// <summary>The blobs and the deadline of a first round with this seed. A network without challenges has no deadline.</summary>
+    /// <summary>The blobs and the deadline of a first round with this seed. No deadline if no such round would be held.</summary>
     internal (IReadOnlyList<BlobId> Blobs, ulong? AllowedMs) PlanRehearsal(ChallengeSeed seed)
     {
         ulong certified = (ulong)_state.Certified.Value.Count;
         ChallengeSchedule schedule = new(ChallengeSettings, EpochStartMs: 0);
         ChallengeSample sample = new(_state, seed, certified, static blob => blob.CertifiedPosition is not null);
-        RoundPlan? plan = schedule.Rounds > 0 ? sample.Plan(schedule, round: 0) : null;
+        RoundPlan? plan = schedule.Rounds > 0 && sample.Plan(schedule, round: 0) is { Windows: > 0 } held ? held : null;
         int count = plan?.Windows ?? Math.Max(schedule.Windows(round: 0, certified), Challenges.ChallengeSchedule.FewestWindows);
         ChallengeWindows windows = new(seed, Epoch, certified, count);
         return ([.. windows.All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()], plan?.AllowedMs);

@@ -11,6 +11,7 @@ namespace Walrus.Grains.Challenges;
 internal sealed class MissedChallenges(NetworkClock clock)
 {
     private Epoch? _missed;
+    private bool _lackedRoom;
 
     /// <summary>Whether members with half of the shards have answered in this epoch. With fewer, the ledger ignores the result.</summary>
     public static bool IsHeld(LedgerMachine machine) =>
@@ -21,10 +22,12 @@ internal sealed class MissedChallenges(NetworkClock clock)
         if (IsHeld(machine) || machine.ChallengeSettings.Rounds == 0 || _missed?.Plus(1) < machine.Epoch)
             _missed = null;
         else if (IsOver(machine))
-            _missed = machine.Epoch;
+            (_missed, _lackedRoom) = (machine.Epoch, machine.Challenge.Rounds.Any(static round => round.Opening is { Windows: 0 }));
+        string cause = _lackedRoom
+            ? "The epoch is too short to read the sampled blobs. If the disks allow it, vote for a higher ChallengeBytesPerSecond."
+            : "Too few nodes took part in time. Check that all operators are up, and check their load and clocks.";
         return _missed is { } epoch
-            ? $"The storage challenge of epoch {epoch} was not held, so no node has proven its data. Too few nodes took part in time. "
-                + "Check that all operators are up, and check their load and clocks."
+            ? $"The storage challenge of epoch {epoch} was not held, so no node has proven its data. {cause}"
             : null;
     }
 

@@ -199,6 +199,7 @@ public sealed class ServerProcess : IAsyncDisposable
         ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
         EpochSnapshots = LedgerFolder is null || !hasNodes ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
         Consensus = PlanConsensus(),
+        Keys = _keys,
         Spending = ProcessSpending.Open(_options, _keys, common.Founding.Genesis),
         WakeUpPause = TimeSpan.FromMilliseconds(250),
     };

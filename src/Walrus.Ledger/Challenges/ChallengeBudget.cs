@@ -15,6 +15,9 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 {
     private const ulong PreferredMs = 300_000;
 
+    // The opening block looks the sample up after its timestamp. On hard disks, proposer and voters each take a while.
+    private const ulong LookupMsPerWindow = 100;
+
     // A seek costs as much as these bytes: 10 ms at 150 MB/s.
     private const ulong SeekBytes = 1_500_000;
 
@@ -26,36 +29,34 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 
     private readonly RedStuffParameters _encoding = new(schedule.Settings.Shards);
 
-    /// <summary>Takes windows until the next would not fit.</summary>
+    /// <summary>Takes windows until the next would not fit. Without any, the round is over at once.</summary>
     /// <param name="round">The round.</param>
     /// <param name="windows">For each window, the sizes of its blobs that no earlier window has, in any order.</param>
     public RoundPlan Fit(int round, IEnumerable<IEnumerable<ulong>> windows)
     {
         bool isLastRound = round == schedule.Rounds - 1;
-        RoundPlan plan = new(0, schedule.AnswerMs);
-        (ulong bundledMicros, ulong allowedMicros) = (0, 0);
+        ulong preferredMs = Math.Min(PreferredMs, schedule.RoomMs), micros = 0;
+        RoundPlan plan = default;
         foreach (IEnumerable<ulong> sizes in windows)
         {
             int count = plan.Windows + 1;
+            ulong limitMs = count <= ChallengeSchedule.FewestWindows ? schedule.RoomMs : preferredMs;
             foreach (ulong size in sizes)
             {
-                bundledMicros += MicrosFor(size, mayBeScattered: false);
-                allowedMicros += MicrosFor(size, mayBeScattered: isLastRound);
-                // Checked after each blob, because a stranger can crowd any number of them into one window.
-                if (!Fits(count))
-                    return plan;
+                micros += MicrosFor(size, mayBeScattered: isLastRound);
+                // A stranger can crowd any number of blobs into one window.
+                if (DeadlineMs(count, micros) > limitMs)
+                    break;
             }
 
-            if (!Fits(count))
-                return plan;
-            plan = new RoundPlan(count, Math.Min(DeadlineMs(count, allowedMicros), schedule.RoomMs));
+            ulong neededMs = DeadlineMs(count, micros);
+            if (neededMs > limitMs)
+                break;
+            ulong withLookupsMs = Math.Min(neededMs + LookupMsPerWindow * (ulong)count, preferredMs);
+            plan = new RoundPlan(count, Math.Max(neededMs, withLookupsMs));
         }
 
         return plan;
-
-        bool Fits(int count) => count <= ChallengeSchedule.FewestWindows
-            ? DeadlineMs(count, bundledMicros) <= schedule.RoomMs
-            : DeadlineMs(count, allowedMicros) <= Math.Min(PreferredMs, schedule.RoomMs);
     }
 
     private ulong DeadlineMs(int windows, ulong micros) => Math.Max(schedule.CommitMs(windows), schedule.AnswerMs + micros / 1000);

@@ -67,7 +67,8 @@ internal static class ChallengeRules
     {
         CommitteeMember member = RequireMember(context, command.Node);
         ChallengeRound round = FindJustEnded(context, command) ?? RequireRunning(context, command.Epoch, command.Round);
-        LedgerException.Require(round.Opening is not null && !Of(context).Answered.ContainsKey(member.Node), Reason.EWrongChallengeStep);
+        LedgerException.Require(round.Opening is { Windows: > 0 }, Reason.EWrongChallengeStep);
+        LedgerException.Require(!Of(context).Answered.ContainsKey(member.Node), Reason.EWrongChallengeStep);
         ImmutableArray<ShardIndex> shards = [.. command.Commitments.Select(static item => item.Shard)];
         HashSet<ShardIndex> own = [.. member.Shards];
         LedgerException.Require(AreAscending(shards) && shards.All(own.Contains), Reason.EWrongShards);

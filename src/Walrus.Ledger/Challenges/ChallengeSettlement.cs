@@ -40,7 +40,9 @@ internal static class ChallengeSettlement
 
     private static ulong PenaltyOf(LedgerState state, ChallengeVerdict verdict, MemberVerdict member, ulong reward)
     {
-        if (!verdict.IsFailing(member))
+        // A node that has attested its shards must not escape the penalty by declaring a repair once it is caught.
+        bool hasAttested = state.Nodes.Find(member.Member.Node)!.LastSyncDone == state.Now;
+        if (!verdict.IsFailing(hasAttested ? member with { IsRepairing = false } : member))
             return 0;
         UInt128 asked = (UInt128)state.Parameter(GovernedParameter.ChallengePenaltyFrost) * (UInt128)member.Unproven.Length;
         return (ulong)UInt128.Min(asked, (UInt128)state.Pools.Find(member.Member.Node)!.Commission + reward);

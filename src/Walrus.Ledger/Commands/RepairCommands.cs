@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Commands;
 
 /// <summary>
 /// A member says that it is filling its shards. It earns nothing in this epoch, and neither a failed challenge nor a missing
-/// attestation counts against it. It needs <see cref="Feature.DeclaredRepairs"/>.
+/// attestation costs it its seat. It needs <see cref="Feature.DeclaredRepairs"/>.
 /// </summary>
 /// <param name="Node">The member.</param>
 /// <param name="Epoch">The current epoch. A longer repair is declared again in each epoch.</param>

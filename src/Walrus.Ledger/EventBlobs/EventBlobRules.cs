@@ -6,6 +6,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.State;
 
@@ -62,6 +63,9 @@ internal static class EventBlobRules
         EventPlace certified = context.Emit(new BlobCertified(
             context.Now, command.BlobId, end, Deletable: false, id, IsExtension: false));
         BlobInfo info = BlobRegistry.Get(state, command.BlobId);
+        // Like a burned blob, it has no object that knows its size.
+        if (state.IsActive(Feature.SizedChallenges))
+            info = info with { BurnedSize = command.Size };
         BlobRegistry.Put(state, info.Registered(id, context.Now, end, deletable: false, registered).Certified(id, context.Now, certified));
         state.Expiry.Add(end, command.BlobId);
         EventBlobState blobs = state.Markets.EventBlobs.Value;

@@ -35,6 +35,8 @@ internal sealed class ChallengeOutlook(LocalNodes nodes, ChallengeMembers member
             CultureInfo.InvariantCulture,
             $"{RoundText.Count(timing.Blobs, "blob")} took {timing.Needed.TotalSeconds:0.#} s "
             + $"of the {timing.Allowed.TotalSeconds:0.#} s allowed.");
+        if (timing.IsCutShort)
+            state += " The epoch is too short for a full sample.";
         OutlookEntry entry = new(OutlookKind.Challenge, node, $"The challenge time of {node}", state);
         if (share < RiskyShare || timing.Needed < MinTellingTime)
             return entry;

@@ -107,7 +107,10 @@ public sealed class EpochAnswers(
         for (Task moved = replica.NextMove(); !answering.IsCompleted && !replica.Read(IsOvertaken); moved = replica.NextMove())
             await Task.WhenAny(answering, moved);
         TimeSpan allowed = TimeSpan.FromMilliseconds(opening.CommitByMs - opening.AtMs);
-        LastTiming = new ChallengeTiming(blobs.Count, Time.GetElapsedTime(started), allowed);
+        LastTiming = new ChallengeTiming(blobs.Count, Time.GetElapsedTime(started), allowed)
+        {
+            IsCutShort = opening.Windows < ChallengeSchedule.FewestWindows,
+        };
         if (answering.IsCompleted)
             return _questions[(epoch, round)] = new RoundQuestion(question, await answering);
 
@@ -164,7 +167,11 @@ internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Fou
 }
 
 /// <summary>The time that a node needed for a sample, and the time that the ledger allows.</summary>
-internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed);
+internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed)
+{
+    /// <summary>Whether the epoch had no room for the usual minimum of windows.</summary>
+    public bool IsCutShort { get; init; }
+}
 
 /// <summary>A node's answers to one round.</summary>
 /// <param name="Question">What was asked.</param>

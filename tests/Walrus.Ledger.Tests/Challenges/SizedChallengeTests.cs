@@ -15,8 +15,11 @@ public sealed class SizedChallengeTests
     private const ulong S3Blob = 26_500_000;
     private const ulong LargestBlob = 101UL * 201 * 65_534;
 
+    // Five seconds, and the lookups of sixteen windows.
+    private const ulong FixedMs = 6600;
+
     // 76 shards hold 29,975,312 bytes of it. With 32 seeks, a hard disk needs 519.8 ms.
-    private const ulong S3DeadlineMs = 5000 + 1039;
+    private const ulong S3DeadlineMs = FixedMs + 1039;
 
     // Without time for each window, a deadline shows the time for reading alone.
     private static readonly Genesis Old = Make.Genesis(nodes: 4, shards: 301, TestLedger.DayMs, capacity: 1UL << 40)
@@ -31,12 +34,15 @@ public sealed class SizedChallengeTests
     [InlineData("shared")]
     [InlineData("burned")]
     [InlineData("pooled")]
+    [InlineData("event")]
     public void The_deadline_follows_the_size_whatever_became_of_the_object(string fate)
     {
         ChallengeBench bench = new(Old.WithNewRules());
         TestLedger ledger = bench.Ledger;
         if (fate == "pooled")
             StorePooled(ledger);
+        else if (fate == "event")
+            StoreEventBlob(bench);
         else if (Store(ledger) is var blob && fate != "owned")
             ledger.Ok(ledger.Developer, fate == "shared" ? new ShareBlob(blob.Id) : new BurnBlob(blob.Id));
 
@@ -78,7 +84,7 @@ public sealed class SizedChallengeTests
         Store(bench.Ledger);
 
         Assert.Equal(Old.Parameters, genesis.Parameters);
-        Assert.Equal(5000UL + 4158, Hold(bench).AllowedMs);
+        Assert.Equal(FixedMs + 4158, Hold(bench).AllowedMs);
         Assert.Throws<LedgerException>(() => Make.Machine(genesis.WithNodesPerDisk(2)));
     }
 
@@ -102,35 +108,47 @@ public sealed class SizedChallengeTests
         ledger.Adopt(settings);
 
         // The blob was burned before the adoption, so it counts as one of the largest.
-        Assert.Equal(5000UL + 24_407, Hold(bench).AllowedMs);
+        Assert.Equal(FixedMs + 24_407, Hold(bench).AllowedMs);
         bench.Ok(node, new DeclareRepair(node, bench.Machine.Epoch));
         Assert.Equal(bench.Machine.Epoch.Plus(5), bench.Machine.FindNode(node)!.Repair!.Until);
         ledger.CheckReplay();
     }
 
     [Theory]
-    [InlineData(0, 1000, 1024, 87_546)]
-    [InlineData(0, S3Blob, 283, 299_226)]
+    [InlineData(0, 1000, 1024, 189_946)]
+    [InlineData(0, S3Blob, 283, 300_000)]
     [InlineData(0, LargestBlob, 16, 786_042)]
-    [InlineData(2, 1000, 151, 299_507)]
+    [InlineData(2, 1000, 151, 300_000)]
     public void The_sample_shrinks_to_five_minutes_but_not_below_sixteen_windows(int round, ulong size, int windows, ulong allowedMs) =>
         Assert.Equal(new RoundPlan(windows, allowedMs), Budget.Fit(round, Enumerable.Repeat<ulong[]>([size], 1024)));
 
     [Fact]
     public void The_sample_ends_before_a_window_that_no_disk_could_read_in_time() =>
-        Assert.Equal(new RoundPlan(1, S3DeadlineMs), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
+        Assert.Equal(new RoundPlan(1, 6139), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
 
     [Fact]
-    public void A_round_without_room_for_any_blob_fails_nobody()
+    public void The_last_round_asks_only_for_what_it_has_time_to_read_sliver_by_sliver()
+    {
+        ChallengeSettings hourly = new(301, 3_600_000) { BytesPerSecond = 150_000_000 };
+        ChallengeBudget budget = new(new ChallengeSchedule(hourly, 0), weight: 76);
+
+        Assert.Equal(9, budget.Fit(2, Enumerable.Repeat(Enumerable.Repeat(1000UL, 6), 16)).Windows);
+    }
+
+    [Fact]
+    public void A_round_without_room_for_any_blob_proves_nothing_and_fails_nobody()
     {
         ChallengeBench bench = new(Old.WithNewRules().WithNodesPerDisk(100));
         BlobObject blob = Store(bench.Ledger, LargestBlob);
+        Reveal(bench);
 
-        Assert.Equal(new RoundPlan(0, 5000), Hold(bench));
+        bench.Ledger.Ok(bench.Ledger.Treasury, bench.Opening(0));
 
+        Assert.Equal(new RoundPlan(0, 0), PlanOf(bench));
+        bench.Aborts(Reason.EWrongChallengeStep, bench.Ledger.NodeId(0), bench.Answers(bench.Ledger.NodeId(0), 0));
         bench.Ledger.Ok(bench.Ledger.Developer, new DeleteBlob(blob.Id));
         Assert.Empty(bench.Machine.ChallengedBlobs(0)!);
-        Assert.All(bench.Settle()!.Members, static member => Assert.Empty(member.Unproven));
+        Assert.False(bench.Settle()!.Applied);
     }
 
     private static BlobObject Store(TestLedger ledger, ulong size = S3Blob) =>
@@ -140,6 +158,12 @@ public sealed class SizedChallengeTests
     {
         ObjectId pool = ledger.CreatePool(ledger.Developer, 200_000_000, epochs: 9).Id;
         ledger.CertifyPooled(ledger.Developer, ledger.RegisterPooled(ledger.Developer, pool, root: 1, size: S3Blob), pool);
+    }
+
+    private static void StoreEventBlob(ChallengeBench bench)
+    {
+        foreach (ObjectId node in bench.Committee.Members.Select(static member => member.Node))
+            bench.Ok(node, new AttestEventBlob(node, Make.Blob(1, S3Blob), Make.Bytes(1), S3Blob, 1, 1, bench.Machine.Epoch));
     }
 
     private static void Reveal(ChallengeBench bench)

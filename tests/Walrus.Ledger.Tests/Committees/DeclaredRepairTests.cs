@@ -18,7 +18,8 @@ public sealed class DeclaredRepairTests
     public DeclaredRepairTests()
     {
         Genesis genesis = Make.Genesis(nodes: 6, shards: 12, TestLedger.DayMs).With(Feature.OpenNetwork).WithNewRules();
-        _bench = new ChallengeBench(genesis.With(GovernedParameter.ChallengeRounds, 3));
+        genesis = genesis with { Nodes = [.. genesis.Nodes.Select(static node => node with { CommissionBp = 5000 })] };
+        _bench = new ChallengeBench(genesis.With(GovernedParameter.ChallengeRounds, 3).With(GovernedParameter.ChallengePenaltyFrost, 1));
         _bench.Store(3);
         _node = Ledger.NodeId(0);
     }
@@ -86,6 +87,20 @@ public sealed class DeclaredRepairTests
         Declare(_node);
 
         Assert.Equal(0UL, PassEpoch());
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 2)]
+    public void The_penalty_is_waived_only_if_the_node_has_not_attested(bool attests, ulong penalty)
+    {
+        PassEpoch();
+        Declare(_node);
+
+        PassEpoch(attests, proves: false);
+
+        ChallengeSettled settled = Machine.Events(0, int.MaxValue).Select(static item => item.Body).OfType<ChallengeSettled>().Last();
+        Assert.Equal(penalty, settled.Members.Single(member => member.Node == _node).Penalty);
     }
 
     [Theory]

@@ -61,7 +61,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
             Assert.InRange(neededMs, 1, first.AllowedMs / 2);
 
             string row = $"| {deployment} | {sample.Name} | {first.AllowedMs / 1000} s | {first.Windows} | {last.Windows} "
-                + $"| {Detection(first, 0.01)} | {Detection(last, 0.01)} | {Detection(last, 0.1)} |";
+                + $"| {Detection(0.01, first)} | {Detection(0.01, first, first, last)} | {Detection(0.1, first, first, last)} |";
             Assert.True(specification.Contains(row, StringComparison.Ordinal), $"The specification lacks {row}");
         });
     }
@@ -97,7 +97,12 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
 
     private static ShardIndex[] ShardsOf(int weight) => [.. Enumerable.Range(0, weight).Select(static shard => new ShardIndex(shard))];
 
-    private static string Detection(RoundPlan plan, double lost) => $"{Math.Min(99, (int)(100 - 100 * Math.Exp(-plan.Windows * lost)))} %";
+    /// <summary>The chance that each of these rounds asks for a lost blob.</summary>
+    private static string Detection(double lost, params RoundPlan[] rounds)
+    {
+        double percent = rounds.Aggregate(100.0, (chance, round) => chance * (1 - Math.Exp(-round.Windows * lost)));
+        return $"{Math.Min(99, (int)percent)} %";
+    }
 
     private static RoundPlan Plan(int round, int weight, int nodesPerDisk, Func<int, ulong> sizeOf)
     {
