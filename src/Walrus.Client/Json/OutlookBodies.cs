@@ -6,7 +6,8 @@ namespace Walrus.Client.Json;
 
 /// <summary>One thing that can run out: when it does, and what to do.</summary>
 internal sealed record OutlookBody(
-    [Description("disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, redundancy or process.")]
+    [Description(
+        "disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, redundancy or process.")]
     string Kind,
     string Name,
     string Title,

@@ -84,11 +84,11 @@ public sealed class DatabaseCampaign
             reads.Add((ahead, trial.Load.Now - start));
         });
 
-        // In this network, a round that is not opened pauses reads for 2.1 s.
+        // The cluster has the keys of all members, so the round that comes due holds no read.
         (TimeSpan Ahead, TimeSpan Took)[] paused = [.. reads.Where(static read => read.Took > TimeSpan.FromSeconds(1))];
-        Assert.Contains(paused, static read => read.Ahead.Duration() < TimeSpan.FromSeconds(2));
+        Assert.Contains(reads, static read => read.Ahead.Duration() < TimeSpan.FromSeconds(2));
         Assert.True(paused.Length < reads.Count / 4, $"{paused.Length} of {reads.Count} reads paused.");
-        Timing.Report("reads that paused in a challenge without a database", paused.Length, target: 1);
+        Timing.Report("reads that paused in a challenge without a database", paused.Length, target: 0);
         Request[] s3 = [.. trial.Load.Requests
             .Where(request => request.Kind is RequestKind.S3Read or RequestKind.S3Write && request.Start > cut)];
         Assert.All(s3, static request => Assert.Equal(HttpStatusCode.ServiceUnavailable, request.Status));

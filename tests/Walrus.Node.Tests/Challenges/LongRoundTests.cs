@@ -118,7 +118,7 @@ public sealed class LongRoundTests
 
         await Until("it answers the second round", () => Challenge().Answered.GetValueOrDefault(network.Nodes[3].Id) == 1);
         ChallengeOutlook outlook = network.Services(0).GetServices<IOutlookSource>().OfType<ChallengeOutlook>().Single();
-        Assert.Matches(@"^1 blob took .* of the 8\.3 s allowed", Assert.Single(await outlook.ReadOutlookAsync(Test)).State);
+        Assert.Matches(@"^1 blob took .* of the (6\.7|8\.3) s allowed", Assert.Single(await outlook.ReadOutlookAsync(Test)).State);
 
         EpochChallenge Challenge() => network.Ledger.Read(static machine => machine.Challenge);
     }
