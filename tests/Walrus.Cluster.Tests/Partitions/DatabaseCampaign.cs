@@ -62,7 +62,7 @@ public sealed class DatabaseCampaign
     }
 
     [Fact]
-    public async Task Silence_during_a_challenge_pauses_blob_reads_once_and_S3_refuses_quickly()
+    public async Task Silence_during_a_challenge_fails_no_blob_read_and_S3_refuses_quickly()
     {
         // Short epochs have challenges only if the clocks are close.
         GenesisParameter skew = new(GovernedParameter.ChallengeSkewMillis, 250);
