@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
 
@@ -11,6 +12,7 @@ internal sealed record DiskBody(
     [Description("What still has to move to other disks.")] Amount LeavingBytes,
     [Description("0 if it is not in use.")] Amount FreeBytes,
     Amount TotalBytes,
+    [Description("Found since the start, by reads and the scrub.")] long DamagedRecords,
     [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
@@ -18,7 +20,9 @@ internal sealed record DiskBody(
 
     public bool IsInUse() => State is not (Failed or Missing or Empty);
 
-    public string DescribeState(Func<ulong, string> size) => (ulong)LeavingBytes == 0 ? State : $"{State}, {size(LeavingBytes)} to move";
+    public string DescribeState(Func<ulong, string> size) => State
+        + ((ulong)LeavingBytes == 0 ? "" : $", {size(LeavingBytes)} to move")
+        + (DamagedRecords == 0 ? "" : $", {RoundText.Count(DamagedRecords, "damaged record")}");
 }
 
 /// <summary>A node has slivers on a physical disk.</summary>

@@ -61,15 +61,24 @@ internal sealed class Disk(KnownDisk known, bool isListed)
 
     public string State => this switch
     {
+        { Known.IsReleased: true } => DiskBody.Empty,
         { Absence: not null } => DiskBody.Missing,
         { Failure: not null } => DiskBody.Failed,
-        { IsListed: false } => Tenants.Exists(static tenant => tenant.IsInService) ? DiskBody.Emptying : DiskBody.Empty,
+        { IsListed: false } => DiskBody.Emptying,
         { WriteError: not null } => DiskBody.ReadOnly,
         _ => Tenants.Exists(static tenant => tenant.Part.IsFull) ? DiskBody.Full : DiskBody.Ok,
     };
 
     /// <summary>Whether it is full, but its nodes have room elsewhere. That is normal after a disk was added.</summary>
     public bool IsRelieved => State == DiskBody.Full && Tenants.TrueForAll(static tenant => tenant.Set.FindObstacle() is null);
+
+    /// <summary>Releases a disk that is off the list once its blobs have moved, or have been healed if it could not be read.</summary>
+    public void ReleaseIfDone(bool nodesAreWhole)
+    {
+        bool isUnused = !isListed && !Tenants.Exists(static tenant => tenant.IsInService);
+        if (isUnused && (State == DiskBody.Emptying || (nodesAreWhole && Tenants is [])))
+            Known = Known with { IsReleased = true };
+    }
 
     /// <summary>Measures the space, and takes stores out of service whose files are gone. Open files would still take writes.</summary>
     public void Check()

@@ -1,6 +1,6 @@
 using Walrus.Client.Text;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
@@ -12,11 +12,12 @@ internal sealed class DiskMoves : IJob
 {
     private readonly ProcessDisks _disks;
     private readonly LocalNodes _nodes;
-    private readonly LedgerReplica _replica;
+    private readonly NodeHealers _healers;
+    private readonly ReadPause _challenge;
 
-    public DiskMoves(ProcessDisks disks, LocalNodes nodes, NodeHealers healers, LedgerReplica replica)
+    public DiskMoves(ProcessDisks disks, LocalNodes nodes, NodeHealers healers, ReadPause challenge)
     {
-        (_disks, _nodes, _replica) = (disks, nodes, replica);
+        (_disks, _nodes, _healers, _challenge) = (disks, nodes, healers, challenge);
         foreach ((string node, MultiDiskStore store) in disks.Stores)
             store.Placement.Damaged += blob => healers.For(nodes.Get(node)).Add(blob);
     }
@@ -30,12 +31,10 @@ internal sealed class DiskMoves : IJob
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        if (_replica.Read(static machine => machine.RunningRound is not null))
-            return StepResult.Done;
-
         bool hasMoved = false;
         string? failure = null;
-        foreach (LocalNode node in _nodes.All.Where(static node => node.Bookmark is not DiskBookmark { IsWritten: false }))
+        LocalNode[] ready = [.. _nodes.All.Where(static node => node.Bookmark is not DiskBookmark { IsWritten: false })];
+        foreach (LocalNode node in ready.TakeWhile(_ => !_challenge.IsOn))
         {
             try
             {
@@ -45,8 +44,19 @@ internal sealed class DiskMoves : IJob
             {
                 failure = $"The blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Free some space, or add a disk.";
             }
+            catch (StoreUnreachableException error)
+            {
+                failure = $"Some blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Repair the disk, or unmount it.";
+            }
         }
 
+        bool areWhole = _disks.All.SelectMany(static disk => disk.Known.Nodes).All(name => ready.Any(node => node.Name == name))
+            && ready.All(node => _healers.For(node) is { Backlog: 0, Repair.IsComplete: true });
+        foreach (Disk disk in _disks.All)
+            disk.ReleaseIfDone(areWhole);
+
+        // The next start must not take an emptied store for a lost one.
+        _disks.Save();
         return hasMoved ? StepResult.More : StepResult.FailedIf(failure);
     }
 }

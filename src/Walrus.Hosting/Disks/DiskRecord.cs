@@ -12,7 +12,11 @@ namespace Walrus.Hosting.Disks;
 /// <param name="IsOnSystemDisk">Whether that was on the root file system, or on that of the data folder.</param>
 /// <param name="Size">The size of its file system in bytes.</param>
 /// <param name="Nodes">The nodes that put new blobs on it; none if it was being emptied.</param>
-internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSystemDisk, long Size, string[] Nodes);
+internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSystemDisk, long Size, string[] Nodes)
+{
+    /// <summary>Whether it is off the list, and the other disks have all that it held. Only then may it be forgotten.</summary>
+    public bool IsReleased { get; init; }
+}
 
 /// <summary>What a process remembers of its disks, in its data folder. No sliver depends on it.</summary>
 /// <param name="Disks">All disks, including those that are missing or being emptied.</param>
@@ -39,7 +43,10 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
             return new DiskRecord([], [], []);
         try
         {
-            return JsonSerializer.Deserialize<DiskRecord>(File.ReadAllText(file), Format) ?? throw new JsonException("It is null.");
+            string json = File.ReadAllText(file);
+            DiskRecord record = JsonSerializer.Deserialize<DiskRecord>(json, Format) ?? throw new JsonException("It is null.");
+            record._saved = json;
+            return record;
         }
         catch (JsonException damage)
         {

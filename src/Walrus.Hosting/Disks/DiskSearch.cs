@@ -15,7 +15,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
 
     private IEnumerable<KnownDisk> Unmatched => known.Where(disk => !_found.Exists(found => found.Known.Number == disk.Number));
 
-    /// <summary>A disk that is neither listed nor found is forgotten.</summary>
+    /// <summary>A disk that is neither listed nor found counts as missing until it is released: it may hold the only copies.</summary>
     /// <exception cref="OptionException">A new folder cannot be used, or two folders are the same disk.</exception>
     public List<Disk> Run()
     {
@@ -30,6 +30,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             Add(sighting, isListed: false);
         foreach (Sighting sighting in listed.Where(static sighting => sighting.Obstacle is not null).OrderByDescending(IsAtKnownPath))
             AddMissing(sighting);
+        foreach (KnownDisk gone in Unmatched.Where(static disk => !disk.IsReleased))
+            _found.Add(new Disk(gone with { Nodes = [] }, isListed: false) { Absence = $"It left {gone.Folder} before it was emptied." });
         return [.. _found.OrderBy(static disk => disk.Known.Number)];
     }
 
@@ -72,7 +74,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         KnownDisk before = Unmatched.FirstOrDefault(disk => disk.Folder == sighting.Folder)
             ?? Unmatched.FirstOrDefault(static disk => disk.Nodes is not [])
             ?? throw new OptionException($"--disks: {sighting.Obstacle}");
-        _found.Add(new Disk(before with { Folder = sighting.Folder }, isListed: true) { Absence = sighting.Obstacle });
+        _found.Add(new Disk(before with { Folder = sighting.Folder, IsReleased = false }, isListed: true) { Absence = sighting.Obstacle });
     }
 
     private int NextNumber() =>

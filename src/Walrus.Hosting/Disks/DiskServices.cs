@@ -62,6 +62,7 @@ internal static class DiskServices
             (ulong)disk.LeavingBytes,
             serving is [] ? 0 : (ulong)disk.Space.Free,
             (ulong)disk.Known.Size,
+            disk.Tenants.Sum(static tenant => tenant.IsInService ? tenant.Part.Store.GetStatistics().DamagedRecords : 0),
             disk.Folder);
     }
 

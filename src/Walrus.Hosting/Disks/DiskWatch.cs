@@ -12,8 +12,9 @@ internal sealed class DiskWatch : IJob
     public DiskWatch(ProcessDisks disks, HealthBoard board)
     {
         _disks = disks;
-        Watch(new("disk_missing"), DiskBody.Missing, static disk =>
-            $"is missing: {disk.Absence} Then restart. If it is gone for good, take it out of --disks.");
+        Watch(new("disk_missing"), DiskBody.Missing, static disk => disk.IsListed
+            ? $"is missing: {disk.Absence} Then restart. If it is gone for good, take it out of --disks."
+            : $"is missing: {disk.Absence} Mount it there and restart, or wait until the nodes have healed its blobs.");
         Watch(new("disk_failed"), DiskBody.Failed, static disk =>
             $"is out of service: {disk.Failure?.TrimEnd('.')}. Repair or replace it, and restart.");
         Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk =>

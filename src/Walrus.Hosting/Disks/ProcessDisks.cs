@@ -44,9 +44,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
         _record = DiskRecord.Read(_data);
         _disks = new DiskSearch(options, _record.Disks).Run();
-        foreach (KnownDisk gone in _record.Disks.ExceptBy(_disks.Select(static disk => disk.Known.Number), static disk => disk.Number))
-            Console.Error.WriteLine($"disk-{gone.Number} is not in --disks, nor at {gone.Folder}. The nodes heal what it still held.");
-        _disks.RemoveAll(disk => !disk.IsListed && NodesOn(disk) is []);
+        _disks.RemoveAll(disk => disk is { IsListed: false, Absence: null } && NodesOn(disk) is []);
         foreach (Disk disk in _disks.Where(disk => !_record.Disks.Any(known => known.Id == disk.Known.Id)))
             Label(disk);
 
@@ -89,8 +87,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     /// <summary>Forgets the disks that were emptied, and saves the record. Call it once all stores are open, before any is used.</summary>
     public void FinishOpening()
     {
-        _disks.RemoveAll(static disk => disk is { IsListed: false, Tenants: [], OpenError: null });
-        _record = _record with { Disks = [.. _disks.Select(static disk => disk.Known)] };
+        _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });
         Check();
         foreach (string folder in Directory.GetDirectories(IndexesFolder))
         {
@@ -103,8 +100,14 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public void Check()
     {
         _disks.ForEach(static disk => disk.Check());
+        Save();
+    }
+
+    public void Save()
+    {
         lock (_lock)
         {
+            _record = _record with { Disks = [.. _disks.Select(static disk => disk.Known)] };
             foreach ((string node, MultiDiskStore store) in _stores)
                 _record.Rosters[node] = store.Disks.TakeRoster();
             _record.Save(_data);
@@ -190,7 +193,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             await store.DisposeAsync();
             DiskFolders.DeleteStore(folder, index);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
+        catch (Exception error)
+            when (error is IOException or UnauthorizedAccessException or StoreUnwritableException or StoreUnreachableException)
         {
             disk.OpenError = $"{folder} cannot be used. {error.Message}";
         }

@@ -14,24 +14,42 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
 
     private readonly Dictionary<DiskStore, BlobId?> _cursors = [];
 
+    private readonly Dictionary<DiskStore, StoreUnreachableException> _skipped = [];
+    private int _failedPasses;
+
     private sealed record Copy(BlobId Blob, DiskStore Target);
 
     /// <summary>Moves some blobs, with one sync for all of them. Returns false if there was nothing to do.</summary>
     /// <exception cref="StoreUnwritableException">No other disk takes them. They stay where they are.</exception>
+    /// <exception cref="StoreUnreachableException">A pass has left blobs whose files cannot be opened. Another follows.</exception>
     public async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
-        DiskStore? source = Array.Find(disks.InService, static disk => disk.IsLeaving)
-            ?? Array.Find(disks.InService, static disk => disk.MayHaveDuplicates);
-        if (source is null)
+        DiskStore[] due = Array.FindAll(disks.InService, static disk => disk.IsLeaving);
+        if (due is [])
+            due = Array.FindAll(disks.InService, static disk => disk.MayHaveDuplicates);
+        if (due is [])
             return false;
 
+        DiskStore source = due[_failedPasses % due.Length];
         if (source.Store.ListBlobs(_cursors.GetValueOrDefault(source), StepBlobs) is { Count: > 0 } page)
             await MoveAsync(source, page, cancellationToken);
-        else if (source.IsLeaving)
-            disks.Remove(source);
         else
-            source.MayHaveDuplicates = false;
+            EndPass(source);
         return true;
+    }
+
+    private void EndPass(DiskStore source)
+    {
+        _cursors.Remove(source);
+        if (_skipped.Remove(source, out StoreUnreachableException? error))
+        {
+            _failedPasses++;
+            throw error;
+        }
+
+        source.MayHaveDuplicates = false;
+        if (source.IsLeaving)
+            disks.Remove(source);
     }
 
     private async Task MoveAsync(DiskStore source, IReadOnlyList<BlobId> page, CancellationToken cancellationToken)
@@ -44,7 +62,15 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
             using BlobLock held = await placement.LockAsync(blob, cancellationToken);
             if (!source.IsLeaving && !placement.FindHolders(blob).Any(other => other != source && !other.IsReadOnly))
                 continue;
-            copies.Add(new Copy(blob, await placement.CopyOffAsync(blob, source, cancellationToken)));
+            try
+            {
+                copies.Add(new Copy(blob, await placement.CopyOffAsync(blob, source, cancellationToken)));
+            }
+            catch (StoreUnreachableException error)
+            {
+                _skipped[source] = error;
+            }
+
             bytes += source.Store.ListSlivers(blob).Sum(key => (long)(source.Store.FindSliverLength(key) ?? 0));
         }
 

@@ -23,7 +23,6 @@ internal sealed class DiskSet
     public DiskSet(IReadOnlyList<DiskStore> disks, DiskRoster? before)
     {
         All = disks;
-        _inService = [.. disks];
         DiskStore[] used = [.. disks.Where(static disk => disk.Store.GetStatistics().Blobs > 0)];
         if (before is null)
             _id = used is [var only] ? only.Store.StoreId : NewId();
@@ -33,6 +32,9 @@ internal sealed class DiskSet
         HashSet<Guid> distinct = [.. before?.Stores.Except(before.WithDuplicates) ?? []];
         foreach (DiskStore disk in used)
             disk.MayHaveDuplicates = used.Length > 1 && !distinct.Contains(disk.Store.StoreId);
+
+        // Reads and writes use a blob's first holder. A healed copy is more trustworthy than one on a disk that was away.
+        _inService = [.. disks.OrderBy(static disk => disk.MayHaveDuplicates)];
     }
 
     public IReadOnlyList<DiskStore> All { get; }
