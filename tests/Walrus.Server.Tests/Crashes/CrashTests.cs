@@ -12,19 +12,24 @@ public sealed class CrashTests
 
     [Fact]
     public Task Killed_after_six_uploads_it_keeps_them() =>
-        Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(6);
+        Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(6, disks: 0);
 
     [Theory]
     [Suite(Suite.Crashes)]
-    [InlineData(1)]
-    [InlineData(11)]
-    public async Task Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(int acknowledgedBeforeKill)
+    [InlineData(1, 0)]
+    [InlineData(11, 0)]
+    [InlineData(6, 3)]
+    [InlineData(11, 20)]
+    public async Task Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(
+        int acknowledgedBeforeKill, int disks)
     {
         using DataFolder data = new();
+        string[] folders = [.. Enumerable.Range(0, disks).Select(i => Directory.CreateDirectory($"{data.Path}/disk-{i}").FullName)];
+        string[] onDisks = disks == 0 ? [] : ["--disks", string.Join(',', folders)];
         ServerPorts ports = ServerPorts.Find();
         byte[][] contents = [.. Enumerable.Range(0, Uploads).Select(i => Bytes(1000 * acknowledgedBeforeKill + i))];
         ConcurrentDictionary<int, BlobId> acknowledged = new();
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, SmallNetwork))
+        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, [.. SmallNetwork, .. onDisks]))
         {
             Task uploads = UploadAsync(server, contents, acknowledged);
             await Until("enough stores are acknowledged", () => acknowledged.Count >= acknowledgedBeforeKill);
@@ -32,7 +37,7 @@ public sealed class CrashTests
             await uploads;
         }
 
-        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path, onDisks);
         for (int i = 0; i < contents.Length; i++)
             await StoredBlobs.AssertWholeOrAbsentAsync(again, contents[i], mustBeThere: acknowledged.ContainsKey(i));
         await again.StopAsync();

@@ -1,0 +1,46 @@
+using Walrus.Storage.Devices;
+using Walrus.Storage.Disks;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Storage.Tests.Disks;
+
+/// <summary>A disk in memory that can fail and lose power.</summary>
+internal sealed class TestDisk(MemoryDevice device)
+{
+    public TestDisk() : this(new MemoryDevice())
+    {
+    }
+
+    public MemoryDevice Device => device;
+
+    /// <summary>What a power failure would leave: the files as of the last sync.</summary>
+    public MemoryDevice Synced { get; private set; } = new();
+
+    public Func<DeviceOperationKind, DeviceFaultKind> Fault { get; set; } = static _ => DeviceFaultKind.None;
+
+    public string? UnopenableFile { get; set; }
+
+    public DiskStore Part { get; private set; } = null!;
+
+    public long Blobs => Part.Store.GetStatistics().Blobs;
+
+    public async Task<DiskStore> OpenAsync(
+        bool isLeaving = false, long room = 1 << 30, TimeProvider? time = null, string? indexFolder = null)
+    {
+        EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new FaultyDevice(device, Next), indexFolder);
+        return Part = new DiskStore("memory", store, time ?? TimeProvider.System) { IsLeaving = isLeaving, Room = room };
+    }
+
+    public void Refuse(DeviceOperationKind operation, DeviceFaultKind fault) =>
+        Fault = kind => kind == operation ? fault : DeviceFaultKind.None;
+
+    private DeviceFault Next(DeviceOperation operation)
+    {
+        if (operation.Kind == DeviceOperationKind.Open && operation.File == UnopenableFile)
+            throw new UnauthorizedAccessException("Permission denied.");
+        DeviceFault fault = new(Fault(operation.Kind));
+        if (operation.Kind == DeviceOperationKind.Sync)
+            Synced = device.Copy();
+        return fault;
+    }
+}
