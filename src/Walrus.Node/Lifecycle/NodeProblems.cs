@@ -48,7 +48,7 @@ internal sealed partial class NodeProblems(
         int unproven = 0;
         Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
         Watch(new("node_disk"), () => node.DiskFailure is { } cause
-            ? $"serves reads, but refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
+            ? $"refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
             : null);
         Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
             ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
