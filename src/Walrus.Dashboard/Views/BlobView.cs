@@ -38,7 +38,7 @@ public sealed record BlobView(
             _ when machine.IsRegistered(id) => (Level.Notice, "Pending: the blob is paid for, but not certified yet."),
             _ => (Level.Unknown, "Expired, or blocked by a deny list."),
         };
-        (ulong Size, BlobAttributes? Attributes)[] objects = [.. machine.RegistrationsOf(id)];
+        (ulong Size, BlobAttributes? Attributes)[] objects = [.. machine.RegistrationsOf(id, limit: 16)];
         ulong? size = objects.Length > 0 ? objects[0].Size : null;
         IEnumerable<Epoch> registered = info.Objects.Values.Select(static item => item.RegisteredEpoch);
         return new BlobView(

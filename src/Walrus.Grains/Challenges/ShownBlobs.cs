@@ -22,6 +22,6 @@ public static class ShownBlobs
     public static long LengthOf(this LedgerMachine machine, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(machine);
-        return machine.RegistrationsOf(blob).Select(static item => (long)item.Size).FirstOrDefault();
+        return machine.RegistrationsOf(blob, limit: 1).Select(static item => (long)item.Size).FirstOrDefault();
     }
 }

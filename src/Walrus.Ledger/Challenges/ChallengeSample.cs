@@ -1,8 +1,6 @@
 using System.Numerics;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
-using Walrus.Ledger.Objects;
-using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
@@ -33,27 +31,10 @@ internal sealed class ChallengeSample(LedgerState state, ChallengeSeed seed, ulo
         foreach (BlobId blob in state.CertifiedWithin(ChallengeWindow.From(start, _windowLength)))
         {
             if (seen.Add(blob) && state.Blobs.Find(blob) is { } info && isEligible(info))
-                yield return info.BurnedSize ?? SizeOf(info);
+                yield return SizeOf(info);
         }
     }
 
-    private ulong SizeOf(BlobInfo info)
-    {
-        foreach (ObjectId id in info.Objects.Keys)
-        {
-            if (state.Objects.Find(id) is BlobObject blob)
-                return blob.Size;
-            if (state.FindShared(id) is { } wrapper && state.Objects.Find(wrapper) is SharedBlob shared)
-                return shared.Blob.Size;
-        }
-
-        foreach (PooledObjectInfo item in info.Pooled.Values)
-        {
-            if (state.Objects.Find(item.Pool) is StoragePool pool && pool.Blobs.GetValueOrDefault(info.BlobId) is { } pooled)
-                return pooled.Size;
-        }
-
-        // All its objects were burned before the network had the feature.
-        return (ulong)state.Rules.Encoding.MaxBlobSize;
-    }
+    // The size is unknown if all its objects were burned before the network had the feature.
+    private ulong SizeOf(BlobInfo info) => BlobRegistry.FindSize(state, info) ?? (ulong)state.Rules.Encoding.MaxBlobSize;
 }
