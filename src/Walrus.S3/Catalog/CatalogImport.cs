@@ -26,6 +26,10 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
     {
         await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
+
+        // If the load is interrupted, the next restore finds the holds here.
+        await ChangeAsync(db => db.MergeHoldsAsync(otherHolds));
+        otherHolds.Position = 0;
         await ChangeAsync(async db =>
         {
             await using Stream rows = saved.OpenRows();

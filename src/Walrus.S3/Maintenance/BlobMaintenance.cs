@@ -21,7 +21,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
-    NetworkClock clock, ILogger<BlobMaintenance> logger)
+    CatalogSnapshots snapshots, NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
     public const int MaxDeletions = 1000;
 
@@ -111,6 +111,7 @@ internal sealed partial class BlobMaintenance(
         if (await catalog.QueryAsync(find) is [])
             return 0;
 
+        await snapshots.RecoverHoldsAsync(cancellationToken);
         List<ObjectId> dead = await catalog.WriteAsync(
             async db => await db.MarkDeletingAsync(await find(db), untouchedSince: db.Now - grace), cancellationToken);
         await account.CatchUpAsync(cancellationToken);

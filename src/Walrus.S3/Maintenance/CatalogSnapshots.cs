@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Threading.RateLimiting;
+using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
 using Walrus.Core.Bcs;
@@ -18,9 +19,9 @@ namespace Walrus.S3.Maintenance;
 /// Saves the catalog on the network, and brings it back. A snapshot has all rows, or the changes since the one before it. The newest
 /// snapshot also says which database speaks for the account: any other is refused.
 /// </summary>
-internal sealed class CatalogSnapshots(
+internal sealed partial class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
-    SpoolSpace space, NetworkClock clock, HealthBoard health)
+    SpoolSpace space, NetworkClock clock, HealthBoard health, ILogger<CatalogSnapshots> logger)
 {
     /// <summary>A ledger from a backup knows only the snapshots of its time, so superseded ones stay this long.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
@@ -86,7 +87,6 @@ internal sealed class CatalogSnapshots(
     {
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
         SnapshotState state = await CheckAsync(heads.LastOrDefault());
-        await RecoverHoldsAsync(state, heads.LastOrDefault(), cancellationToken);
         DateTimeOffset cutoff = clock.GetUtcNow() - retention;
         int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
 
@@ -182,7 +182,8 @@ internal sealed class CatalogSnapshots(
             return false;
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        await RecoverHoldsAsync(await CheckAsync(newest), newest, cancellationToken);
+        await CheckAsync(newest);
+        await RecoverHoldsAsync(cancellationToken);
         (long number, string token) = await catalog.WriteAsync(
             db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)),
             cancellationToken);
@@ -197,21 +198,29 @@ internal sealed class CatalogSnapshots(
         return true;
     }
 
-    /// <summary>Names from a backup lack the holds of later backups. If the database was lost, only the newest snapshot has them.</summary>
-    private async Task RecoverHoldsAsync(SnapshotState state, SnapshotLink? newest, CancellationToken cancellationToken)
+    /// <summary>
+    /// Names from a backup lack the holds of later backups. If the database was lost, only snapshots have them. Call this before a blob
+    /// is deleted or a snapshot is superseded.
+    /// </summary>
+    public async Task RecoverHoldsAsync(CancellationToken cancellationToken)
     {
-        if (!state.IsRestored || newest is not { Label.LastHold: > 0 and long last })
+        if (!(await catalog.QueryAsync(SnapshotState.ReadAsync)).IsRestored)
             return;
-        if ((await catalog.QueryAsync(HoldTable.ListHoldStatesAsync)).Exists(hold => hold.Number == last))
+
+        List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
+        SnapshotLink? newest = heads.FindLast(head => head.Label.LastHold > 0 && index.ChainOf(head.Blob.Id).Count > 0);
+        List<HoldState> known = await catalog.QueryAsync(HoldTable.ListHoldStatesAsync);
+        if (newest is null || known.Exists(hold => hold.Number == newest.Label.LastHold))
             return;
 
         await using FileStream file = CreateTemporaryFile();
         if (!await TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
             // A snapshot that is lost for good must not prevent all further ones.
-            if (clock.GetUtcNow() - newest.Label.Taken > Retention)
-                return;
-            throw S3Exception.ServiceUnavailable("The newest snapshot has the holds of later backups, but the nodes cannot deliver it.");
+            if (clock.GetUtcNow() - newest.Label.Taken < Retention)
+                throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
+            LogHoldsLost(newest.Label.Taken);
+            return;
         }
 
         file.Position = 0;
@@ -335,4 +344,7 @@ internal sealed class CatalogSnapshots(
     }
 
     private FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);
+
+    [LoggerMessage(1, LogLevel.Warning, "The snapshot of {Taken:u} cannot be read, so backups after the restored one lose their holds.")]
+    private partial void LogHoldsLost(DateTimeOffset taken);
 }

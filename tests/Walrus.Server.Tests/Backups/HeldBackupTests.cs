@@ -33,16 +33,25 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         // The hold comes from the replaced database, and then from the last snapshot.
         await RestoreAsync("older", "--only", "names");
         await PassHoursAsync();
-        await _network.StopAsync();
-        Directory.Delete(Path.Combine(_network.Data, "s3"), recursive: true);
-        await _network.RunAsync("restore", "older", "--only", "names");
-        await _network.StartAsync();
-        await PassHoursAsync();
+        await RestoreLostNamesAsync("older");
 
         Assert.True(Assert.Single(await ListHoldsAsync()).RetainedBytes > 0);
         await RestoreAsync("later", "--only", "names");
         Assert.Contains("Later backups have holds", (await RestoreAsync("older")).Error, StringComparison.Ordinal);
         Assert.Single(await ListHoldsAsync());
+    }
+
+    [Fact]
+    public async Task A_quilt_that_a_plain_restore_empties_stays_for_a_hold_that_only_a_snapshot_has()
+    {
+        await FillAsync(files: 6, fileBytes: 1000);
+        await PassHoursAsync();
+        await _network.RunAsync("backup", "older");
+        await _network.RunAsync("backup", "later", "--hold", "30d");
+
+        await RestoreLostNamesAsync("older");
+
+        await RestoreAsync("later", "--only", "names");
     }
 
     [Fact]
@@ -161,6 +170,15 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         }
 
         return blobs.ToLookup(static file => file.Value, static file => file.Key);
+    }
+
+    private async Task RestoreLostNamesAsync(string archive)
+    {
+        await _network.StopAsync();
+        Directory.Delete(Path.Combine(_network.Data, "s3"), recursive: true);
+        await _network.RunAsync("restore", archive, "--only", "names");
+        await _network.StartAsync();
+        await PassHoursAsync();
     }
 
     private async Task PassHoursAsync()
