@@ -99,10 +99,15 @@ internal sealed class OptionParser(IConfiguration configuration)
 
     private NodeSettings ReadNodes(StorageKind slivers)
     {
-        long scrubRate = Get(OptionTable.ScrubRate) ?? (slivers == StorageKind.Local ? ScrubPlan.DefaultBytesPerSecond : 0);
+        ScrubPlan? scrub = Get(OptionTable.ScrubRate) switch
+        {
+            null when slivers == StorageKind.Local => ScrubPlan.Default,
+            > 0 and long rate => new ScrubPlan(rate),
+            _ => null,
+        };
         return new NodeSettings
         {
-            Scrub = scrubRate > 0 ? new ScrubPlan(scrubRate) : null,
+            Scrub = scrub,
             Pending = new PendingUploadOptions { Retention = Get(OptionTable.PendingRetention) },
         };
     }

@@ -131,7 +131,7 @@ internal static class OptionTable
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");
     public static readonly TypedOption<long?> ScrubRate = Optional(
-        "scrub-rate", Size(min: 0), $"{ShowSize(ScrubPlan.DefaultBytesPerSecond)}, 0 unless slivers are local",
+        "scrub-rate", Size(min: 0), $"{ShowSize(ScrubPlan.DefaultBytesPerSecond)} per disk, 0 unless slivers are local",
         "bytes per second that each node reads to find damage; 0: never");
     public static readonly TypedOption<TimeSpan> PendingRetention = Add(
         "pending-retention", Duration(), new NodeSettings().Pending.Retention,

@@ -40,7 +40,7 @@ internal sealed class NodeUpkeep : IDisposable
     /// <summary>Null until the follower has made sure of the ledger. Nothing is deleted before that.</summary>
     public UpkeepCursor? Cursor => _cursor;
 
-    /// <summary>Whether the last step left work for the next.</summary>
+    /// <summary>Whether the last step left work, which the follower leaves to the job.</summary>
     public bool HasMore { get; private set; }
 
     public bool IsAuditing => _audit.IsRunning;
@@ -83,6 +83,12 @@ internal sealed class NodeUpkeep : IDisposable
             {
                 // The health checks of the ledger report why. The next step repeats this page.
                 HasMore = false;
+            }
+            catch
+            {
+                // The job retries and reports this, so that the follower can still repair and attest.
+                HasMore = true;
+                throw;
             }
         }
     }

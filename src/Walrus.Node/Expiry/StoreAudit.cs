@@ -36,7 +36,7 @@ internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHeal
         Epoch now = replica.Read(static machine => machine.Epoch);
         if (HasWork(Held))
             await CheckHeldAsync(now, cancellationToken);
-        else if (HasWork(Owed) && healer.Backlog < PageSize)
+        else if (HasWork(Owed) && healer.Repair.IsComplete)
             CheckOwed(now);
 
         bool HasWork(AuditCursor cursor) => cursor.After is not null || cursor.Due <= now;

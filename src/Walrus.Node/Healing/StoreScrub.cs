@@ -6,18 +6,21 @@ namespace Walrus.Node.Healing;
 internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvider time)
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PauseAfterSkipping = TimeSpan.FromHours(1);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
 
     private readonly IScrubWalk _walk = SliverScrub.WalkOf(store);
     private volatile ScrubCursor? _cursor;
     private volatile bool _isRequested;
+    private volatile string? _error;
+    private long _knownDamage;
     private long _failedAt;
     private long _savedAt;
 
     public ScrubCursor Cursor => _cursor ?? new ScrubCursor();
 
-    /// <summary>Why the last step failed; null if it did not.</summary>
-    public string? Failure { get; private set; }
+    /// <summary>Why the last step failed, or a segment was left out; null if all is well.</summary>
+    public string? Failure => _error ?? _cursor?.Pass?.Skipped ?? _cursor?.Skipped;
 
     public bool IsRunning => _isRequested || _cursor?.Pass is not null;
 
@@ -25,10 +28,14 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private bool IsScheduled => pause != Timeout.InfiniteTimeSpan;
 
-    // A pass that ended far in the future was dated by a wrong clock.
-    private bool IsDue => IsScheduled && (_cursor?.Ended is not { } ended || (time.GetUtcNow() - ended).Duration() >= pause);
+    // Damage that a read has found is rarely alone.
+    private bool IsDue => IsScheduled && (HasRested || store.GetStatistics().DamagedRecords > _knownDamage);
 
-    private bool IsBackingOff => Failure is not null && time.GetElapsedTime(_failedAt) < PauseAfterFailure;
+    // A pass that ended far in the future was dated by a wrong clock.
+    private bool HasRested => _cursor is not { Ended: { } ended } last
+        || (time.GetUtcNow() - ended).Duration() >= (last.Skipped is null ? pause : PauseAfterSkipping);
+
+    private bool IsBackingOff => _error is not null && time.GetElapsedTime(_failedAt) < PauseAfterFailure;
 
     /// <summary>Starts the next pass now, or as soon as the current one is done.</summary>
     public void Request() => _isRequested = true;
@@ -40,12 +47,12 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
         {
             _cursor ??= await LoadAsync(cancellationToken);
             ScrubReport? totals = IsRunning || IsDue ? await AdvanceAsync(callbacks, cancellationToken) : null;
-            Failure = null;
+            _error = null;
             return totals;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            (_failedAt, Failure) = (time.GetTimestamp(), failure.Message);
+            (_failedAt, _error) = (time.GetTimestamp(), failure.Message);
             return null;
         }
     }
@@ -62,7 +69,10 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
         if (Cursor.Pass is null)
             (_cursor, _isRequested) = (Cursor with { Pass = new ScrubPass() }, false);
         ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);
-        ScrubCursor next = pass.IsComplete ? new ScrubCursor { Ended = time.GetUtcNow(), Last = pass.Totals } : Cursor with { Pass = pass };
+        _knownDamage = store.GetStatistics().DamagedRecords;
+        ScrubCursor next = pass.IsComplete
+            ? new ScrubCursor { Ended = time.GetUtcNow(), Last = pass.Totals, Skipped = pass.Skipped }
+            : Cursor with { Pass = pass };
         if (pass.IsComplete || time.GetElapsedTime(_savedAt) >= SaveInterval)
             await TrySaveAsync(next);
         _cursor = next;

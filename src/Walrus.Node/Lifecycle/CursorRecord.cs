@@ -12,7 +12,7 @@ namespace Walrus.Node.Lifecycle;
 /// <param name="Upkeep">The cursor of expiry and audit.</param>
 internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, UpkeepCursor Upkeep)
 {
-    private const byte Version = 1;
+    private const byte Version = 2;
 
     /// <summary>Null if nothing was saved, or another version saved it.</summary>
     public static CursorRecord? FromBytes(byte[]? bytes)
@@ -38,7 +38,7 @@ internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, Upkeep
     }
 
     private static StoreMark ReadMark(ref BcsReader reader) =>
-        new(new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), reader.U64());
+        new(new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), new Guid(reader.Fixed(16)), reader.U64(), reader.U64());
 
     private static void WriteMark(BcsWriter writer, StoreMark mark)
     {
@@ -46,6 +46,7 @@ internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, Upkeep
         writer.Fixed(mark.Index.ToByteArray());
         writer.Fixed(mark.Opening.ToByteArray());
         writer.U64(mark.Durable);
+        writer.U64(mark.LastLoss);
     }
 
     private static AuditCursor ReadAudit(ref BcsReader reader) =>

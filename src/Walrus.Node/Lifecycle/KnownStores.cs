@@ -23,15 +23,18 @@ internal sealed class KnownStores(ISliverStore store)
     }
 
     /// <summary>The marks to save after a flush. They stay as they were while a change has not been accepted.</summary>
-    public StoreMark[] Advance()
+    /// <param name="before">The marks from before the cursors were read, which know nothing of a later loss.</param>
+    public StoreMark[] Advance(StoreMark[] before)
     {
         StoreMark[] present = TakeMarks();
         if (!HasChanged)
-            _marks = present;
+            _marks = Array.ConvertAll(present, WithEarlierLoss);
         return _marks ?? throw new InvalidOperationException("A cursor cannot be saved before the stores are accepted.");
+
+        StoreMark WithEarlierLoss(StoreMark mark) => mark with { LastLoss = Array.Find(before, old => old.Store == mark.Store).LastLoss };
     }
 
-    private StoreMark[] TakeMarks() =>
+    public StoreMark[] TakeMarks() =>
         [.. store.ListParts().Select(static part => part is IDiskStore disk ? disk.Mark : new StoreMark { Store = part.StoreId })];
 
     private StoreContinuity Compare() => _marks?.Select(Compare).DefaultIfEmpty().Max() ?? StoreContinuity.Doubtful;

@@ -3,6 +3,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Ledger.Blocks;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
@@ -51,10 +52,11 @@ internal sealed class NodeCursors(
     /// <param name="store">The id of a store that the node has just accepted.</param>
     public async Task SaveAsync(Guid? store = null)
     {
+        StoreMark[] before = Stores.TakeMarks();
         (byte[]? Repair, UpkeepCursor Upkeep) cursors = (repair.Save(), upkeep.Cursor!);
         await node.Store.FlushAsync();
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
-        memory.State.Cursors = new CursorRecord(head, Stores.Advance(), cursors.Upkeep).ToBytes();
+        memory.State.Cursors = new CursorRecord(head, Stores.Advance(before), cursors.Upkeep).ToBytes();
         memory.State.Repair = cursors.Repair;
         memory.State.StoreId = store ?? memory.State.StoreId;
         await memory.WriteStateAsync();

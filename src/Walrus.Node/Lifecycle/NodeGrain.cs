@@ -65,9 +65,11 @@ internal sealed class NodeGrain : Grain, INodeGrain
         StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
         Task<SignedMessage> signing;
         Epoch epoch;
+        Guid store;
         do
         {
             _node.ThrowIfStopped();
+            store = _node.Store.StoreId;
             (epoch, ConfirmationRefusal refusal) =
                 _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
             if (refusal != ConfirmationRefusal.None)
@@ -79,8 +81,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
             signing = SignAsync(epoch, confirmation);
             await flush;
         }
-        // The check covers the shards of one epoch, so it cannot be signed for another.
-        while (_replica.Read(static machine => machine.Epoch) != epoch);
+        // The check holds for the shards of one epoch, and only as long as no disk is lost.
+        while (_replica.Read(static machine => machine.Epoch) != epoch || _node.Store.StoreId != store);
         if (_replica.Retention is { } retention)
         {
             _node.Ended.TryRemove(blob, out _);

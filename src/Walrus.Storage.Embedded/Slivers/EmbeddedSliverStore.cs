@@ -26,12 +26,14 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     private readonly string _location;
     private readonly Guid _opening = new(RandomNumberGenerator.GetBytes(16));
     private readonly LogPoint _openedAt;
+    private readonly bool _lacksSegments;
     private readonly long _cutBytes;
     private volatile bool _disposed;
 
     private EmbeddedSliverStore(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
     {
         _openedAt = opened.Log.End;
+        _lacksSegments = opened.LacksSegments;
         _location = device.Location;
         _writer = new StoreWriter(device, options, opened);
         _reader = new StoreReader(_writer);
@@ -46,7 +48,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     string IDiskStore.Location => _location;
 
-    StoreMark IDiskStore.Mark => new(StoreId, History.Id, _opening, _writer.Log.DurablePoint.Position);
+    StoreMark IDiskStore.Mark => new(StoreId, History.Id, _opening, _writer.Log.DurablePoint.Position, History.LastLoss.Position);
 
     IScrubWalk IDiskStore.Scrub => _scrub;
 
@@ -284,10 +286,10 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     {
         // An old copy grows again once it is open, so its length at the opening counts.
         bool wasReopened = earlier.Opening != _opening;
-        if (earlier.Store != StoreId || (wasReopened && _openedAt.Position < earlier.Durable))
+        if (earlier.Store != StoreId || (wasReopened && (_lacksSegments || _openedAt.Position < earlier.Durable)))
             return StoreContinuity.Lost;
         (Guid index, LogPoint lastLoss) = History;
-        bool hasDropped = wasReopened && lastLoss != default && lastLoss.Position >= earlier.Durable;
+        bool hasDropped = wasReopened && lastLoss.Position != earlier.LastLoss;
         return hasDropped || index != earlier.Index ? StoreContinuity.Doubtful : StoreContinuity.Unbroken;
     }
 

@@ -24,7 +24,8 @@ internal interface IDiskStore
 /// <param name="Index">Changes when the index is rebuilt.</param>
 /// <param name="Opening">Changes when the store is opened.</param>
 /// <param name="Durable">Up to where its log was durable.</param>
-internal readonly record struct StoreMark(Guid Store, Guid Index, Guid Opening, ulong Durable);
+/// <param name="LastLoss">Where its log ended when it last dropped an entry.</param>
+internal readonly record struct StoreMark(Guid Store, Guid Index, Guid Opening, ulong Durable, ulong LastLoss);
 
 /// <summary>How a store relates to an earlier <see cref="StoreMark"/>, from best to worst.</summary>
 internal enum StoreContinuity
@@ -34,6 +35,6 @@ internal enum StoreContinuity
     /// <summary>Entries may be missing that nobody knows of: the index was rebuilt, or an earlier process dropped damaged ones.</summary>
     Doubtful,
 
-    /// <summary>It is another store, or an older copy.</summary>
+    /// <summary>It is another store or an older copy, or it has lost segments.</summary>
     Lost,
 }

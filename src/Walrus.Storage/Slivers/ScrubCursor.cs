@@ -21,19 +21,25 @@ internal sealed record ScrubPass
     /// <summary>The last blob that was checked, while the pass goes by blobs.</summary>
     public BlobId? After { get; init; }
 
+    /// <summary>Why a segment had to be left out; null if none had to.</summary>
+    public string? Skipped { get; init; }
+
     public bool IsComplete { get; init; }
 }
 
 /// <summary>What the scrub of a store remembers across starts.</summary>
 internal sealed record ScrubCursor
 {
-    private const byte Version = 1;
+    private const byte Version = 2;
 
     /// <summary>When the last complete pass ended; null before the first.</summary>
     public DateTimeOffset? Ended { get; init; }
 
     /// <summary>The totals of that pass.</summary>
     public ScrubReport Last { get; init; } = new(0, 0, 0);
+
+    /// <summary>Why that pass left out a segment; null if it did not.</summary>
+    public string? Skipped { get; init; }
 
     /// <summary>The pass that is under way, if any.</summary>
     public ScrubPass? Pass { get; init; }
@@ -48,6 +54,7 @@ internal sealed record ScrubCursor
         {
             Ended = reader.Option(static (ref BcsReader r) => DateTimeOffset.FromUnixTimeMilliseconds((long)r.U64())),
             Last = ReadTotals(ref reader),
+            Skipped = ReadText(ref reader),
             Pass = reader.Bool() ? ReadPass(ref reader) : null,
         };
     }
@@ -59,6 +66,7 @@ internal sealed record ScrubCursor
         writer.Fixed(storeId.ToByteArray());
         writer.Option(Ended, static (w, ended) => w.U64((ulong)ended.ToUnixTimeMilliseconds()));
         Write(writer, Last);
+        writer.String(Skipped ?? "");
         writer.Bool(Pass is not null);
         if (Pass is not null)
             Write(writer, Pass);
@@ -68,6 +76,7 @@ internal sealed record ScrubCursor
     private static ScrubPass ReadPass(ref BcsReader reader) => new()
     {
         Totals = ReadTotals(ref reader),
+        Skipped = ReadText(ref reader),
         Segment = reader.U32(),
         LastSegment = reader.U32(),
         Suspects = [.. reader.Vector(static (ref BcsReader r) => r.U32())],
@@ -77,11 +86,14 @@ internal sealed record ScrubCursor
     private static void Write(BcsWriter writer, ScrubPass pass)
     {
         Write(writer, pass.Totals);
+        writer.String(pass.Skipped ?? "");
         writer.U32(pass.Segment);
         writer.U32(pass.LastSegment);
         writer.Vector(pass.Suspects, static (w, segment) => w.U32(segment));
         writer.Option(pass.After, static (w, blob) => w.Bytes32(blob.Bytes));
     }
+
+    private static string? ReadText(ref BcsReader reader) => reader.String() is { Length: > 0 } text ? text : null;
 
     private static ScrubReport ReadTotals(ref BcsReader reader) => new((long)reader.U64(), (long)reader.U64(), (long)reader.U64());
 

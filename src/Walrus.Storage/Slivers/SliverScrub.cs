@@ -31,7 +31,7 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
         ScrubPass pass = new();
         while (!pass.IsComplete)
             pass = await walk.StepAsync(pass, callbacks, cancellationToken);
-        return pass.Totals;
+        return pass.Skipped is { } cause ? throw new StoreUnreachableException(cause) : pass.Totals;
     }
 
     internal static IScrubWalk WalkOf(ISliverStore store) => store is IDiskStore disk ? disk.Scrub : new BlobOrderScrub(store);

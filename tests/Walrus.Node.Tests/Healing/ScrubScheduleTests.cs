@@ -53,6 +53,20 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
+    public async Task Damage_that_a_read_finds_starts_a_pass()
+    {
+        await using EmbeddedSliverStore store = await OpenAsync(new MemoryDevice());
+        StoreScrub scrub = new(store, ScrubPlan.Default.Pause, _time);
+        await scrub.StepAsync(new((_, _) => ValueTask.CompletedTask, (damage, _) => throw damage), Test);
+        await store.PutSliverAsync(default, new byte[10], Test);
+        await store.RotAsync(1, seed: 1, Test);
+        Assert.False(scrub.HasWork);
+
+        await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(default, Test));
+        Assert.True(scrub.HasWork);
+    }
+
+    [Fact]
     public async Task It_waits_during_a_challenge_and_does_not_hurry_afterwards()
     {
         bool isChallenged = true;

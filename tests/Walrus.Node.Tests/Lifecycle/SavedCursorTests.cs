@@ -1,10 +1,13 @@
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Node.Expiry;
+using Walrus.Node.Lifecycle;
 using Walrus.Node.Tests.Support;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
+using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
@@ -44,6 +47,34 @@ public sealed class SavedCursorTests
 
         await NodeWatch.EventuallyHoldsAsync(resting.Network, 0, blob);
         await Until("the metadata is back", () => resting.Store.ContainsMetadata(blob));
+    }
+
+    [Fact]
+    public async Task A_loss_during_a_save_is_noticed_by_the_next_start()
+    {
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new MemoryDevice(), null, cancellationToken: Test);
+        KnownStores known = new(store);
+        known.Accept();
+        await store.PutSliverAsync(default, new byte[1], Test);
+        StoreMark[] before = known.TakeMarks();
+        await store.DeleteSliverAsync(default, Test);
+        await store.FlushAsync(Test);
+
+        // As if an earlier process had saved it.
+        known.Resume([known.Advance(before)[0] with { Opening = Guid.Empty, Durable = 0 }]);
+        Assert.Equal(StoreContinuity.Doubtful, known.Accept());
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_lost_during_the_flush_gets_no_confirmation()
+    {
+        WatchedStore store = new(new MemorySliverStore());
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4, CreateStore = () => store });
+        StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500));
+        store.BeforeFlush = () => store.ContainsMetadata(blob.BlobId) ? store.DropAllAsync().AsTask() : Task.CompletedTask;
+
+        INodeGrain node = network.Cluster.Client.GetGrain<INodeGrain>(network.Nodes[0].Name);
+        Assert.Equal(ConfirmationRefusal.MissingSlivers, (await node.ConfirmAsync(blob.BlobId, blob.Object)).Refusal);
     }
 
     [Fact]

@@ -46,7 +46,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
     public INodeGrain Grain => Get<IGrainFactory>().GetGrain<INodeGrain>(Node.Name);
 
     /// <summary>Keys read from the index, and calls to the disk, since the store was opened.</summary>
-    public long StoreOperations => Interlocked.Read(ref _deviceCalls);
+    public long StoreOperations => Store.IndexReads + Interlocked.Read(ref _deviceCalls);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 

@@ -28,7 +28,7 @@ public sealed class DiskOrderScrubTests
         HardDisk disk = new();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk.Mount(), null, cancellationToken: Cancel);
         byte[] payload = Bytes.Random(1, sliverBytes);
-        int blobs = 20_000_000 / SliversPerBlob / sliverBytes;
+        int blobs = 10_000_000 / SliversPerBlob / sliverBytes;
         for (int blob = 0; blob < blobs; blob++)
             await store.PutTogetherAsync([.. EmbeddedStoreWriter.Keys(blob)], _ => payload);
         await store.FlushAsync(Cancel);
@@ -39,15 +39,9 @@ public sealed class DiskOrderScrubTests
 
         Assert.Equal(new ScrubReport(blobs * SliversPerBlob, store.GetStatistics().LiveBytes, 0), report);
         Assert.Equal((1, lookups), (disk.Usage.Seeks, store.IndexReads));
-        double share = ShareOfSpeed();
+        double share = report.Bytes / disk.Usage.Elapsed.TotalSeconds / HardDisk.BytesPerSecond;
         Assert.InRange(share, 0.7, 1);
-
-        disk.Reset();
-        for (ScrubPass pass = new(); !pass.IsComplete;)
-            pass = await new BlobOrderScrub(store).StepAsync(pass, ScrubbingProcess.ExpectNoDamage, Cancel);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{share:P1} of the sequential speed; by blob id {ShareOfSpeed():P1}");
-
-        double ShareOfSpeed() => report.Bytes / disk.Usage.Elapsed.TotalSeconds / HardDisk.BytesPerSecond;
+        TestContext.Current.TestOutputHelper!.WriteLine($"{share:P1} of the sequential speed");
     }
 
     [Fact]

@@ -70,6 +70,41 @@ public sealed class ManySegmentsTests : IDisposable
         Assert.Equal(PayloadOf(0), await Bytes.TakeAsync(store.ReadSliverAsync(KeyOf(0), Cancel)));
     }
 
+    [Theory]
+    [InlineData(13, 0)]
+    [InlineData(117, 1)]
+    public async Task The_scrub_skips_a_forbidden_segment_and_drops_one_with_a_corrupt_inode(int errno, int damaged)
+    {
+        await using (EmbeddedSliverStore filled = await OpenAsync(_disk, "index"))
+            await FillAsync(filled, 0, 20);
+        FaultyDevice device = new(_disk, call =>
+            call.Kind == DeviceOperationKind.Open && call.File == LogFormat.SegmentName(2) ? throw new IOException("No.", errno) : default);
+        await using EmbeddedSliverStore store = await OpenAsync(device, "index");
+
+        ScrubCallbacks quiet = new((_, _) => ValueTask.CompletedTask, (_, _) => ValueTask.CompletedTask);
+        ScrubPass pass = new();
+        while (!pass.IsComplete)
+            pass = await SliverScrub.WalkOf(store).StepAsync(pass, quiet, Cancel);
+
+        Assert.Equal(new ScrubReport(19 + damaged, 1900, damaged), pass.Totals);
+        Assert.Equal(damaged == 0, pass.Skipped is not null);
+    }
+
+    [Fact]
+    public async Task A_missing_segment_is_a_known_loss()
+    {
+        StoreMark mark;
+        await using (EmbeddedSliverStore filled = await OpenAsync(_disk, "index"))
+        {
+            await FillAsync(filled, 0, 20);
+            mark = ((IDiskStore)filled).Mark;
+        }
+
+        _disk.Delete(LogFormat.SegmentName(2));
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, "index");
+        Assert.Equal(StoreContinuity.Lost, ((IDiskStore)store).CompareWith(mark));
+    }
+
     /// <summary>In a second process: writes, restarts, reads, deletes and scrubs, with all stores open in the end.</summary>
     internal static async Task UseAsync(string folder, int stores, int segments)
     {

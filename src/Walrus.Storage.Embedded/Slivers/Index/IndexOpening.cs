@@ -17,6 +17,9 @@ internal sealed class IndexOpening(
     /// <summary>Whether the index had to be rebuilt although there was one.</summary>
     public bool WasRebuilt { get; private set; }
 
+    /// <summary>Whether the old index had live records in a segment that is gone.</summary>
+    public bool LacksSegments { get; private set; }
+
     /// <summary>Opens the newest index if it fits the log, else makes another.</summary>
     public async ValueTask<SliverBooks> OpenAsync(CancellationToken cancellationToken)
     {
@@ -47,6 +50,7 @@ internal sealed class IndexOpening(
             Recovery = new LogRecovery(books, _seed, headless);
             if (await Recovery.RunAsync(segments, cancellationToken))
                 return books;
+            LacksSegments |= Recovery.LacksSegments;
         }
         catch (IndexFailedException)
         {

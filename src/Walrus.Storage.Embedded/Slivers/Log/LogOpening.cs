@@ -43,7 +43,8 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             log.Adopt(segments, opening.Recovery.Durable);
             await SettleAsync(log, books, opening.Recovery.Torn);
             return new OpenedLog(
-                _lock, log, files, books, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt);
+                _lock, log, files, books, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt,
+                opening.LacksSegments);
         }
         catch
         {
@@ -168,5 +169,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
 /// <param name="Damaged">Damaged places found.</param>
 /// <param name="CutBytes">Bytes dropped because they were not written whole.</param>
 /// <param name="WasRebuilt">Whether there was an index that did not hold, or did not fit the log.</param>
+/// <param name="LacksSegments">Whether segments with live records are known to be gone.</param>
 internal sealed record OpenedLog(
-    IDisposable? Lock, SliverLog Log, IndexFiles Files, SliverBooks Books, long Damaged, long CutBytes, bool WasRebuilt);
+    IDisposable? Lock, SliverLog Log, IndexFiles Files, SliverBooks Books, long Damaged, long CutBytes, bool WasRebuilt,
+    bool LacksSegments);

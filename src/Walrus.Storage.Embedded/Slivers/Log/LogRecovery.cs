@@ -20,6 +20,9 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <summary>Up to where the log says that it was durable.</summary>
     public LogPoint Durable { get; private set; } = books.State.Durable;
 
+    /// <summary>Whether a segment is gone in which the books have live records.</summary>
+    public bool LacksSegments { get; private set; }
+
     /// <summary>Damaged places before the durable point.</summary>
     public long Damaged { get; private set; }
 
@@ -55,7 +58,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     private bool Fits(IReadOnlyList<LogSegment> segments)
     {
         HashSet<uint> present = [.. segments.Select(segment => segment.Number)];
-        if (books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !present.Contains(number)))
+        LacksSegments = books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !present.Contains(number));
+        if (LacksSegments)
             return false;
         if (_applied == default)
             return true;

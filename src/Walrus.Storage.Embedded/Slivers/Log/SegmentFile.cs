@@ -10,8 +10,8 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSizes sizes, IStorageFile? created = null) : IStorageFile
 {
-    // errno EIO.
-    private const int MediumError = 5;
+    // errno EIO, and EBADMSG and EUCLEAN for a corrupt inode.
+    private static readonly int[] DamageErrors = [5, 74, 117];
 
     private readonly CachedHandle _handle = new(device, LogFormat.SegmentName(number), created);
 
@@ -130,12 +130,13 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         {
             return _handle.Acquire();
         }
-        catch (Exception error)
-            when (error is UnauthorizedAccessException or (IOException { HResult: not MediumError } and not FileNotFoundException))
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException && !IsDamage(error))
         {
             throw new StoreUnreachableException($"{Name} in {device.Location} cannot be opened: {error.Message}", error);
         }
     }
+
+    private static bool IsDamage(Exception error) => error is FileNotFoundException || DamageErrors.Contains(error.HResult);
 
     /// <summary>For calls that are allowed to do nothing.</summary>
     private Lease? TryAcquire()

@@ -45,13 +45,17 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
             return pass with { IsComplete = true };
 
         SegmentCheck check = new(store, writer, log, next, callbacks);
-        bool isWhole = await check.RunAsync(cancellationToken);
-        return pass with
+        try
         {
-            Segment = next.Number,
-            Totals = pass.Totals.Plus(check.Totals),
-            Suspects = isWhole ? pass.Suspects : pass.Suspects.Add(next.Number),
-        };
+            if (!await check.RunAsync(cancellationToken))
+                pass = pass with { Suspects = pass.Suspects.Add(next.Number) };
+        }
+        catch (StoreUnreachableException closed)
+        {
+            pass = pass with { Skipped = closed.Message };
+        }
+
+        return pass with { Segment = next.Number, Totals = pass.Totals.Plus(check.Totals) };
     }
 
     private async Task<ScrubPass> CheckSuspectsAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)
@@ -63,8 +67,14 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
         {
             List<IndexRow> rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.EntriesOf(blob));
             rows.RemoveAll(row => !pass.Suspects.Contains(row.Location.Segment));
-            if (rows.Count > 0)
-                damaged += await CountDamagedAsync(blob, rows, callbacks, cancellationToken);
+            try
+            {
+                damaged += rows.Count == 0 ? 0 : await CountDamagedAsync(blob, rows, callbacks, cancellationToken);
+            }
+            catch (StoreUnreachableException closed)
+            {
+                pass = pass with { Skipped = closed.Message };
+            }
         }
 
         await callbacks.OnRead(page.Count * BytesPerLookup, cancellationToken);
