@@ -14,7 +14,7 @@ internal interface IEndIndex
 
 internal static class EndIndexes
 {
-    /// <summary>As <see cref="IEndIndex.ListEnded"/>, for any store. An application's own store has no such index, and is scanned.</summary>
+    /// <summary>As <see cref="IEndIndex.ListEnded"/>, for any store. One without such an index is scanned.</summary>
     public static IReadOnlyList<NotedEnd> FindEnded(this ISliverStore store, Epoch now, NotedEnd? after, int limit) =>
         store is IEndIndex index ? index.ListEnded(now, after, limit) : [.. Scan(store, now, after?.Blob, limit).Take(limit)];
 
