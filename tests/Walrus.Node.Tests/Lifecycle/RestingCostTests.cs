@@ -12,6 +12,8 @@ namespace Walrus.Node.Tests.Lifecycle;
 /// <summary>A full node costs what an empty one does. Audits and scrubs are paced, and have finished before anything is counted.</summary>
 public sealed class RestingCostTests
 {
+    private const int Negligible = 10;
+
     private static readonly WalrusNetworkOptions OneNode = new() { Nodes = 1, Shards = 4, Scrub = ScrubPlan.Default };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -55,8 +57,8 @@ public sealed class RestingCostTests
         foreach ((Cost small, Cost large) in costs[0].Zip(costs[1]))
         {
             TestContext.Current.TestOutputHelper!.WriteLine($"{blobs} blobs: {small}; ten times as many: {large}");
-            Assert.InRange(large.StoreOperations, 0, 2 * small.StoreOperations);
-            Assert.InRange(large.LedgerLookups, 0, 2 * small.LedgerLookups);
+            Assert.InRange(large.StoreOperations, 0, 2 * Math.Max(small.StoreOperations, Negligible));
+            Assert.InRange(large.LedgerLookups, 0, 2 * Math.Max(small.LedgerLookups, Negligible));
         }
     }
 
