@@ -35,8 +35,7 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
             return 2;
         }
 
-        if (!Directory.Exists(network.Folder))
-            await network.BuildAsync();
+        await network.BuildAsync();
         if (steps is not ["build"])
             await MeasureAsync(network, steps);
         return 0;

@@ -13,7 +13,7 @@ internal sealed class AgedCatalog : IDisposable
         SELECT $id, id, $object, $blob, 1, $end, $size, $size, created, 0 FROM bucket;
         INSERT INTO extent (id, bucket, refs, length, created, blob) SELECT $id + 1, id, 1, $size, created, $id FROM bucket;
         INSERT INTO object (id, bucket, key, modified, size, etag, algorithm, checksum, headers, parts, first_extent)
-        SELECT $id + 2, id, CAST($key AS BLOB), created, $size, $etag, $algorithm, $checksum, '{}', $parts, $id + 1 FROM bucket;
+        SELECT $id + 2, id, CAST($key AS BLOB), created, $size, $etag, $algorithm, $checksum, '', $parts, $id + 1 FROM bucket;
         """;
 
     private const int FirstId = 1000, RowsPerBlob = 3;

@@ -24,8 +24,6 @@ internal sealed class AgedLedger(string folder, LocalLedgerJournal journal, Ledg
 
     private long _position = position;
 
-    public LedgerMachine Machine => machine;
-
     public static async Task<AgedLedger> OpenAsync(string folder)
     {
         LocalLedgerJournal journal = new(folder);

@@ -1,11 +1,14 @@
+using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Committees;
+using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Benchmarks.Aged;
@@ -34,15 +37,22 @@ internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Pr
 
     public ThinS3Client CreateS3Client() => new(S3UnderTest.ReadVariables(Folder));
 
+    /// <summary>Builds what the folder lacks. A build that was interrupted among the slivers continues.</summary>
     public async Task BuildAsync()
     {
-        await FoundAsync();
-        await using AgedLedger ledger = await AgedLedger.OpenAsync(Path.Combine(Folder, "ledger"));
-        List<BlobId> ids = await RegisterAsync(ledger);
-        await ledger.WriteSnapshotAsync();
+        (string registered, string complete) = (Path.Combine(Folder, "aged-ledger"), Path.Combine(Folder, "aged-slivers"));
+        if (!File.Exists(registered))
+        {
+            await FoundAsync();
+            await RegisterAsync();
+            await File.WriteAllTextAsync(registered, "");
+        }
 
-        // The stores' indexes fill much faster in the order of their keys.
-        await WriteSliversAsync(ledger.Machine, Enumerable.Range(0, ids.Count).OrderBy(number => ids[number]));
+        if (!File.Exists(complete))
+        {
+            await WriteSliversAsync();
+            await File.WriteAllTextAsync(complete, "");
+        }
     }
 
     private static IEnumerable<AgedBlob[]> Encode(IEnumerable<int> numbers, string purpose)
@@ -59,6 +69,8 @@ internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Pr
 
     private async Task FoundAsync()
     {
+        if (Directory.Exists(Folder))
+            throw new InvalidOperationException($"{Folder} exists, but has no aged network. Name a new folder.");
         await using ServerUnderTest server = await StartAsync();
         using ThinS3Client s3 = CreateS3Client();
         await s3.PutAsync($"/{Bucket}");
@@ -66,13 +78,13 @@ internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Pr
         await server.StopAsync();
     }
 
-    /// <summary>Fills the ledger and S3's database. Returns the id of each blob, by its number.</summary>
-    private async Task<List<BlobId>> RegisterAsync(AgedLedger ledger)
+    /// <summary>Fills the ledger and S3's database.</summary>
+    private async Task RegisterAsync()
     {
+        await using AgedLedger ledger = await AgedLedger.OpenAsync(Path.Combine(Folder, "ledger"));
         KeyRing keys = new(Path.Combine(Folder, "keys"), seed: null);
         using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
         using AgedCatalog catalog = new(Folder);
-        List<BlobId> ids = [];
         foreach (AgedBlob[] blobs in Encode(Enumerable.Range(0, Blobs), "ledger"))
         {
             bool isRenewed = blobs[0].Number < Cohort;
@@ -80,22 +92,19 @@ internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Pr
             if (isRenewed)
                 await ledger.ExtendAsync(s3, blobs, End.Value - FormerEnd.Value);
             Array.ForEach(blobs, blob => catalog.Add(blob, End));
-            ids.AddRange(blobs.Select(static blob => blob.Id));
         }
 
         catalog.Commit();
         using Ed25519Account other = keys.Account(NetworkFounder.DevelopmentAccount);
         foreach (AgedBlob[] blobs in Encode(Enumerable.Range(Blobs, Cohort), "ledger"))
-        {
             await ledger.StoreAsync(other, blobs, Expiry);
-            ids.AddRange(blobs.Select(static blob => blob.Id));
-        }
-
-        return ids;
+        await ledger.WriteSnapshotAsync();
     }
 
-    private async Task WriteSliversAsync(LedgerMachine ledger, IEnumerable<int> numbers)
+    private async Task WriteSliversAsync()
     {
+        await using LocalLedgerJournal journal = new(Path.Combine(Folder, "ledger"));
+        LedgerMachine ledger = new((await LedgerFounding.FindAsync(journal, CancellationToken.None))!, new TrustingVerifier());
         Dictionary<CommitteeMember, EmbeddedSliverStore> stores = [];
         foreach (CommitteeMember member in ledger.CurrentCommittee.Members)
         {
@@ -103,7 +112,7 @@ internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Pr
             stores[member] = await EmbeddedSliverStore.OpenAsync(folder, new EmbeddedStoreOptions { SegmentBytes = SegmentBytes });
         }
 
-        foreach (AgedBlob[] blobs in Encode(numbers, "slivers"))
+        foreach (AgedBlob[] blobs in Encode(Enumerable.Range(0, Blobs + Cohort), "slivers"))
             await Task.WhenAll(stores.Select(node => PutAsync(node.Value, node.Key, blobs)));
         foreach (EmbeddedSliverStore store in stores.Values)
             await store.DisposeAsync();
