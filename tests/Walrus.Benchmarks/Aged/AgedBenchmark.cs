@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Json;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
@@ -11,7 +12,7 @@ namespace Walrus.Benchmarks.Aged;
 /// <summary>Measures a real server on an aged network. The steps change the folder. README.md describes them.</summary>
 internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server, ThinS3Client s3)
 {
-    private const int Requests = 100, PageViews = 9;
+    private const int Requests = 100, PageViews = 9, MaxAttempts = 20;
 
     private static readonly string[] Pages = ["", "nodes", "epochs", "challenges", "blobs", "collections", "ledger", "economy", "buckets"];
 
@@ -72,17 +73,27 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
         }
     }
 
-    private static async Task RequireAsync(Task<HttpResponseMessage> sending)
+    /// <summary>Repeats a request that gets 503, as a client would, and prints that.</summary>
+    private static async Task SendAsync(Func<Task<HttpResponseMessage>> send)
     {
-        using HttpResponseMessage response = await sending;
-        if (!response.IsSuccessStatusCode)
-            throw new InvalidOperationException($"{response.RequestMessage?.RequestUri}: {await response.Content.ReadAsStringAsync()}");
+        using PeriodicTimer pause = new(TimeSpan.FromSeconds(1));
+        for (int attempt = 1; ; attempt++)
+        {
+            using HttpResponseMessage response = await send();
+            if (response.IsSuccessStatusCode)
+                return;
+            Uri? url = response.RequestMessage?.RequestUri;
+            if (response.StatusCode != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
+                throw new InvalidOperationException($"{url}: {await response.Content.ReadAsStringAsync()}");
+            Console.WriteLine($"{url} got 503.");
+            await pause.WaitForNextTickAsync();
+        }
     }
 
     private void Print(string subject, string result) =>
         Console.WriteLine($"| {subject} | {result} | peak {server.Memory.TakePeak() / 1_000_000} MB |");
 
-    private Task StoreAsync() => RequireAsync(
+    private Task StoreAsync() => SendAsync(() =>
         server.Gateway.PutAsync(new Uri("/v1/blobs?epochs=50", UriKind.Relative), new ByteArrayContent(Guid.NewGuid().ToByteArray())));
 
     private Task ReadAsync()
@@ -142,7 +153,7 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
             Uri url = new(server.Dashboard, page);
             List<TimeSpan> times = [];
             for (int i = 0; i < PageViews; i++)
-                times.Add(await S3UnderTest.TimeAsync(() => RequireAsync(server.Gateway.GetAsync(url))));
+                times.Add(await S3UnderTest.TimeAsync(() => SendAsync(() => server.Gateway.GetAsync(url))));
             Print($"page /{page}", $"{S3Benchmark.MedianMs(times):F1} ms, at first {times[0].TotalMilliseconds:F0} ms");
         }
     }
@@ -150,10 +161,13 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
     private async Task ChangeEpochAsync()
     {
         await StoreAsync();
-        Task change = RequireAsync(server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { epochs = 1 }));
+        Epoch before = (await _ledger.GetInfoAsync()).Epoch;
+        Task change = SendAsync(async () => (await _ledger.GetInfoAsync()).Epoch == before
+            ? await server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { epochs = 1 })
+            : new HttpResponseMessage(HttpStatusCode.OK));
         string result = await ServeUntilAsync(() => change.IsCompleted, TimeSpan.FromMilliseconds(250));
         await change;
-        Print($"change to epoch {(await _ledger.GetInfoAsync()).Epoch}", result);
+        Print($"change to epoch {before.Plus(1)}", result);
     }
 
     private async Task AwaitRenewalsAsync()
