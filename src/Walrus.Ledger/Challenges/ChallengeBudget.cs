@@ -29,7 +29,7 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 
     private readonly RedStuffParameters _encoding = new(schedule.Settings.Shards);
 
-    /// <summary>Takes windows until the next would not fit. Without any, the round is over at once.</summary>
+    /// <summary>Takes windows until the next would not fit. If the first blob is in that one, the round is over at once.</summary>
     /// <param name="round">The round.</param>
     /// <param name="windows">For each window, the sizes of its blobs that no earlier window has, in any order.</param>
     public RoundPlan Fit(int round, IEnumerable<IEnumerable<ulong>> windows)
@@ -40,6 +40,7 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
         foreach (IEnumerable<ulong> sizes in windows)
         {
             int count = plan.Windows + 1;
+            bool hasBlobs = micros > 0;
             ulong limitMs = count <= ChallengeSchedule.FewestWindows ? schedule.RoomMs : preferredMs;
             foreach (ulong size in sizes)
             {
@@ -51,7 +52,7 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 
             ulong neededMs = DeadlineMs(count, micros);
             if (neededMs > limitMs)
-                break;
+                return hasBlobs ? plan : default;
             ulong withLookupsMs = Math.Min(neededMs + LookupMsPerWindow * (ulong)count, preferredMs);
             plan = new RoundPlan(count, Math.Max(neededMs, withLookupsMs));
         }

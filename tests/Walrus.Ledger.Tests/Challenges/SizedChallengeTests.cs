@@ -127,6 +127,10 @@ public sealed class SizedChallengeTests
         Assert.Equal(new RoundPlan(1, 6139), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
 
     [Fact]
+    public void Empty_windows_before_such_a_window_are_no_sample() =>
+        Assert.Equal(new RoundPlan(0, 0), Budget.Fit(0, [[], Enumerable.Repeat(S3Blob, int.MaxValue)]));
+
+    [Fact]
     public void The_last_round_asks_only_for_what_it_has_time_to_read_sliver_by_sliver()
     {
         ChallengeSettings hourly = new(301, 3_600_000) { BytesPerSecond = 150_000_000 };
