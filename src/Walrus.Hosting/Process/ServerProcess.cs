@@ -214,7 +214,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Parts = Parts with { S3 = s3, S3Fault = isFault ? S3Obstacle : null };
     }
 
-    /// <summary>Where this process keeps its state, events and snapshots of the ledger; null when the ledger ends with the process.</summary>
+    /// <summary>Where this process keeps the ledger's state, events and snapshots; null when they end with the process.</summary>
     private string? LedgerFolder =>
         _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
 

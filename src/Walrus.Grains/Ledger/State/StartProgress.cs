@@ -33,8 +33,9 @@ internal sealed partial class StartProgress(ILogger logger, TimeProvider time)
 
     public void Replayed(long position)
     {
+        _journalHead = Math.Max(position, _journalHead);
         if (StartsLine())
-            Log.Replaying(logger, position, Math.Max(position, _journalHead));
+            Log.Replaying(logger, position, _journalHead);
     }
 
     public void End(ulong height)
