@@ -120,7 +120,8 @@ internal sealed class StoreComparison(TestLedger history, Func<IStateStore> crea
         BlobId[] blobs = [.. _expected.State.Blobs.Sorted().Select(static entry => entry.Key), Make.Blob(77, 77)];
         Same(machine => blobs.Select(machine.ProveAvailability).Select(Hex));
         Same(machine => blobs.Select(blob => (machine.FindEnd(blob), machine.IsEligible(blob), machine.FindSharedCopy(blob)?.Id)));
-        Same(machine => blobs.SelectMany(machine.RegistrationsOf).Select(static copy => (copy.Size, copy.Attributes?.Find("key0"))));
+        Same(machine => blobs.SelectMany(blob => machine.RegistrationsOf(blob))
+            .Select(static copy => (copy.Size, copy.Attributes?.Find("key0"))));
         Same(machine => blobs.SelectMany(blob => machine.CertifiedBlobs(blob, 2)));
         Same(static machine => machine.CertifiedBlobs(after: null, int.MaxValue));
         Same(static machine => machine.NewestBlobs(int.MaxValue));
