@@ -74,6 +74,8 @@ internal static class HoldTable
     /// <summary>0 if there has never been one. An ended hold keeps its row, so that a restore knows that it has ended.</summary>
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
+    public static Task<long> FindLastBlobAsync(this SqlSession db) => db.NumberAsync("SELECT max(id) FROM blob");
+
     public static Task<List<HoldState>> ListHoldStatesAsync(this SqlSession db) => db.QueryAsync(
         "SELECT number, ends, ended FROM backup_hold", static row => new HoldState(row.GetInt64(0), row.GetTime(1), row.GetFlag(2)));
 

@@ -45,7 +45,7 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     /// <summary>Quilts that are stored meanwhile may be missed. The backup copies their files.</summary>
     private async Task HoldQuiltsAsync(long number, CancellationToken cancellationToken)
     {
-        long newest = await catalog.QueryAsync(static db => db.NumberAsync("SELECT max(id) FROM blob"));
+        long newest = await catalog.QueryAsync(HoldTable.FindLastBlobAsync);
         long after = 0;
         do
         {

@@ -5,7 +5,6 @@ using Walrus.Client.Payments;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Sdk;
 
 namespace Walrus.Node.Tests.Challenges;
 

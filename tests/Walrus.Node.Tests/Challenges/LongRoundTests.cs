@@ -13,7 +13,6 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Node.Challenges;
 using Walrus.Node.Tests.Support;
-using Walrus.Sdk;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;

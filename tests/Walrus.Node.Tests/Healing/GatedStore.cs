@@ -15,10 +15,12 @@ public class GatedStore : DispatchProxy
 
     internal ConcurrentQueue<(string Method, BlobId Blob)> Calls { get; } = new();
 
-    internal static ISliverStore CreateStore()
+    internal static ISliverStore CreateStore() => Wrap(new MemorySliverStore());
+
+    private static ISliverStore Wrap(ISliverStore inner)
     {
         ISliverStore store = Create<ISliverStore, GatedStore>();
-        ((GatedStore)store)._inner = new MemorySliverStore();
+        ((GatedStore)store)._inner = inner;
         return store;
     }
 

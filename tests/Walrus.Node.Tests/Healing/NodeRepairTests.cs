@@ -72,7 +72,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public async Task A_repair_shows_its_progress_and_resumes_at_its_cursor()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 10);
-        await WipeAsync(blob => blobs[..6].Contains(blob) ? Task.CompletedTask : _open.Task);
+        await WipeAsync(blob => blobs.Take(6).Contains(blob) ? Task.CompletedTask : _open.Task);
         await Until("six blobs are done", () => Healer.Backlog == 4 && Disk.Count(nameof(ISliverStore.PutMetadataAsync)) == 10);
         Assert.Matches(@"^60% done, 4 blobs to go; about \d+ seconds? left\.$", Assert.Single(await ReadOutlookAsync()).State);
 
