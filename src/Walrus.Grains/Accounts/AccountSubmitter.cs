@@ -108,6 +108,8 @@ public sealed class AccountSubmitter
             signed = Sign(commands, nonce, offer);
             reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), _ledger.SubmitAsync, cancellationToken);
             await WaitForReplicaAsync(reply.Head, cancellationToken);
+            if (reply.Refusal == Reason.EWrongNonce)
+                await WaitForRivalAsync(nonce, cancellationToken);
             return reply.Refusal is { } refusal ? throw new LedgerRefusedException(refusal) : RequireSuccess(reply);
         }
         finally
@@ -180,6 +182,14 @@ public sealed class AccountSubmitter
             Fees.SettleLater(offer, signed.Transaction);
         else
             Fees.Budget.Settle(offer, FeeQuotes.PaidBy(signed.Transaction, BcsFormat.FromBytes<TransactionEffects>(reply.Effects)));
+    }
+
+    /// <summary>The transaction that has taken a nonce may still be in the pool. Until its block, a retry would lose again.</summary>
+    private async Task WaitForRivalAsync(ulong nonce, CancellationToken cancellationToken)
+    {
+        Task moved = _replica.NextMove();
+        if (LedgerNonce <= nonce)
+            await moved.WaitAsync(NormalPause, _time, cancellationToken).ConfigureAwait(Quietly);
     }
 
     /// <summary>A replica that is catching up is waited for. One that is cut off from the journal is not.</summary>
