@@ -11,7 +11,8 @@ public sealed class OptionTableTests
         foreach (ServerOption option in
             ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma-separated list")))
         {
-            IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([new(option.Key, "? ?")]).Build();
+            string invalid = option == OptionTable.Disks ? "," : "? ?";
+            IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([new(option.Key, invalid)]).Build();
             string error = Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message;
             Assert.StartsWith($"--{option.Name}", error, StringComparison.Ordinal);
             Assert.EndsWith($": expected {option.Values}.", error, StringComparison.Ordinal);
