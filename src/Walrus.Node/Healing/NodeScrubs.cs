@@ -41,6 +41,9 @@ internal sealed partial class NodeScrubs(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
+        // The counter would otherwise be missing for up to a month after a start.
+        foreach (LocalNode node in nodes.All)
+            CountRead(node, bytes: 0);
         foreach (IDiskStore store in nodes.All.SelectMany(static node => node.Store.ListParts()).OfType<IDiskStore>())
             store.IsPaused = pause.IsOn;
         foreach ((string budget, Task ended) in _running.Where(static entry => entry.Value.IsCompleted))
@@ -78,10 +81,12 @@ internal sealed partial class NodeScrubs(
         }
     }
 
+    private void CountRead(LocalNode node, long bytes) => _read.Add(bytes, new KeyValuePair<string, object?>("node", node.Name));
+
     private ScrubCallbacks CallbacksOf(LocalNode node, ScrubPace pace) => new(
         OnRead: (bytes, stopping) =>
         {
-            _read.Add(bytes, new KeyValuePair<string, object?>("node", node.Name));
+            CountRead(node, bytes);
             return pace.KeepAsync(bytes, stopping);
         },
         OnDamaged: (damage, _) =>
