@@ -11,7 +11,7 @@ public sealed class OptionTableTests
         foreach (ServerOption option in
             ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma-separated list")))
         {
-            string invalid = option == OptionTable.Disks ? "," : "? ?";
+            string invalid = option.Name == "disks" ? "," : "? ?";
             IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([new(option.Key, invalid)]).Build();
             string error = Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message;
             Assert.StartsWith($"--{option.Name}", error, StringComparison.Ordinal);

@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests;
 
 public sealed partial class KilledRepairTests
 {
-    private const int Blobs = 40;
+    private const int Blobs = 60;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -25,12 +25,14 @@ public sealed partial class KilledRepairTests
             WalrusTestClient client = new(server.Gateway);
             for (int blob = 0; blob < Blobs; blob++)
                 await client.StoreAsync(new byte[1000 + blob], epochs: 5);
+
+            // A slow response takes as long as a reader's roll call waits, so some responses must be prompt.
             for (int node = 1; node < 4; node++)
-                await InjectAsync(server.Gateway, node, "slow");
-            await InjectAsync(server.Gateway, 0, "wipe");
+                await InjectAsync(server.Gateway, node, "slow", rate: 0.5);
+            await InjectAsync(server.Gateway, 0, "wipe", rate: 1);
             await Until(
-                "half of the blobs are healed",
-                async () => await ReadBacklogAsync(server.Gateway) is > 0 and <= Blobs / 2,
+                "most of the blobs are healed",
+                async () => await ReadBacklogAsync(server.Gateway) is > 0 and <= Blobs / 3,
                 limit: TimeSpan.FromMinutes(3));
             await server.KillAsync();
         }
@@ -43,9 +45,9 @@ public sealed partial class KilledRepairTests
         Assert.InRange(int.Parse(resumed.Groups[1].Value, CultureInfo.InvariantCulture), 1, Blobs - 1);
     }
 
-    private static async Task InjectAsync(HttpClient gateway, int node, string kind)
+    private static async Task InjectAsync(HttpClient gateway, int node, string kind, double rate)
     {
-        using HttpResponseMessage response = await gateway.PostAsJsonAsync($"/dev/v1/nodes/{node}/faults", new { kind, rate = 1 }, Test);
+        using HttpResponseMessage response = await gateway.PostAsJsonAsync($"/dev/v1/nodes/{node}/faults", new { kind, rate }, Test);
         response.EnsureSuccessStatusCode();
     }
 
