@@ -31,9 +31,10 @@ public sealed partial class KilledRepairTests
                 await InjectAsync(server.Gateway, node, "slow", rate: 0.5);
             await InjectAsync(server.Gateway, 0, "wipe", rate: 1);
             await Until(
-                "most of the blobs are healed",
-                async () => await ReadBacklogAsync(server.Gateway) is > 0 and <= Blobs / 3,
+                "some blobs are healed",
+                async () => await ReadBacklogAsync(server.Gateway) is > 0 and < Blobs,
                 limit: TimeSpan.FromMinutes(3));
+            await StallAndAwaitSaveAsync(server.Gateway, data.Path);
             await server.KillAsync();
         }
 
@@ -43,6 +44,18 @@ public sealed partial class KilledRepairTests
         await Until("the node has healed", () => healing.Store.GetStatistics().Slivers == Blobs * 2 * 3);
         Match resumed = Assert.Single(Resumption().Matches(string.Join('\n', again.Log)));
         Assert.InRange(int.Parse(resumed.Groups[1].Value, CultureInfo.InvariantCulture), 1, Blobs - 1);
+    }
+
+    /// <summary>The cursor is saved only every few seconds, and the repair must not end meanwhile.</summary>
+    private static async Task StallAndAwaitSaveAsync(HttpClient gateway, string data)
+    {
+        DateTime progressed = DateTime.UtcNow;
+        HttpResponseMessage[] responses = await Task.WhenAll(
+            Enumerable.Range(1, 2).Select(node => gateway.PostAsJsonAsync($"/dev/v1/nodes/{node}/stop", new { }, Test)));
+        Assert.All(responses, static response => response.EnsureSuccessStatusCode().Dispose());
+        await Until(
+            "the node has saved its cursor",
+            () => Directory.GetFiles(data, "grains.db*").Max(File.GetLastWriteTimeUtc) > progressed.AddSeconds(5));
     }
 
     private static async Task InjectAsync(HttpClient gateway, int node, string kind, double rate)
