@@ -58,8 +58,9 @@ public sealed class KillTests
         Assert.True((await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!.PaidUntil > quote.Until);
         Assert.Equal((3, 3UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));
 
-        // An extension emits this event too, and each endowed blob needs one.
-        Assert.Equal(3 + 2, await rig.CountEventsAsync("BlobCertified"));
+        // An extension emits this event too. Each endowed blob is extended for the claim, and perhaps on credit before it.
+        Assert.InRange(await rig.CountEventsAsync("BlobCertified"), 3 + 2, 3 + 4);
+        Assert.Equal(0, await rig.CountEventsAsync("SharedBlobFunded"));
     }
 
     /// <summary>The chain is out of reach until the process is ready, so that it cannot die before.</summary>
