@@ -341,5 +341,6 @@ internal sealed class StoreWriter : IAsyncDisposable
         _unsynced.Clear();
         _log = new SliverLog(_device, _options, storeId);
         _refusal = null;
+        await Index.ChangeAsync(static books => books.PersistIfNew());
     }
 }
