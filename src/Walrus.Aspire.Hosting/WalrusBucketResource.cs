@@ -17,8 +17,11 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     public string BucketName { get; }
 
     /// <summary>The connection string: <c>Endpoint=http://host:port;AccessKey=…;SecretKey=…;Bucket=name</c>.</summary>
-    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create(
+    public ReferenceExpression ConnectionStringExpression => Existing ?? ReferenceExpression.Create(
         $"Endpoint={Parent.S3Endpoint.Property(EndpointProperty.Url)};AccessKey={AccessKey};SecretKey={SecretKey};Bucket={BucketName}");
+
+    /// <summary>The connection string of an existing bucket, which a deployment uses instead.</summary>
+    internal ReferenceExpression? Existing { get; set; }
 
     internal ParameterResource AccessKey { get; }
 

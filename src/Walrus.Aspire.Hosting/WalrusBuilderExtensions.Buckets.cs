@@ -31,8 +31,8 @@ public static partial class WalrusBuilderExtensions
         IResourceBuilder<WalrusBucketResource> bucket =
             builder.ApplicationBuilder.AddResource(new WalrusBucketResource(name, bucketName, builder.Resource));
         builder.Resource.Buckets.Add(bucket.Resource);
-        if (builder.Resource.IsPublishedAsConnectionString)
-            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(bucket);
+        if (builder.Resource.Existing is not null)
+            bucket.Resource.Existing = PublishedNetwork.AsConnectionString(builder.ApplicationBuilder, bucket.Resource);
         builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
         return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
     }

@@ -11,7 +11,7 @@ public static partial class WalrusBuilderExtensions
 
     /// <summary>
     /// Adds a local Ethereum chain, deploys the light client and the escrow on it, and turns on the network's keeper. <c>WaitFor</c> waits
-    /// for all three. The chain's clock follows the network's. A manifest asks for a connection string instead.
+    /// for all three. The chain's clock follows the network's. A deployment asks for a connection string instead.
     /// </summary>
     /// <param name="builder">The network.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
@@ -27,7 +27,7 @@ public static partial class WalrusBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
         IDistributedApplicationBuilder application = builder.ApplicationBuilder;
-        if (application.Resources.OfType<WalrusChainResource>().FirstOrDefault(other => other.Network == builder.Resource) is { } first)
+        if (builder.Resource.Chain is { } first)
             throw new InvalidOperationException($"A network has one chain, and '{builder.Resource.Name}' has '{first.Name}' already.");
 
         bool isPublished = application.ExecutionContext.IsPublishMode;
@@ -35,8 +35,9 @@ public static partial class WalrusBuilderExtensions
         IResourceBuilder<WalrusChainResource> chain = application
             .AddResource(new WalrusChainResource(name, anvil, application.AppHostDirectory, builder.Resource))
             .WithHttpEndpoint(port, port, isProxied: false);
+        builder.Resource.Chain = chain.Resource;
         if (isPublished)
-            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(chain);
+            chain.Resource.Existing = PublishedNetwork.AsConnectionString(application, chain.Resource);
         else
             Connect(builder, chain);
         return chain;

@@ -10,7 +10,6 @@ namespace Aspire.Hosting;
 public static partial class WalrusBuilderExtensions
 {
     private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, ContainerS3Port = 31417, MaxNodes = 150;
-    private const string ContainerData = "/data";
 
     // Nodes need consecutive ports, which Aspire does not allocate. These are below its range, and that of outgoing connections.
     private const int FirstNodePort = 6_700, NodePortCount = 1_100;
@@ -51,7 +50,7 @@ public static partial class WalrusBuilderExtensions
             .WithHttpHealthCheck("/health", endpointName: "http")
             .WithEnvironment(context => Configure(context, resource))
             .WithOtlpExporter();
-        return isPublished ? PublishAsContainer(walrus) : AddCommands(walrus.WithArgs(server));
+        return isPublished ? PublishedNetwork.AsContainer(walrus) : AddCommands(walrus.WithArgs(server));
 
         ParameterResource Generate(string part) =>
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
@@ -84,17 +83,17 @@ public static partial class WalrusBuilderExtensions
     }
 
     /// <summary>
-    /// Makes the manifest ask for the connection strings of an existing network and its buckets instead of describing a container.
+    /// Makes a deployment ask for the connection strings of an existing network and its buckets instead of running a container.
     /// </summary>
     public static IResourceBuilder<WalrusResource> PublishAsConnectionString(this IResourceBuilder<WalrusResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder);
-        builder.Resource.IsPublishedAsConnectionString = true;
-        foreach (WalrusBucketResource bucket in builder.ApplicationBuilder.Resources.OfType<WalrusBucketResource>()
-            .Where(bucket => bucket.Parent == builder.Resource))
-            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(
-                builder.ApplicationBuilder.CreateResourceBuilder(bucket));
+        IDistributedApplicationBuilder application = builder.ApplicationBuilder;
+        if (!application.ExecutionContext.IsPublishMode)
+            return builder;
+        builder.Resource.Existing ??= PublishedNetwork.AsConnectionString(application, builder.Resource);
+        foreach (WalrusBucketResource bucket in builder.Resource.Buckets)
+            bucket.Existing ??= PublishedNetwork.AsConnectionString(application, bucket);
         return builder;
     }
 
@@ -118,10 +117,17 @@ public static partial class WalrusBuilderExtensions
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (resource.Buckets.Count > 0)
             variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets);
-        if (context.ExecutionContext.IsPublishMode)
-            (variables["Walrus__Data"], variables["Walrus__Bind"], variables["Walrus__Dev"]) = (ContainerData, "0.0.0.0", "false");
-        else
+        if (context.ExecutionContext.IsRunMode)
+        {
             (variables["Walrus__Data"], variables["Walrus__NodeBasePort"]) = (resource.Data, Text(FindNodePorts(resource.Nodes)));
+            return;
+        }
+
+        variables["Walrus__Data"] = PublishedNetwork.DataFolder;
+        variables["Walrus__Bind"] = "0.0.0.0";
+        variables["Walrus__Dev"] = "false";
+        if (PublishedNetwork.IsExternal(resource, "dashboard"))
+            variables["Walrus__DashboardSignIn"] = "true";
     }
 
     private static int FindNodePorts(int count)
@@ -137,18 +143,6 @@ public static partial class WalrusBuilderExtensions
 
         throw new DistributedApplicationException(
             $"The storage nodes need {count} consecutive free ports between {FirstNodePort} and {FirstNodePort + NodePortCount}.");
-    }
-
-    private static IResourceBuilder<WalrusResource> PublishAsContainer(IResourceBuilder<WalrusResource> walrus)
-    {
-        ContainerResource container = null!;
-        walrus.PublishAsDockerFile(published => container = published.WithVolume($"{walrus.Resource.Name}-data", ContainerData).Resource);
-        // The container that replaces an executable has no connection string of its own.
-        return walrus.WithManifestPublishingCallback(async manifest =>
-        {
-            await manifest.WriteContainerAsync(container).ConfigureAwait(false);
-            manifest.WriteConnectionString(walrus.Resource);
-        });
     }
 
     private static IResourceBuilder<WalrusResource> AddCommands(IResourceBuilder<WalrusResource> walrus) => walrus

@@ -19,7 +19,10 @@ public sealed class WalrusChainResource : ExecutableResource, IResourceWithConne
 
     /// <summary>The connection string: <c>Endpoint=http://127.0.0.1:port;ChainId=31337;LightClient=0x…;Escrow=0x…</c>.</summary>
     public ReferenceExpression ConnectionStringExpression =>
-        ReferenceExpression.Create($"Endpoint={Url};ChainId={ChainId};LightClient={LightClient};Escrow={Escrow}");
+        Existing ?? ReferenceExpression.Create($"Endpoint={Url};ChainId={ChainId};LightClient={LightClient};Escrow={Escrow}");
+
+    /// <summary>The connection string of an existing chain, which a deployment uses instead.</summary>
+    internal ReferenceExpression? Existing { get; set; }
 
     internal WalrusResource Network { get; }
 

@@ -14,11 +14,14 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
 
     /// <summary>The connection string: <c>Endpoint=http://host:port</c>.</summary>
     public ReferenceExpression ConnectionStringExpression =>
-        ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
+        Existing ?? ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
 
     internal (ParameterResource AccessKey, ParameterResource SecretKey)? RootKey { get; init; }
 
-    internal bool IsPublishedAsConnectionString { get; set; }
+    /// <summary>The connection string of an existing network, which a deployment uses instead.</summary>
+    internal ReferenceExpression? Existing { get; set; }
+
+    internal WalrusChainResource? Chain { get; set; }
 
     internal List<WalrusBucketResource> Buckets { get; } = [];
 

@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Pipelines;
+
+#pragma warning disable ASPIREPIPELINES001 // The warnings are in the summary of the pipeline.
 
 namespace Walrus.AppHost.Tests;
 
@@ -8,6 +11,9 @@ namespace Walrus.AppHost.Tests;
 public sealed class AddWalrusTests : IDisposable
 {
     private readonly DataFolder _folder = new();
+    private PipelineSummary _summary = new();
+
+    private IEnumerable<string> Warnings => _summary.Items.Where(item => item.Key == "Warning").Select(item => item.Value);
 
     public void Dispose() => _folder.Dispose();
 
@@ -75,10 +81,56 @@ public sealed class AddWalrusTests : IDisposable
     {
         JsonNode resources = await PublishAsync(storage =>
         {
-            storage.AddBucket("before");
-            storage.PublishAsConnectionString().AddBucket("after");
+            WalrusBucketResource bucket = storage.AddBucket("before").Resource;
+            storage.PublishAsConnectionString().PublishAsConnectionString().AddBucket("after");
+
+            // Other publishers than the manifest's read the model.
+            Assert.All(storage.ApplicationBuilder.Resources, resource => Assert.IsAssignableFrom<ParameterResource>(resource));
+            Assert.False(storage.Resource.IsContainer());
+            Assert.Equal("{storage.value}", storage.Resource.ConnectionStringExpression.ValueExpression);
+            Assert.Equal("{before.value}", bucket.ConnectionStringExpression.ValueExpression);
         });
+        Assert.Empty(Warnings);
+        Assert.Equal("{storage.value}", (string?)resources["storage"]!["connectionString"]);
         Assert.All(["storage", "before", "after"], name => Assert.Equal("parameter.v0", (string?)resources[name]!["type"]));
+    }
+
+    [Fact]
+    public async Task An_external_dashboard_requires_sign_in_and_an_open_gateway_gets_a_warning()
+    {
+        const string SignIn = "Walrus__DashboardSignIn", Tokens = "Walrus__JwtDecodeSecret";
+        JsonNode variables = (await PublishAsync(storage => storage.WithExternalHttpEndpoints()))["storage"]!["env"]!;
+        Assert.Equal("true", (string?)variables[SignIn]);
+        Assert.Null(variables[Tokens]);
+        Assert.Contains(Warnings, warning => warning.Contains(Tokens, StringComparison.Ordinal));
+
+        JsonNode resources = await PublishAsync(
+            storage => storage.WithExternalHttpEndpoints().WithEnvironment(SignIn, "false").WithEnvironment(Tokens, "secret"));
+        Assert.Equal("false", (string?)resources["storage"]!["env"]![SignIn]);
+        Assert.DoesNotContain(Warnings, warning => warning.Contains(Tokens, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Publishing_warns_until_a_persistent_volume_is_bound()
+    {
+        await PublishAsync(static _ => { });
+        Assert.Contains("AddPersistentVolume(\"storage-data\")", Assert.Single(Warnings), StringComparison.Ordinal);
+
+        await PublishAsync(storage => Bind(storage, "misspelled"));
+        Assert.Single(Warnings);
+
+        await PublishAsync(storage => Bind(storage, "storage-data"));
+        Assert.Empty(Warnings);
+
+        JsonNode resources = await PublishAsync(
+            storage => Bind(storage.WithAnnotation(new ContainerMountAnnotation("own", "/data", ContainerMountType.Volume, false)), "own"));
+        Assert.Empty(Warnings);
+        Assert.Equal("own", (string?)Assert.Single(resources["storage"]!["volumes"]!.AsArray())!["name"]);
+
+        // What AddPersistentVolume and WithPersistentVolume of Aspire.Hosting.Kubernetes add to the model.
+        static void Bind(IResourceBuilder<IComputeResource> storage, string volume) => storage
+            .WithAnnotation(new VolumeMountBindingAnnotation(volume))
+            .ApplicationBuilder.AddResource(new PersistentVolume(volume)).ExcludeFromManifest();
     }
 
     [Fact]
@@ -147,9 +199,12 @@ public sealed class AddWalrusTests : IDisposable
         IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage");
         configure(storage);
         builder.AddContainer("service", "service").WithReference(storage).WaitFor(storage);
+        builder.Pipeline.AddStep("read-summary", step => Task.FromResult(_summary = step.Summary), requiredBy: "publish-manifest");
         await builder.Build().RunAsync();
         string manifest = await File.ReadAllTextAsync(file);
         TestContext.Current.TestOutputHelper!.WriteLine(manifest);
         return JsonNode.Parse(manifest)!["resources"]!;
     }
+
+    private sealed class PersistentVolume(string name) : Resource(name);
 }

@@ -1,0 +1,94 @@
+using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Pipelines;
+using Microsoft.Extensions.Logging;
+
+#pragma warning disable ASPIREPIPELINES001 // Pipeline steps are an experimental API, and the only way to report to the Aspire CLI.
+
+namespace Aspire.Hosting;
+
+/// <summary>Turns a network into a container with a volume, and warns if the deployment could lose data or money.</summary>
+internal static class PublishedNetwork
+{
+    public const string DataFolder = "/data";
+
+    public static IResourceBuilder<WalrusResource> AsContainer(IResourceBuilder<WalrusResource> walrus)
+    {
+        string name = walrus.Resource.Name;
+        ContainerResource container = null!;
+        walrus.PublishAsDockerFile(published => container = published.WithVolume($"{name}-data", DataFolder).Resource);
+        walrus.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
+        {
+            // The user's own volume replaces ours.
+            foreach (ContainerMountAnnotation replaced in ListDataMounts(container).SkipLast(1))
+                container.Annotations.Remove(replaced);
+            return Task.CompletedTask;
+        });
+        walrus.WithPipelineStepFactory(
+            $"check-{name}", step => WarnAsync(container, step),
+            requiredBy: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.Deploy, "publish-manifest"]);
+        // The container that replaces an executable has no connection string of its own.
+        return walrus.WithManifestPublishingCallback(async manifest =>
+        {
+            await manifest.WriteContainerAsync(container).ConfigureAwait(false);
+            manifest.WriteConnectionString(walrus.Resource);
+        });
+    }
+
+    /// <summary>Replaces a resource in the model with a parameter of the same name, and returns that parameter's value.</summary>
+    public static ReferenceExpression AsConnectionString(IDistributedApplicationBuilder application, IResource resource)
+    {
+        application.Resources.Remove(application.Resources.Single(other => other.Name == resource.Name));
+        // A service may still wait for the resource. By these annotations, a publisher would take it for a container.
+        IResourceAnnotation[] image =
+            [.. resource.Annotations.Where(item => item is ContainerImageAnnotation or DockerfileBuildAnnotation)];
+        foreach (IResourceAnnotation annotation in image)
+            resource.Annotations.Remove(annotation);
+        ParameterResource parameter = (ParameterResource)application.AddConnectionString(resource.Name).Resource;
+        return ReferenceExpression.Create($"{parameter}");
+    }
+
+    public static bool IsExternal(IResource resource, string endpoint) =>
+        resource.Annotations.OfType<EndpointAnnotation>().Any(candidate => candidate.Name == endpoint && candidate.IsExternal);
+
+    private static async Task WarnAsync(ContainerResource container, PipelineStepContext step)
+    {
+        if (ListDataMounts(container) is [.., { Type: ContainerMountType.Volume } volume] && !IsPersistent(container, volume, step.Model))
+        {
+            Warn($"'{container.Name}' has no persistent volume. On Kubernetes, a replaced pod would lose all its data. "
+                + $"Add .WithPersistentVolume(kubernetes.AddPersistentVolume(\"{volume.Source}\")). "
+                + "Azure Container Apps is not supported.");
+        }
+
+        if (IsExternal(container, "http") && !await RequiresTokensAsync(container, step).ConfigureAwait(false))
+        {
+            Warn($"The gateway of '{container.Name}' is external, and pays for anyone's stores. "
+                + "Set Walrus__JwtDecodeSecret to require tokens, or make only the endpoint 's3' external.");
+        }
+
+        void Warn(string message)
+        {
+            step.ReportingStep.Log(LogLevel.Warning, message);
+            step.Summary.Add("Warning", message);
+        }
+    }
+
+    /// <summary>Compose keeps every named volume. On Kubernetes, a persistent one is a resource that is bound by its name.</summary>
+    private static bool IsPersistent(ContainerResource container, ContainerMountAnnotation volume, DistributedApplicationModel model)
+    {
+        IResource? target = container.GetComputeEnvironment() ?? model.Resources.OfType<IComputeEnvironmentResource>().FirstOrDefault();
+        bool isBound = container.Annotations.OfType<VolumeMountBindingAnnotation>().Any(binding => binding.VolumeName == volume.Source);
+        return target?.GetType().Name == "DockerComposeEnvironmentResource"
+            || (isBound && model.Resources.Any(resource => resource.Name == volume.Source));
+    }
+
+    private static async Task<bool> RequiresTokensAsync(ContainerResource container, PipelineStepContext step)
+    {
+        IExecutionConfigurationResult configuration = await ExecutionConfigurationBuilder.Create(container)
+            .WithEnvironmentVariablesConfig()
+            .BuildAsync(step.ExecutionContext, step.Logger, step.CancellationToken).ConfigureAwait(false);
+        return configuration.EnvironmentVariables.Any(static variable => variable.Key == "Walrus__JwtDecodeSecret");
+    }
+
+    private static ContainerMountAnnotation[] ListDataMounts(ContainerResource container) =>
+        [.. container.Annotations.OfType<ContainerMountAnnotation>().Where(static mount => mount.Target == DataFolder)];
+}
