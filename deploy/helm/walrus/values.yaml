@@ -10,6 +10,17 @@ image:
   tag: ""
   pullSecrets: []
 
+# The identity of the nodes and gateways. With neither create nor name, they use the namespace's default.
+serviceAccount:
+  create: false
+  # Empty: the release's name.
+  name: ""
+  annotations: {}
+# More labels for their pods, such as azure.workload.identity/use: "true"
+podLabels: {}
+# Spreads them evenly over zones. Set it before the first install, and only if the machines have a zone label.
+spreadOverZones: false
+
 # The first start fixes these.
 network:
   shards: 301
@@ -24,6 +35,11 @@ nodes:
     size: 1Ti
     # Empty: the default class. Use block storage, not a network file system.
     className: ""
+  # More volumes for each node. They take the slivers, and the one above keeps the ledger and the indexes. Fixed at the first install.
+  disks:
+    count: 0
+    size: 1Ti
+    className: ""
   resources:
     requests:
       cpu: 500m
@@ -33,6 +49,8 @@ nodes:
 
 gateways:
   count: 2
+  # A Secret with the key token-secret. With it, stores at the gateway need a token.
+  tokenSecretName: ""
   storage:
     size: 100Gi
     className: ""
@@ -43,8 +61,16 @@ gateways:
   nodeSelector: {}
   tolerations: []
 
+dashboard:
+  # Serves it on port 31416 of each gateway's pod, always with sign-in.
+  enabled: false
+  # A Secret with the key dashboard-token. Empty: each pod logs a login link, unless the settings ask for OpenID Connect.
+  tokenSecretName: ""
+
 s3:
   serviceType: ClusterIP
+  # For its Service, such as those that make a load balancer internal.
+  annotations: {}
   # Private buckets that are created if they are missing.
   buckets: []
 
@@ -55,7 +81,7 @@ tls:
 ingress:
   # Each host that is set gets a rule.
   s3Host: ""
-  # The gateway pays for every store. Require tokens (Walrus__JwtDecodeSecret) before you publish it.
+  # The gateway pays for every store. Require tokens (gateways.tokenSecretName) before you publish it.
   gatewayHost: ""
   className: ""
   annotations: {}

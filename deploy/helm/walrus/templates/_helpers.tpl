@@ -1,4 +1,5 @@
 {{/* Most of these take a list: the root context, then the component's name. */}}
+{{/* Newer values are read as (.Values.a).b, because `helm upgrade --reuse-values` does not add their defaults. */}}
 
 {{- define "walrus.name" -}}
 {{ (first .).Release.Name }}-{{ index . 1 }}
@@ -49,25 +50,35 @@ securityContext:
     drop: ["ALL"]
 {{- end }}
 
-{{/* Takes the values of a volume. */}}
+{{/* Takes a list: a volume's name, then its values. */}}
 {{- define "walrus.claim" -}}
-volumeClaimTemplates:
-  - metadata:
-      name: data
-    spec:
-      accessModes: ["ReadWriteOnce"]
-      {{- with .className }}
-      storageClassName: {{ quote . }}
-      {{- end }}
-      resources:
-        requests:
-          storage: {{ .size }}
+- metadata:
+    name: {{ first . }}
+  spec:
+    accessModes: ["ReadWriteOnce"]
+    {{- with (last .).className }}
+    storageClassName: {{ quote . }}
+    {{- end }}
+    resources:
+      requests:
+        storage: {{ (last .).size }}
+{{- end }}
+
+{{- define "walrus.podLabels" -}}
+{{ include "walrus.selector" . }}
+{{- with (first .).Values.podLabels }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* The pod of a server. The third element is the component's values. */}}
 {{- define "walrus.pod" -}}
 {{- $values := last . -}}
 {{ include "walrus.podSecurity" 1654 }}
+{{- $account := (first .).Values.serviceAccount | default dict }}
+{{- if or $account.create $account.name }}
+serviceAccountName: {{ $account.name | default (first .).Release.Name | quote }}
+{{- end }}
 # Kubernetes would add variables such as WALRUS_GATEWAY_PORT.
 enableServiceLinks: false
 # 5 seconds for new requests to stop, and 10 for the server to drain.
@@ -79,6 +90,15 @@ topologySpreadConstraints:
     labelSelector:
       matchLabels:
         {{- include "walrus.selector" . | nindent 8 }}
+  {{- if (first .).Values.spreadOverZones }}
+  # A volume ties its pod to a zone for good, so the pod waits for the right one.
+  - maxSkew: 1
+    topologyKey: topology.kubernetes.io/zone
+    whenUnsatisfiable: DoNotSchedule
+    labelSelector:
+      matchLabels:
+        {{- include "walrus.selector" . | nindent 8 }}
+  {{- end }}
 {{- with (first .).Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}

@@ -1,5 +1,6 @@
 {{- $gateway := list . "gateway" .Values.gateways }}
 {{- $scheme := .Values.tls.secretName | empty | ternary "http" "https" }}
+{{- $roles := (.Values.dashboard).enabled | empty | ternary "gateway,s3" "gateway,s3,dashboard" }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,6 +18,9 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "walrus.metadata" (list . "s3") | nindent 2 }}
+  {{- with .Values.s3.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   type: {{ .Values.s3.serviceType }}
   selector:
@@ -42,7 +46,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "walrus.selector" $gateway | nindent 8 }}
+        {{- include "walrus.podLabels" $gateway | nindent 8 }}
     spec:
       {{- include "walrus.pod" $gateway | nindent 6 }}
       containers:
@@ -72,7 +76,23 @@ spec:
             - name: Walrus__TlsKey
               value: /tls/tls.key
             {{- end }}
-          args: ["--roles", "gateway,s3", "--gateway-port", "31415", "--s3-port", "31417"]
+            {{- with .Values.gateways.tokenSecretName }}
+            - name: Walrus__JwtDecodeSecret
+              valueFrom:
+                secretKeyRef: {name: {{ quote . }}, key: token-secret}
+            {{- end }}
+            {{- if (.Values.dashboard).enabled }}
+            - name: Walrus__DashboardPort
+              value: "31416"
+            - name: Walrus__DashboardSignIn
+              value: "true"
+            {{- with .Values.dashboard.tokenSecretName }}
+            - name: Walrus__DashboardToken
+              valueFrom:
+                secretKeyRef: {name: {{ quote . }}, key: dashboard-token}
+            {{- end }}
+            {{- end }}
+          args: ["--roles", {{ quote $roles }}, "--gateway-port", "31415", "--s3-port", "31417"]
           ports:
             - name: http
               containerPort: 31415
@@ -100,4 +120,5 @@ spec:
             # 0440
             defaultMode: 288
       {{- end }}
-  {{- include "walrus.claim" .Values.gateways.storage | nindent 2 }}
+  volumeClaimTemplates:
+    {{- include "walrus.claim" (list "data" .Values.gateways.storage) | nindent 4 }}

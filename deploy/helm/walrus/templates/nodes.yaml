@@ -1,5 +1,9 @@
 {{- $node := list . "node" .Values.nodes }}
 {{- $name := include "walrus.name" $node }}
+{{- $disks := list }}
+{{- range until (int (.Values.nodes.disks).count) }}
+{{- $disks = append $disks (printf "/disk-%d" .) }}
+{{- end }}
 {{- if gt (int .Values.nodes.count) (int .Values.network.shards) }}
 {{- fail "nodes.count is larger than network.shards: every node needs a shard" }}
 {{- end }}
@@ -34,7 +38,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "walrus.selector" $node | nindent 8 }}
+        {{- include "walrus.podLabels" $node | nindent 8 }}
     spec:
       {{- include "walrus.pod" $node | nindent 6 }}
       containers:
@@ -48,6 +52,10 @@ spec:
             - name: Walrus__Capacity
               value: {{ quote . }}
             {{- end }}
+            {{- with $disks }}
+            - name: Walrus__Disks
+              value: {{ join "," . }}
+            {{- end }}
           args: ["--roles", "node"]
           ports:
             - name: http
@@ -59,4 +67,12 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
-  {{- include "walrus.claim" .Values.nodes.storage | nindent 2 }}
+            {{- range $disks }}
+            - name: {{ base . }}
+              mountPath: {{ . }}
+            {{- end }}
+  volumeClaimTemplates:
+    {{- include "walrus.claim" (list "data" .Values.nodes.storage) | nindent 4 }}
+    {{- range $disks }}
+    {{- include "walrus.claim" (list (base .) $.Values.nodes.disks) | nindent 4 }}
+    {{- end }}

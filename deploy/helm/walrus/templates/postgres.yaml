@@ -55,5 +55,6 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/postgresql/data
-  {{- include "walrus.claim" .Values.database.storage | nindent 2 }}
+  volumeClaimTemplates:
+    {{- include "walrus.claim" (list "data" .Values.database.storage) | nindent 4 }}
 {{- end }}
