@@ -16,6 +16,9 @@ namespace Walrus.AppHost;
 /// </summary>
 internal sealed partial class ComposeEnvironment(NetworkSettings network) : Resource("compose"), IComputeEnvironmentResource
 {
+    /// <summary>Makes the gateway require tokens. Compose leaves it out, because its ports start out on loopback.</summary>
+    public const string TokenVariable = "Walrus__JwtDecodeSecret";
+
     private const string Database = "postgres", Password = "${POSTGRES_PASSWORD:?is missing from .env}";
     private static readonly string[] GeneratedVariables = ["CLUSTER_SECRET", "POSTGRES_PASSWORD"];
 
@@ -23,7 +26,14 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
     {
         ComposeEnvironment compose = new(network);
         builder.AddResource(compose).ExcludeFromManifest()
-            .WithPipelineStepFactory("publish-compose", compose.PublishAsync, requiredBy: [WellKnownPipelineSteps.Publish]);
+            .WithPipelineStepFactory("publish-compose", compose.PublishAsync, requiredBy: [WellKnownPipelineSteps.Publish])
+            .WithPipelineStepFactory("deploy-compose", ExplainDeployAsync, requiredBy: [WellKnownPipelineSteps.Deploy]);
+    }
+
+    private static Task ExplainDeployAsync(PipelineStepContext context)
+    {
+        context.Summary.Add("Nothing was deployed", "Set Walrus:Target to kubernetes, or run 'aspire publish' and 'docker compose up'.");
+        return Task.CompletedTask;
     }
 
     private async Task PublishAsync(PipelineStepContext context)
@@ -89,8 +99,9 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             ["restart"] = "unless-stopped",
             ["stop_grace_period"] = "60s",
             ["command"] = configuration.Arguments.Select(argument => Resolve(argument.Value, ports)),
-            ["environment"] = configuration.EnvironmentVariables.ToDictionary(
-                static variable => variable.Key, variable => Resolve(variable.Value, ports)),
+            ["environment"] = configuration.EnvironmentVariables
+                .Where(static variable => variable.Key != TokenVariable)
+                .ToDictionary(static variable => variable.Key, variable => Resolve(variable.Value, ports)),
             ["volumes"] =
                 container.Annotations.OfType<ContainerMountAnnotation>().Select(static volume => $"{volume.Source}:{volume.Target}"),
             ["depends_on"] = awaited.Append(Database).ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),

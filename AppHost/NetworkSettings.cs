@@ -67,6 +67,9 @@ internal sealed record NetworkSettings
     /// <summary>Whether the processes are containers, which found their cluster from a secret.</summary>
     public bool IsPublished { get; init; }
 
+    /// <summary>Whether a published gateway stores without a token.</summary>
+    public bool HasOpenGateway { get; init; }
+
     public string GenesisFile => In("genesis.bin");
 
     public string KeysFolder => In("keys");
@@ -98,6 +101,7 @@ internal sealed record NetworkSettings
         {
             Topology = topology,
             IsPublished = isPublished,
+            HasOpenGateway = Flag(section, "OpenGateway"),
             Nodes = nodes,
             Shards = Number(section, "Shards", 100, 4, 1000),
             Epoch = EpochOf(section),
@@ -138,6 +142,9 @@ internal sealed record NetworkSettings
             : throw Invalid("Epoch", text, "a duration of at least 500ms, such as 60s or 1h");
     }
 
+    private static bool Flag(IConfigurationSection section, string name) =>
+        bool.TryParse(section[name] ?? "false", out bool isSet) ? isSet : throw Invalid(name, section[name]!, "true or false");
+
     private static int Number(IConfigurationSection section, string name, int usual, int min, int max)
     {
         if (section[name] is not { } text)
@@ -147,6 +154,6 @@ internal sealed record NetworkSettings
             : throw Invalid(name, text, $"a number from {min} to {max}");
     }
 
-    private static SettingException Invalid(string name, string value, string expected) =>
+    public static SettingException Invalid(string name, string value, string expected) =>
         new($"Invalid value '{value}' for Walrus:{name}: expected {expected}.");
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Aspire.Hosting.Orleans;
 using Walrus.AppHost;
+using Walrus.AppHost.Deploying;
 
 // The storage network as processes of its own: each storage node and the gateway are a resource, all in one Orleans cluster on one ledger.
 // "dotnet run --project AppHost" needs nothing but the .NET SDK; docs/reference/apphost.md has the settings.
@@ -10,9 +11,11 @@ IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(ne
     DashboardApplicationName = "Walrus",
 });
 NetworkSettings network;
+KubernetesSettings? kubernetes;
 try
 {
     network = NetworkSettings.Read(builder);
+    kubernetes = network.IsPublished ? KubernetesSettings.Read(builder, network) : null;
     if (builder.ExecutionContext.IsRunMode)
     {
         NetworkPorts.RequireFree(network, builder.Configuration);
@@ -23,6 +26,13 @@ catch (SettingException invalid)
 {
     Console.Error.WriteLine(invalid.Message);
     return 2;
+}
+
+if (kubernetes is not null)
+{
+    KubernetesEnvironment.Add(builder, network, kubernetes);
+    builder.Build().Run();
+    return 0;
 }
 
 if (network.Topology == Topology.Operators)
@@ -36,9 +46,8 @@ SharedPlace shared = SharedPlace.Add(builder, network);
 OrleansService cluster = builder.AddOrleans("walrus").WithClusterId("walrus").WithServiceId("walrus").WithClustering(shared.Members);
 
 // On this machine the AppHost writes a genesis and key files. Published processes found their cluster from one secret.
-IResourceBuilder<ParameterResource>? secret = network.IsPublished
-    ? builder.AddParameter("cluster-secret", new GenerateParameterDefault { MinLength = 48, Special = false }, secret: true)
-    : null;
+// It has no generated default: a pipeline without state would generate another at each run, and overwrite the only copy.
+IResourceBuilder<ParameterResource>? secret = network.IsPublished ? builder.AddParameter("cluster-secret", secret: true) : null;
 
 List<IResourceBuilder<ProjectResource>> nodes = [];
 for (int index = 0; index < network.Nodes; index++)
@@ -65,9 +74,17 @@ ServeHttp(gateway, network.GatewayPort)
 foreach (IResourceBuilder<ProjectResource> node in nodes)
     gateway.WaitFor(node);
 
+if (network is { IsPublished: true, HasOpenGateway: false })
+{
+    // Without digits, because the server reads a secret that starts with 0x as hex.
+    GenerateParameterDefault letters = new() { MinLength = 48, Numeric = false, Special = false };
+    gateway.WithEnvironment(ComposeEnvironment.TokenVariable, builder.AddParameter("token-secret", letters, secret: true));
+}
+
 if (network.S3Database is { } names)
 {
     gateway.WithHttpEndpoint(network.S3Port, network.S3Port, "s3", "Walrus__S3Port", isProxied: false)
+        .WithEndpoint("s3", endpoint => endpoint.IsExternal = network.IsPublished)
         .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
     if (!shared.Connections.Any(connection => connection.Resource.Name == names))
     {

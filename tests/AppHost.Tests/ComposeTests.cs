@@ -38,6 +38,7 @@ public sealed class ComposeTests : IAsyncDisposable
             Assert.All(Texts(service["command"]).Where(Path.IsPathRooted), path =>
                 Assert.StartsWith(volume[1] + "/", path, StringComparison.Ordinal));
             Assert.Null(service["secrets"]);
+            Assert.Null(service["environment"]!["Walrus__JwtDecodeSecret"]);
         }
 
         string variables = await File.ReadAllTextAsync(In(".env")), file = await File.ReadAllTextAsync(In("docker-compose.yaml"));

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 
 namespace Walrus.AppHost.Tests;
 
@@ -22,6 +23,33 @@ public sealed class ProgramTests
         {
             File.Delete(printed);
         }
+    }
+
+    [Fact]
+    public async Task The_manifest_exposes_S3_asks_for_the_secret_and_requires_tokens_unless_told_otherwise()
+    {
+        JsonNode resources = JsonNode.Parse(Repository.Read("aspire-manifest.json"))!["resources"]!, gateway = resources["gateway"]!;
+        Assert.Equal(
+            ["http", "s3"], gateway["bindings"]!.AsObject().Where(port => port.Value!["external"] is not null).Select(port => port.Key));
+        Assert.Equal("{token-secret.value}", (string?)gateway["env"]!["Walrus__JwtDecodeSecret"]);
+        Assert.Null(resources["cluster-secret"]!["inputs"]!["value"]!["default"]);
+
+        using DataFolder folder = new();
+        string open = Path.Combine(folder.Path, "open.json");
+        Assert.Equal((0, ""), await RunAsync("--publisher", "manifest", "--output-path", open, "--Walrus:OpenGateway=true"));
+        Assert.DoesNotContain("token-secret", await File.ReadAllTextAsync(open), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Target", "swarm")]
+    [InlineData("Registry", "https://registry.example")]
+    [InlineData("Values", "missing.yaml")]
+    public async Task An_invalid_deployment_setting_is_named(string setting, string value)
+    {
+        (int exitCode, string errors) =
+            await RunAsync("--operation", "publish", "--step", "publish", "--Walrus:Target=kubernetes", $"--Walrus:{setting}={value}");
+        Assert.Equal(2, exitCode);
+        Assert.StartsWith($"Invalid value '{value}' for Walrus:{setting}", errors, StringComparison.Ordinal);
     }
 
     [Theory]

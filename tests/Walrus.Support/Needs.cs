@@ -55,6 +55,12 @@ public enum Tool
 
     /// <summary>Next.js, Astro and SvelteKit.</summary>
     Frameworks,
+
+    /// <summary>The Aspire CLI.</summary>
+    Aspire,
+
+    /// <summary>A container registry.</summary>
+    Registry,
 }
 
 /// <summary>

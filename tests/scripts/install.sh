@@ -30,10 +30,11 @@ packages_of() {
     Promtool) echo /usr/bin/promtool=prometheus ;;
     Python) echo /usr/bin/python3=python3 ;;
     Redis) echo /usr/bin/redis-server=redis-server ;;
+    Registry) echo /usr/bin/docker-registry=docker-registry ;;
     Shellcheck) echo /usr/bin/shellcheck=shellcheck ;;
     Systemd) echo /usr/bin/systemd-analyze=systemd ;;
     Tcpdump) echo /usr/bin/tcpdump=tcpdump ;;
-    Anvil | Azurite | Datasets | Frameworks | Hardhat | Helm | Kubernetes | Node | OpenIdProvider | Root | TypeScript | Vite) ;;
+    Anvil | Aspire | Azurite | Datasets | Frameworks | Hardhat | Helm | Kubernetes | Node | OpenIdProvider | Root | TypeScript | Vite) ;;
     *) fail "tests/scripts/install.sh does not know the tool $1." ;;
   esac
 }
@@ -42,6 +43,7 @@ packages_of() {
 fetch() {
   case $1 in
     Anvil) from_lock_file contracts ;;
+    Aspire) [ -x artifacts/aspire/aspire ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path artifacts/aspire ;;
     Azurite) from_npm azurite azurite@3.37.0 ;;
     Chromium) from_npm axe axe-core@4.14.1 ;;
     Datasets) from_conda_forge zarr-duckdb python python-duckdb 'zarr>=3' fsspec aiohttp requests ;;
@@ -105,7 +107,7 @@ from_debian() {
 # Debian starts a server when it is installed, and at every boot. The tests start their own.
 install_without_services() (
   new=()
-  for service in nginx pgbouncer postgresql prometheus redis-server; do
+  for service in docker-registry nginx pgbouncer postgresql prometheus redis-server; do
     [ -e "/etc/init.d/$service" ] || new+=("$service")
   done
   trap 'end_installation "${new[@]}"' EXIT

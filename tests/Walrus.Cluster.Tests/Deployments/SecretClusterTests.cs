@@ -18,7 +18,7 @@ public sealed partial class SecretClusterTests
     private readonly string _secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
     [Fact]
-    public async Task The_containers_of_the_manifest_need_only_its_two_parameters()
+    public async Task The_containers_of_the_manifest_need_only_its_parameters()
     {
         await using DeploymentHosts hosts = await CreateAsync("database");
         string file = Path.Combine(Repository.Root, "aspire-manifest.json");
@@ -42,6 +42,7 @@ public sealed partial class SecretClusterTests
         string Resolve(JsonNode? text) => Expression().Replace($"{text}", match => match.Groups[1].Value.Split('.') switch
         {
             ["cluster-secret", "value"] => _secret,
+            ["token-secret", "value"] => "generated",
             ["walrusdb", "connectionString"] => hosts.Database.ConnectionString,
             [string resource, "bindings", string binding, "targetPort"] => $"{resources[resource]!["bindings"]![binding]!["targetPort"]}",
             _ => throw new NotSupportedException($"A publisher would have to provide {match.Value}."),

@@ -1,0 +1,76 @@
+using System.Text.Json.Nodes;
+using k8s;
+using k8s.Models;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>One namespace of one context. It calls kubectl, so every kind of login works as it does in the operator's shell.</summary>
+internal sealed class ClusterClient(string context, string @namespace, CancellationToken cancellationToken)
+{
+    /// <summary>The Helm release, and the names that the chart derives from it.</summary>
+    public const string Release = "walrus", Nodes = "walrus-node", Gateways = "walrus-gateway", Database = "walrus-postgres";
+
+    private readonly ExternalTool _kubectl =
+        new("kubectl", [$"--context={context}", $"--namespace={@namespace}", "--request-timeout=30s"], cancellationToken);
+
+    /// <summary>The start of a command for the operator.</summary>
+    public string Command => $"kubectl --context {context} -n {@namespace}";
+
+    public static bool IsReady(V1Pod pod) =>
+        pod.Status?.Conditions?.Any(static condition => condition is { Type: "Ready", Status: "True" }) == true;
+
+    public Task RequireReachableAsync() =>
+        _kubectl.RunAsync($"Cannot reach the cluster of context '{context}'.", ["get", "--raw=/version"]);
+
+    /// <summary>Lists the release's objects of one kind.</summary>
+    public async Task<T[]> ListAsync<T>(string kind)
+    {
+        string list = await _kubectl.RunAsync(
+            $"Cannot list the {kind}.", ["get", kind, $"--selector=app.kubernetes.io/instance={Release}", "--output=json"]);
+        return KubernetesJson.Deserialize<T[]>(JsonNode.Parse(list)!["items"]!.ToJsonString());
+    }
+
+    /// <summary>Returns null only if the cluster says that there is no such object.</summary>
+    public async Task<T?> FindAsync<T>(string kind, string name) where T : class
+    {
+        string found = await _kubectl.RunAsync(
+            $"Cannot read the {kind} '{name}'.", ["get", kind, name, "--ignore-not-found", "--output=json"]);
+        return string.IsNullOrWhiteSpace(found) ? null : KubernetesJson.Deserialize<T>(found);
+    }
+
+    /// <summary>Adds a variable for each key of the Secrets that a container takes as a whole.</summary>
+    public async Task ExpandVariablesAsync(V1Container container)
+    {
+        foreach (string name in container.EnvFrom?.Select(static source => source.SecretRef?.Name).OfType<string>() ?? [])
+        {
+            V1Secret? secret = await FindAsync<V1Secret>("secret", name);
+            foreach (string key in secret?.Data?.Keys ?? [])
+                container.Env.Insert(0, new() { Name = key, ValueFrom = new() { SecretKeyRef = new() { Name = name, Key = key } } });
+        }
+    }
+
+    public async Task EnsureNamespaceAsync()
+    {
+        if (await FindAsync<V1Namespace>("namespace", @namespace) is null)
+            await _kubectl.RunAsync($"Cannot create the namespace '{@namespace}'.", ["create", "namespace", @namespace]);
+    }
+
+    /// <summary>Fails if the Secret exists, so even two deployments at once cannot replace one.</summary>
+    public Task CreateAsync(V1Secret secret) =>
+        _kubectl.RunAsync($"Cannot create the Secret '{secret.Name()}'.", ["create", "--filename=-"], KubernetesJson.Serialize(secret));
+
+    /// <summary>The nodes that hold shards, will get some, or are still handing them over; null if no gateway knows.</summary>
+    public async Task<string[]?> FindNodesInUseAsync()
+    {
+        V1Pod[] pods = await ListAsync<V1Pod>("pods");
+        if (pods.FirstOrDefault(static pod => pod.Name().StartsWith(Gateways, StringComparison.Ordinal) && IsReady(pod)) is not { } gateway)
+            return null;
+        V1Container server = gateway.Spec.Containers.Single(static container => container.Name == "walrus");
+        string scheme = server.Env.Any(static variable => variable.Name == "Walrus__TlsCert") ? "https" : "http";
+        string path = $"/api/v1/namespaces/{@namespace}/pods/{scheme}:{gateway.Name()}:31415/proxy/v1/network/status";
+        string response = await _kubectl.RunAsync($"Cannot ask {gateway.Name()} which nodes hold shards.", ["get", $"--raw={path}"]);
+        JsonNode status = JsonNode.Parse(response)!, ledger = status["ledger"]!;
+        bool isOutdated = (bool)ledger["isStalled"]! || ledger["catchingUpTo"] is not null;
+        return isOutdated ? null : [.. status["nodes"]!.AsArray().Select(static node => (string)node!["name"]!)];
+    }
+}

@@ -1,0 +1,110 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using k8s.Models;
+using Walrus.Client.Text;
+using static Walrus.AppHost.Deploying.ClusterClient;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>Compares the rendered chart with the cluster, and refuses changes that would cut the servers off from their data.</summary>
+/// <param name="wanted">The workloads that the chart would install.</param>
+/// <param name="deployed">Those in the cluster.</param>
+/// <param name="claims">The names of their volume claims, which outlive both scaling down and <c>helm uninstall</c>.</param>
+internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] deployed, string[] claims)
+{
+    private const string Remedy = "Deploy with the settings and the values file that you used before.";
+
+    public bool HasData => deployed.Length > 0 || claims.Length > 0;
+
+    /// <exception cref="DistributedApplicationException">The change is unsafe.</exception>
+    public async Task CheckAsync(Func<Task<string[]?>> findNodesInUse)
+    {
+        CheckDatabase();
+        foreach (V1StatefulSet before in deployed)
+        {
+            if (Find(wanted, before.Name()) is { } after)
+                CheckUnchanged(before, after);
+        }
+
+        CheckDisksStayMounted(Find(wanted, Nodes)!);
+        int count = CountNodes(wanted);
+        if (CountNodes(deployed) > count || claims.Any(claim => OrdinalOf(claim) >= count))
+            CheckRemovedNodes(count, await findNodesInUse());
+    }
+
+    private void CheckDatabase()
+    {
+        bool hasOwn = deployed.Length > 0 ? Find(deployed, Database) is not null : claims.Contains($"data-{Database}-0");
+        bool wantsOwn = Find(wanted, Database) is not null;
+        if (HasData && hasOwn != wantsOwn)
+            throw Refuse($"The ledger is in {(hasOwn ? "the chart's" : "an external")} PostgreSQL, and this would use another. {Remedy}");
+    }
+
+    private void CheckUnchanged(V1StatefulSet before, V1StatefulSet after)
+    {
+        Dictionary<string, string> old = DescribeStorage(before), next = DescribeStorage(after);
+        foreach (string name in old.Keys.Union(next.Keys))
+        {
+            (string from, string to) = (old.GetValueOrDefault(name, "none"), next.GetValueOrDefault(name, "none"));
+            // A new node may bring its own storage account, and a removed one may take it along.
+            bool isOfOtherNode = OrdinalOf(name) >= Math.Min(CountNodes(deployed), CountNodes(wanted));
+            if (from == to || isOfOtherNode)
+                continue;
+            string change = name.StartsWith("ConnectionStrings", StringComparison.OrdinalIgnoreCase) ? "" : $" from {from} to {to}";
+            throw Refuse($"The data of {before.Name()} depends on {name}, which this would change{change}. {Remedy}");
+        }
+    }
+
+    private void CheckDisksStayMounted(V1StatefulSet nodes)
+    {
+        IEnumerable<string> mounted = nodes.Spec.VolumeClaimTemplates.Select(static volume => $"{volume.Name()}-{Nodes}-0");
+        if (claims.Where(static claim => OrdinalOf(claim) == 0).Except(mounted).FirstOrDefault() is { } dropped)
+            throw Refuse($"The volume {dropped} holds slivers, and would no longer be mounted. {Remedy}");
+    }
+
+    private static void CheckRemovedNodes(int count, string[]? inUse)
+    {
+        if (inUse is null)
+            throw Refuse($"This would leave only {count} of the storage nodes, and no gateway can tell which hold shards. {Remedy}");
+        if (inUse.Where(node => OrdinalOf(node) >= count).Order().ToArray() is [_, ..] removed)
+        {
+            throw Refuse($"This would remove storage nodes that hold shards: {string.Join(", ", removed)}. "
+                + "First run 'walrus node retire' for each, and wait until 'walrus status' no longer lists it.");
+        }
+    }
+
+    /// <summary>The volumes and variables that say where a workload's data is, and how to read it.</summary>
+    private static Dictionary<string, string> DescribeStorage(V1StatefulSet set)
+    {
+        V1Container container = set.Spec.Template.Spec.Containers[0];
+        Dictionary<string, string> storage = [];
+        foreach (V1EnvVar variable in container.Env.Where(static variable => StorageVariable().IsMatch(variable.Name)))
+            storage[variable.Name] = Describe(variable);
+        foreach (V1PersistentVolumeClaim volume in set.Spec.VolumeClaimTemplates)
+            storage[$"the volume '{volume.Name()}'"] = $"{volume.Spec.Resources.Requests["storage"]} {volume.Spec.StorageClassName}".Trim();
+        return storage;
+    }
+
+    private static string Describe(V1EnvVar variable) => variable switch
+    {
+        { ValueFrom.SecretKeyRef: { } key } => $"Secret {key.Name}",
+        { Name: "Walrus__Epoch" } when Quantity.TryParseDuration(variable.Value, out TimeSpan epoch) => $"{epoch.TotalSeconds}s",
+        _ => variable.Value ?? "",
+    };
+
+    private static int CountNodes(V1StatefulSet[] sets) => Find(sets, Nodes)?.Spec.Replicas ?? 0;
+
+    private static V1StatefulSet? Find(V1StatefulSet[] sets, string name) => sets.FirstOrDefault(set => set.Name() == name);
+
+    /// <summary>The number of the storage node that a name ends with.</summary>
+    private static int? OrdinalOf(string name) =>
+        NodeSuffix().Match(name) is { Success: true } match ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) : null;
+
+    private static DistributedApplicationException Refuse(string reason) => new(reason);
+
+    [GeneratedRegex("walrus[-_]node[-_]([0-9]{1,9})$")]
+    private static partial Regex NodeSuffix();
+
+    [GeneratedRegex("^(ConnectionStrings__.+|Walrus__(ClusterSecret|Data|Disks|Epoch|Journal|Shards|Slivers))$", RegexOptions.IgnoreCase)]
+    private static partial Regex StorageVariable();
+}

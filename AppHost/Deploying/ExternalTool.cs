@@ -1,0 +1,56 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>A program on the PATH, with the arguments that every call gets.</summary>
+internal sealed class ExternalTool(string program, string[] common, CancellationToken cancellationToken)
+{
+    /// <summary>Runs the program, and returns its output.</summary>
+    /// <param name="failure">What it means to the user if this call fails. The program's error is appended.</param>
+    /// <param name="arguments">The arguments. Other users can see them, so they hold no secrets.</param>
+    /// <param name="input">Standard input.</param>
+    /// <exception cref="DistributedApplicationException">The program is missing, or has failed.</exception>
+    public async Task<string> RunAsync(string failure, string[] arguments, string input = "")
+    {
+        using Process process = Start(arguments);
+        await using CancellationTokenRegistration stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
+        Task<string> output = process.StandardOutput.ReadToEndAsync(cancellationToken);
+        Task<string> errors = process.StandardError.ReadToEndAsync(cancellationToken);
+        await process.StandardInput.WriteAsync(input);
+        process.StandardInput.Close();
+        await process.WaitForExitAsync(cancellationToken);
+        if (process.ExitCode == 0)
+            return await output;
+        string report = string.IsNullOrWhiteSpace(await errors) ? await output : await errors;
+        throw new DistributedApplicationException($"{failure} {program} reported: {Summarize(report)}");
+    }
+
+    private Process Start(string[] arguments)
+    {
+        ProcessStartInfo start = new(program, [.. common, .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception missing)
+        {
+            throw new DistributedApplicationException($"Cannot start {program}. Install it, and add it to the PATH.", missing);
+        }
+    }
+
+    /// <summary>Joins the first lines, without MSBuild's file names and stack traces.</summary>
+    private static string Summarize(string report)
+    {
+        IEnumerable<string> lines =
+            from line in report.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            where !line.Contains("   at ", StringComparison.Ordinal)
+            select line.Split("): error ", 2)[^1];
+        return string.Join(' ', lines.Distinct().Take(4));
+    }
+}

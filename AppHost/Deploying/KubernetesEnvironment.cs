@@ -1,0 +1,142 @@
+using Aspire.Hosting.Pipelines;
+using k8s;
+using k8s.Models;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using YamlDotNet.Serialization;
+using static Walrus.AppHost.Deploying.ClusterClient;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>
+/// Publishes the network as the Helm chart with its values, and deploys that. A deployment keeps no state on this machine, and writes
+/// to the cluster only after every check has passed and the image is pushed.
+/// </summary>
+internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesSettings settings)
+    : Resource("kubernetes"), IComputeEnvironmentResource
+{
+    private const string AccessSecret = "walrus-access";
+
+    public static void Add(IDistributedApplicationBuilder builder, NetworkSettings network, KubernetesSettings settings)
+    {
+        KubernetesEnvironment kubernetes = new(network, settings);
+        builder.AddResource(kubernetes)
+            .WithManifestPublishingCallback(Task (_) =>
+                throw new DistributedApplicationException("Walrus:Target kubernetes has no manifest. Remove the setting to write one."))
+            .WithPipelineStepFactory("publish-kubernetes", kubernetes.PublishAsync, requiredBy: [WellKnownPipelineSteps.Publish])
+            .WithPipelineStepFactory("deploy-kubernetes", kubernetes.DeployAsync, requiredBy: [WellKnownPipelineSteps.Deploy]);
+    }
+
+    private async Task PublishAsync(PipelineStepContext step)
+    {
+        string folder = step.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory();
+        string chart = Path.Combine(folder, "walrus-chart"), values = Path.Combine(folder, "apphost-values.yaml");
+        // Helm would also render the templates that an earlier release left there.
+        if (Directory.Exists(chart))
+            Directory.Delete(chart, recursive: true);
+        foreach (string file in Directory.GetFiles(settings.ChartFolder, "*", SearchOption.AllDirectories))
+        {
+            string copy = Path.Combine(chart, Path.GetRelativePath(settings.ChartFolder, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+
+        await File.WriteAllTextAsync(values, WriteValues(), step.CancellationToken);
+        step.Summary.Add("Chart", chart);
+        step.Summary.Add("Values", settings.ValuesFile is null ? values : $"{values}, then {settings.ValuesFile}");
+    }
+
+    private async Task DeployAsync(PipelineStepContext step)
+    {
+        if (settings is { Registry: null, Image: null })
+            throw new DistributedApplicationException("Set Walrus:Registry to build an image, or Walrus:Image to use an existing one.");
+        CancellationToken cancellation = step.CancellationToken;
+        // Every later call names this context, even if the operator switches to another meanwhile.
+        string context = settings.Context ?? await FindCurrentContextAsync(cancellation);
+        Report($"Deploying to context '{context}', namespace '{settings.Namespace}'.");
+        ClusterClient cluster = new(context, settings.Namespace, cancellation);
+        ExternalTool helm = new("helm", [$"--kube-context={context}", $"--namespace={settings.Namespace}"], cancellation);
+        string[] overrides = settings.ValuesFile is null ? [] : ["--values", settings.ValuesFile];
+        string[] release = [Release, settings.ChartFolder, "--values=-", .. overrides];
+
+        await cluster.RequireReachableAsync();
+        string rendered = await helm.RunAsync("The chart's values are invalid.", ["template", .. release], WriteValues());
+        V1StatefulSet[] workloads = [.. KubernetesYaml.LoadAllFromString(rendered).OfType<V1StatefulSet>()];
+        List<V1Secret> secrets = await CheckAsync(cluster, workloads);
+
+        Report(settings.Image is null ? $"Pushing the image to {settings.Registry}." : $"Using the image {settings.Image}.");
+        string image = settings.Image ?? await ServerImage.PushAsync(settings, cancellation);
+
+        await cluster.EnsureNamespaceAsync();
+        foreach (V1Secret secret in secrets)
+        {
+            await cluster.CreateAsync(secret);
+            Report($"Created the Secret '{secret.Name()}'. Keep a copy: {cluster.Command} get secret {secret.Name()} -o yaml");
+        }
+
+        (string repository, string tag) = Split(image);
+        string[] upgrade = ["upgrade", "--install", .. release, $"--set-string=image.repository={repository},image.tag={tag}"];
+        await helm.RunAsync("Cannot install the chart.", upgrade, WriteValues());
+        Report($"Installed the chart with {image}. Waiting for the pods.");
+        await Rollout.WaitAsync(cluster, settings.Timeout, cancellation);
+        step.Summary.Add("Image", image);
+        await SummarizeAsync(step.Summary, cluster, workloads.Single(static set => set.Name() == Gateways));
+
+        void Report(string message) => step.ReportingStep.Log(LogLevel.Information, message);
+    }
+
+    private static async Task<string> FindCurrentContextAsync(CancellationToken cancellation)
+    {
+        ExternalTool kubectl = new("kubectl", [], cancellation);
+        return (await kubectl.RunAsync("No cluster is selected. Set Walrus:Context.", ["config", "current-context"])).Trim();
+    }
+
+    /// <summary>Refuses unsafe changes, and returns the Secrets to create.</summary>
+    private async Task<List<V1Secret>> CheckAsync(ClusterClient cluster, V1StatefulSet[] workloads)
+    {
+        V1StatefulSet[] deployed = await cluster.ListAsync<V1StatefulSet>("statefulsets");
+        V1PersistentVolumeClaim[] claims = await cluster.ListAsync<V1PersistentVolumeClaim>("persistentvolumeclaims");
+        foreach (V1StatefulSet set in deployed.Concat(workloads))
+            await cluster.ExpandVariablesAsync(set.Spec.Template.Spec.Containers[0]);
+        DataGuard guard = new(workloads, deployed, [.. claims.Select(static claim => claim.Name())]);
+        await guard.CheckAsync(cluster.FindNodesInUseAsync);
+        return await new SecretPlanner(cluster, settings.Database, guard.HasData).PlanAsync(workloads);
+    }
+
+    private string WriteValues()
+    {
+        (string repository, string tag) = Split(settings.Registry is null ? network.Image : $"{settings.Registry}/{network.Image}");
+        return new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).Build().Serialize(new
+        {
+            image = new { repository, tag },
+            network = new { shards = network.Shards, epoch = network.Epoch is { } epoch ? $"{(long)epoch.TotalMilliseconds}ms" : "1d" },
+            nodes = new { count = network.Nodes },
+            gateways = new { tokenSecretName = network.HasOpenGateway ? "" : AccessSecret },
+            dashboard = new { enabled = true, tokenSecretName = AccessSecret },
+            s3 = new { serviceType = "LoadBalancer" },
+            serviceAccount = new { create = true },
+            database = new { external = settings.Database is not null },
+        });
+    }
+
+    private async Task SummarizeAsync(PipelineSummary summary, ClusterClient cluster, V1StatefulSet gateways)
+    {
+        ILookup<string, string> variables = gateways.Spec.Template.Spec.Containers[0].Env.ToLookup(item => item.Name, item => item.Value);
+        string scheme = variables.Contains("Walrus__TlsCert") ? "https" : "http";
+        V1Service? service = await cluster.FindAsync<V1Service>("service", $"{Release}-s3");
+        V1LoadBalancerIngress? balancer = service?.Status?.LoadBalancer?.Ingress?.FirstOrDefault();
+        string host = balancer?.Hostname ?? balancer?.Ip ?? $"{Release}-s3.{settings.Namespace}.svc";
+        summary.Add("S3", variables["Walrus__S3Url"].LastOrDefault() ?? $"{scheme}://{host}:31417");
+        if (service?.Spec.Type == "LoadBalancer" && balancer is null)
+            summary.Add("Load balancer", $"No address yet: {cluster.Command} get service {Release}-s3");
+        if (service?.Spec.Type != "ClusterIP" && scheme == "http")
+            summary.Add("Warning", "S3 is exposed without TLS. Set the chart value tls.secretName.");
+        summary.Add("S3's key", $"{cluster.Command} exec {Gateways}-0 -- grep _KEY /data/s3.env");
+        summary.Add("Gateway", $"{scheme}://{Gateways}.{settings.Namespace}.svc:31415");
+        if (variables.Contains("Walrus__DashboardPort"))
+            summary.Add("Dashboard", $"{cluster.Command} port-forward {Gateways}-0 31416");
+    }
+
+    private static (string Repository, string Tag) Split(string image) =>
+        (image[..image.LastIndexOf(':')], image[(image.LastIndexOf(':') + 1)..]);
+}

@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Text;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>Where and how <c>aspire deploy</c> installs the chart.</summary>
+internal sealed partial record KubernetesSettings
+{
+    public required string ChartFolder { get; init; }
+
+    /// <summary>The context of kubectl; null: the current one.</summary>
+    public required string? Context { get; init; }
+
+    public required string Namespace { get; init; }
+
+    /// <summary>The registry to push to, with an optional path.</summary>
+    public required string? Registry { get; init; }
+
+    /// <summary>An image to deploy instead of building one.</summary>
+    public required string? Image { get; init; }
+
+    /// <summary>Null: the SDK's choice.</summary>
+    public required string? BaseImage { get; init; }
+
+    public required string Architecture { get; init; }
+
+    /// <summary>The operator's chart values, which override the AppHost's.</summary>
+    public required string? ValuesFile { get; init; }
+
+    /// <summary>The connection string of an external PostgreSQL.</summary>
+    public required string? Database { get; init; }
+
+    /// <summary>How long to wait for the pods.</summary>
+    public required TimeSpan Timeout { get; init; }
+
+    /// <summary>Returns null if the target is Compose.</summary>
+    /// <exception cref="SettingException">A value cannot be used.</exception>
+    public static KubernetesSettings? Read(IDistributedApplicationBuilder builder, NetworkSettings network)
+    {
+        IConfigurationSection section = builder.Configuration.GetSection("Walrus");
+        if (Get("Target", "compose or kubernetes", static text => text is "compose" or "kubernetes") != "kubernetes")
+            return null;
+        if (network.Topology != Topology.Postgres)
+            throw new SettingException($"Walrus:Topology {section["Topology"]}: on Kubernetes, the ledger is in PostgreSQL.");
+        if (section["Registry"] is not null && section["Image"] is not null)
+            throw new SettingException("Set Walrus:Registry to build an image, or Walrus:Image to use an existing one, but not both.");
+
+        string root = Path.GetFullPath("..", builder.AppHostDirectory);
+        string? values = Get("Values", $"a file, relative to {root}", text => File.Exists(Path.Combine(root, text)));
+        string timeout = section["Timeout"] ?? "15m";
+        return new KubernetesSettings
+        {
+            ChartFolder = Path.Combine(root, "deploy", "helm", "walrus"),
+            Context = Get("Context", "the name of a kubectl context", static text => text.Length > 0),
+            Namespace = Get("Namespace", "lower-case letters, digits and hyphens", NamespaceName().IsMatch) ?? "walrus",
+            Registry = Get("Registry", "a host with an optional path, such as ghcr.io/team", RegistryName().IsMatch),
+            Image = Get("Image", "an image with its tag", ImageName().IsMatch),
+            BaseImage = Get("BaseImage", "an image with its tag", ImageName().IsMatch),
+            Architecture = Get("Architecture", "x64 or arm64", static text => text is "x64" or "arm64") ?? "x64",
+            ValuesFile = values is null ? null : Path.Combine(root, values),
+            Database = builder.Configuration.GetConnectionString("walrusdb") switch
+            {
+                "" => throw new SettingException("ConnectionStrings:walrusdb is empty. Remove it to use the chart's PostgreSQL."),
+                var connection => connection,
+            },
+            Timeout = Quantity.TryParseDuration(timeout, out TimeSpan parsed)
+                ? parsed
+                : throw NetworkSettings.Invalid("Timeout", timeout, "a duration such as 15m"),
+        };
+
+        string? Get(string name, string expected, Func<string, bool> isValid) =>
+            section[name] is { } text && !isValid(text) ? throw NetworkSettings.Invalid(name, text, expected) : section[name];
+    }
+
+    [GeneratedRegex(@"^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\z")]
+    private static partial Regex NamespaceName();
+
+    [GeneratedRegex(@"^[a-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*\z")]
+    private static partial Regex RegistryName();
+
+    [GeneratedRegex(@"^[\w./:@-]+:[\w.-]+\z")]
+    private static partial Regex ImageName();
+}

@@ -1,0 +1,38 @@
+using System.Globalization;
+using System.Reflection;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>Has the SDK pack and push the server that was built with this AppHost. It needs no container engine.</summary>
+internal static class ServerImage
+{
+    /// <summary>Returns the image's name. Its tag is new, because Kubernetes does not pull a tag again.</summary>
+    public static async Task<string> PushAsync(KubernetesSettings settings, CancellationToken cancellationToken)
+    {
+        Assembly appHost = typeof(ServerImage).Assembly;
+        string time = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
+        string tag = $"{appHost.GetName().Version!.ToString(3)}-{time}";
+        string name = $"{settings.Registry}/walrus-server";
+        string[] hostAndPath = name.Split('/', 2);
+        string[] baseImage = settings.BaseImage is null ? [] : [$"-p:ContainerBaseImage={settings.BaseImage}"];
+        DirectoryInfo files = Directory.CreateTempSubdirectory("walrus-image-");
+        try
+        {
+            await new ExternalTool("dotnet", [], cancellationToken).RunAsync(
+                $"Cannot push the image to {settings.Registry}. Check that you are logged in, and that the base image can be pulled.",
+                [
+                    "publish", new Projects.Walrus_Server().ProjectPath, "-t:PublishContainer",
+                    "--no-build", "--disable-build-servers", "--nologo", "-m:1", "-v:quiet", "-clp:ErrorsOnly",
+                    "--configuration", appHost.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration,
+                    "--output", files.FullName,
+                    $"-p:ContainerRegistry={hostAndPath[0]}", $"-p:ContainerRepository={hostAndPath[1]}", $"-p:ContainerImageTag={tag}",
+                    $"-p:ContainerRuntimeIdentifier=linux-{settings.Architecture}", .. baseImage,
+                ]);
+            return $"{name}:{tag}";
+        }
+        finally
+        {
+            files.Delete(recursive: true);
+        }
+    }
+}

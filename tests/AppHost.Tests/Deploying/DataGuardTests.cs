@@ -1,0 +1,66 @@
+using Aspire.Hosting;
+using k8s;
+using k8s.Models;
+using Walrus.AppHost.Deploying;
+
+namespace Walrus.AppHost.Tests.Deploying;
+
+/// <summary>Changes between two renderings of the real chart. Its first four nodes hold shards.</summary>
+[Needs(Tool.Helm)]
+public sealed class DataGuardTests
+{
+    private const string Account = "settings.ConnectionStrings__blobs_walrus_node_";
+
+    [Theory]
+    [InlineData("", "nodes.count=2", "hold shards: walrus-node-2, walrus-node-3.")]
+    [InlineData("", "database.external=true", "in the chart's PostgreSQL")]
+    [InlineData("database.external=true", "", "in an external PostgreSQL")]
+    [InlineData("", "secretName=new", "from Secret walrus to Secret new")]
+    [InlineData("", "network.shards=100", "from 301 to 100")]
+    [InlineData("", "network.epoch=1h", "Walrus__Epoch")]
+    [InlineData("", "nodes.storage.size=1Gi", "from 1Ti to 1Gi")]
+    [InlineData("nodes.disks.count=2", "nodes.disks.count=1", "Walrus__Disks")]
+    [InlineData("settings.Walrus__Slivers=azure", "", "from azure to none")]
+    [InlineData($"{Account}3=key", $"{Account}3=other", "blobs_walrus_node_3, which this would change.")]
+    public async Task A_change_that_would_lose_data_is_refused(string before, string after, string reason) =>
+        Assert.Contains(reason, await FindRefusalAsync(before, after), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("", "gateways.count=1,image.tag=next,network.epoch=24h,nodes.storage.size=1024Gi,settings.Walrus__ScrubRate=1MiB")]
+    [InlineData("", $"nodes.count=5,{Account}4=new")]
+    [InlineData($"nodes.count=5,{Account}4=retired", "")]
+    public async Task Other_changes_pass(string before, string after) => Assert.Null(await FindRefusalAsync(before, after));
+
+    [Theory]
+    [InlineData("nodes.count=5", "no gateway can tell")]
+    [InlineData("nodes.disks.count=1", "disk-0-walrus-node-0 holds slivers")]
+    [InlineData("database.external=true", "in an external PostgreSQL")]
+    public async Task The_volumes_of_an_uninstalled_release_count(string before, string reason)
+    {
+        Assert.Contains(reason, await FindRefusalAsync(before, "", isInstalled: false), StringComparison.Ordinal);
+        Assert.Null(await FindRefusalAsync(before, before, isInstalled: false));
+    }
+
+    private static async Task<string?> FindRefusalAsync(string before, string after, bool isInstalled = true)
+    {
+        V1StatefulSet[] deployed = await RenderAsync(before);
+        IEnumerable<string> claims =
+            from set in deployed
+            from volume in set.Spec.VolumeClaimTemplates
+            from ordinal in Enumerable.Range(0, set.Spec.Replicas!.Value)
+            select $"{volume.Name()}-{set.Name()}-{ordinal}";
+        string[]? inUse = isInstalled ? [.. Enumerable.Range(0, 4).Select(static ordinal => $"walrus-node-{ordinal}")] : null;
+        DataGuard guard = new(await RenderAsync(after), isInstalled ? deployed : [], [.. claims]);
+        Exception? refusal = await Record.ExceptionAsync(() => guard.CheckAsync(() => Task.FromResult<string[]?>(inUse)));
+        return refusal is null ? null : Assert.IsType<DistributedApplicationException>(refusal).Message;
+    }
+
+    private static async Task<V1StatefulSet[]> RenderAsync(string values)
+    {
+        string installed = Path.Combine(Repository.Root, "artifacts", "helm", "bin", "helm");
+        ExternalTool helm = new(File.Exists(installed) ? installed : "helm", ["--kubeconfig=/dev/null"], CancellationToken.None);
+        string chart = Path.Combine(Repository.Root, "deploy", "helm", "walrus");
+        string rendered = await helm.RunAsync("Invalid values.", ["template", "walrus", chart, $"--set={values}"]);
+        return [.. KubernetesYaml.LoadAllFromString(rendered, strict: true).OfType<V1StatefulSet>()];
+    }
+}
