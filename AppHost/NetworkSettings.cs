@@ -95,6 +95,8 @@ internal sealed record NetworkSettings
         if (isPublished && topology is Topology.Local or Topology.Operators)
             throw new SettingException($"Walrus:Topology {section["Topology"]} cannot be published. Expected postgres or azure.");
         int nodes = Number(section, "Nodes", 4, 1, 150);
+        // On Kubernetes, the chart's default applies, which allows larger blobs.
+        int usualShards = isPublished && section["Target"] == "kubernetes" ? 301 : 100;
         int lastPort = 65535 - (topology == Topology.Operators ? PortsPerOperator * (nodes - 1) : 0);
         bool hasS3Database = isPublished ? topology == Topology.Azure : builder.Configuration.GetConnectionString("s3db") is not null;
         NetworkSettings settings = new()
@@ -103,7 +105,7 @@ internal sealed record NetworkSettings
             IsPublished = isPublished,
             HasOpenGateway = Flag(section, "OpenGateway"),
             Nodes = nodes,
-            Shards = Number(section, "Shards", 100, 4, 1000),
+            Shards = Number(section, "Shards", usualShards, 4, 1000),
             Epoch = EpochOf(section),
             GatewayPort = Number(section, "GatewayPort", 31415, 1, lastPort),
             DashboardPort = Number(section, "DashboardPort", 31416, 1, lastPort),

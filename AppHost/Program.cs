@@ -75,11 +75,7 @@ foreach (IResourceBuilder<ProjectResource> node in nodes)
     gateway.WaitFor(node);
 
 if (network is { IsPublished: true, HasOpenGateway: false })
-{
-    // Without digits, because the server reads a secret that starts with 0x as hex.
-    GenerateParameterDefault letters = new() { MinLength = 48, Numeric = false, Special = false };
-    gateway.WithEnvironment(ComposeEnvironment.TokenVariable, builder.AddParameter("token-secret", letters, secret: true));
-}
+    gateway.WithEnvironment(ComposeEnvironment.TokenVariable, builder.AddParameter("token-secret", secret: true));
 
 if (network.S3Database is { } names)
 {

@@ -4,6 +4,9 @@ using k8s.Models;
 
 namespace Walrus.AppHost.Deploying;
 
+/// <summary>The storage nodes that hold shards, will get some, or are still handing them over.</summary>
+internal sealed record NodesInUse(string[] Names, bool IsComplete);
+
 /// <summary>One namespace of one context. It calls kubectl, so every kind of login works as it does in the operator's shell.</summary>
 internal sealed class ClusterClient(string context, string @namespace, CancellationToken cancellationToken)
 {
@@ -59,18 +62,21 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
     public Task CreateAsync(V1Secret secret) =>
         _kubectl.RunAsync($"Cannot create the Secret '{secret.Name()}'.", ["create", "--filename=-"], KubernetesJson.Serialize(secret));
 
-    /// <summary>The nodes that hold shards, will get some, or are still handing them over; null if no gateway knows.</summary>
-    public async Task<string[]?> FindNodesInUseAsync()
+    /// <summary>Asks a gateway, through the API server.</summary>
+    public async Task<NodesInUse> FindNodesInUseAsync()
     {
         V1Pod[] pods = await ListAsync<V1Pod>("pods");
         if (pods.FirstOrDefault(static pod => pod.Name().StartsWith(Gateways, StringComparison.Ordinal) && IsReady(pod)) is not { } gateway)
-            return null;
+            return new NodesInUse([], IsComplete: false);
         V1Container server = gateway.Spec.Containers.Single(static container => container.Name == "walrus");
         string scheme = server.Env.Any(static variable => variable.Name == "Walrus__TlsCert") ? "https" : "http";
         string path = $"/api/v1/namespaces/{@namespace}/pods/{scheme}:{gateway.Name()}:31415/proxy/v1/network/status";
         string response = await _kubectl.RunAsync($"Cannot ask {gateway.Name()} which nodes hold shards.", ["get", $"--raw={path}"]);
         JsonNode status = JsonNode.Parse(response)!, ledger = status["ledger"]!;
         bool isOutdated = (bool)ledger["isStalled"]! || ledger["catchingUpTo"] is not null;
-        return isOutdated ? null : [.. status["nodes"]!.AsArray().Select(static node => (string)node!["name"]!)];
+        JsonArray nodes = status["nodes"]!.AsArray();
+        // A node that is still fetching shards may need a former owner, which is not listed while it is down.
+        bool isSettled = nodes.All(static node => (string?)node!["state"] == "up");
+        return new NodesInUse([.. nodes.Select(static node => (string)node!["name"]!)], IsComplete: isSettled && !isOutdated);
     }
 }

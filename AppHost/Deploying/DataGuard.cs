@@ -17,7 +17,7 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
     public bool HasData => deployed.Length > 0 || claims.Length > 0;
 
     /// <exception cref="DistributedApplicationException">The change is unsafe.</exception>
-    public async Task CheckAsync(Func<Task<string[]?>> findNodesInUse)
+    public async Task CheckAsync(Func<Task<NodesInUse>> findNodesInUse)
     {
         CheckDatabase();
         foreach (V1StatefulSet before in deployed)
@@ -27,8 +27,8 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
         }
 
         CheckDisksStayMounted(Find(wanted, Nodes)!);
-        int count = CountNodes(wanted);
-        if (CountNodes(deployed) > count || claims.Any(claim => OrdinalOf(claim) >= count))
+        int count = CountNodes(wanted), running = CountNodes(deployed);
+        if (running > count || (running < count && claims.Any(claim => OrdinalOf(claim) >= count)))
             CheckRemovedNodes(count, await findNodesInUse());
     }
 
@@ -62,14 +62,18 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
             throw Refuse($"The volume {dropped} holds slivers, and would no longer be mounted. {Remedy}");
     }
 
-    private static void CheckRemovedNodes(int count, string[]? inUse)
+    private static void CheckRemovedNodes(int count, NodesInUse inUse)
     {
-        if (inUse is null)
-            throw Refuse($"This would leave only {count} of the storage nodes, and no gateway can tell which hold shards. {Remedy}");
-        if (inUse.Where(node => OrdinalOf(node) >= count).Order().ToArray() is [_, ..] removed)
+        if (inUse.Names.Where(node => OrdinalOf(node) >= count).Order().ToArray() is [_, ..] removed)
         {
             throw Refuse($"This would remove storage nodes that hold shards: {string.Join(", ", removed)}. "
                 + "First run 'walrus node retire' for each, and wait until 'walrus status' no longer lists it.");
+        }
+
+        if (!inUse.IsComplete)
+        {
+            throw Refuse($"This would leave out {Nodes}-{count}, and no gateway can tell that all shards have moved. "
+                + "Raise the number of nodes, or wait until 'walrus status' shows every node as up.");
         }
     }
 

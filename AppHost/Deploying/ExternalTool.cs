@@ -17,10 +17,9 @@ internal sealed class ExternalTool(string program, string[] common, Cancellation
         await using CancellationTokenRegistration stop = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
         Task<string> output = process.StandardOutput.ReadToEndAsync(cancellationToken);
         Task<string> errors = process.StandardError.ReadToEndAsync(cancellationToken);
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
+        bool hasTakenInput = await TryWriteAsync(process.StandardInput, input);
         await process.WaitForExitAsync(cancellationToken);
-        if (process.ExitCode == 0)
+        if (process.ExitCode == 0 && hasTakenInput)
             return await output;
         string report = string.IsNullOrWhiteSpace(await errors) ? await output : await errors;
         throw new DistributedApplicationException($"{failure} {program} reported: {Summarize(report)}");
@@ -41,6 +40,21 @@ internal sealed class ExternalTool(string program, string[] common, Cancellation
         catch (Win32Exception missing)
         {
             throw new DistributedApplicationException($"Cannot start {program}. Install it, and add it to the PATH.", missing);
+        }
+    }
+
+    private static async Task<bool> TryWriteAsync(StreamWriter pipe, string input)
+    {
+        try
+        {
+            await using (pipe)
+                await pipe.WriteAsync(input);
+            return true;
+        }
+        catch (IOException)
+        {
+            // The program has exited early, and its own error says why.
+            return false;
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
             File.Copy(file, copy);
         }
 
-        await File.WriteAllTextAsync(values, WriteValues(), step.CancellationToken);
+        await File.WriteAllTextAsync(values, WriteValues(s3Type: null), step.CancellationToken);
         step.Summary.Add("Chart", chart);
         step.Summary.Add("Values", settings.ValuesFile is null ? values : $"{values}, then {settings.ValuesFile}");
     }
@@ -55,14 +55,22 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         string context = settings.Context ?? await FindCurrentContextAsync(cancellation);
         Report($"Deploying to context '{context}', namespace '{settings.Namespace}'.");
         ClusterClient cluster = new(context, settings.Namespace, cancellation);
-        ExternalTool helm = new("helm", [$"--kube-context={context}", $"--namespace={settings.Namespace}"], cancellation);
+        // Helm is never killed, because that would leave the release locked.
+        ExternalTool helm = new("helm", [$"--kube-context={context}", $"--namespace={settings.Namespace}"], CancellationToken.None);
         string[] overrides = settings.ValuesFile is null ? [] : ["--values", settings.ValuesFile];
         string[] release = [Release, settings.ChartFolder, "--values=-", .. overrides];
 
         await cluster.RequireReachableAsync();
-        string rendered = await helm.RunAsync("The chart's values are invalid.", ["template", .. release], WriteValues());
+        V1Service? s3 = await cluster.FindAsync<V1Service>("service", $"{Release}-s3");
+        string values = WriteValues(s3?.Spec.Type);
+        string rendered = await helm.RunAsync("The chart's values are invalid.", ["template", .. release], values);
         V1StatefulSet[] workloads = [.. KubernetesYaml.LoadAllFromString(rendered).OfType<V1StatefulSet>()];
         List<V1Secret> secrets = await CheckAsync(cluster, workloads);
+        if (s3 is not null && settings.ValuesFile is null)
+        {
+            string deployed = await helm.RunAsync("Cannot read the release's values.", ["get", "values", Release, "--output=yaml"]);
+            AccessGuard.CheckNothingIsDropped(deployed, values);
+        }
 
         Report(settings.Image is null ? $"Pushing the image to {settings.Registry}." : $"Using the image {settings.Image}.");
         string image = settings.Image ?? await ServerImage.PushAsync(settings, cancellation);
@@ -72,11 +80,13 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         {
             await cluster.CreateAsync(secret);
             Report($"Created the Secret '{secret.Name()}'. Keep a copy: {cluster.Command} get secret {secret.Name()} -o yaml");
+            if (secret.StringData.ContainsKey(SecretPlanner.DatabaseKey))
+                step.ReportingStep.Log(LogLevel.Warning, "A new Secret needs an empty database. Otherwise, restore the earlier Secret.");
         }
 
         (string repository, string tag) = Split(image);
         string[] upgrade = ["upgrade", "--install", .. release, $"--set-string=image.repository={repository},image.tag={tag}"];
-        await helm.RunAsync("Cannot install the chart.", upgrade, WriteValues());
+        await helm.RunAsync("Cannot install the chart.", upgrade, values);
         Report($"Installed the chart with {image}. Waiting for the pods.");
         await Rollout.WaitAsync(cluster, settings.Timeout, cancellation);
         step.Summary.Add("Image", image);
@@ -98,12 +108,14 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         V1PersistentVolumeClaim[] claims = await cluster.ListAsync<V1PersistentVolumeClaim>("persistentvolumeclaims");
         foreach (V1StatefulSet set in deployed.Concat(workloads))
             await cluster.ExpandVariablesAsync(set.Spec.Template.Spec.Containers[0]);
+        AccessGuard.CheckTokens(workloads.Single(static set => set.Name() == Gateways));
         DataGuard guard = new(workloads, deployed, [.. claims.Select(static claim => claim.Name())]);
         await guard.CheckAsync(cluster.FindNodesInUseAsync);
         return await new SecretPlanner(cluster, settings.Database, guard.HasData).PlanAsync(workloads);
     }
 
-    private string WriteValues()
+    /// <summary>S3 gets a load balancer, unless its Service exists with another type.</summary>
+    private string WriteValues(string? s3Type)
     {
         (string repository, string tag) = Split(settings.Registry is null ? network.Image : $"{settings.Registry}/{network.Image}");
         return new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).Build().Serialize(new
@@ -113,7 +125,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
             nodes = new { count = network.Nodes },
             gateways = new { tokenSecretName = network.HasOpenGateway ? "" : AccessSecret },
             dashboard = new { enabled = true, tokenSecretName = AccessSecret },
-            s3 = new { serviceType = "LoadBalancer" },
+            s3 = new { serviceType = s3Type ?? "LoadBalancer" },
             serviceAccount = new { create = true },
             database = new { external = settings.Database is not null },
         });

@@ -12,19 +12,32 @@ internal static class Rollout
         using PeriodicTimer poll = new(TimeSpan.FromSeconds(3));
         while (await poll.WaitForNextTickAsync(cancellationToken))
         {
-            V1StatefulSet[] sets = await cluster.ListAsync<V1StatefulSet>("statefulsets");
-            if (sets.All(IsComplete))
+            string[] waiting = await ListWaitingAsync(cluster);
+            if (waiting.Length == 0)
                 return;
             if (Stopwatch.GetElapsedTime(start) < timeout)
                 continue;
-            V1Pod[] pods = await cluster.ListAsync<V1Pod>("pods");
-            string[] waiting =
+            throw new DistributedApplicationException($"Not ready after {timeout.TotalSeconds:0} s: {string.Join("; ", waiting)}. "
+                + $"Nothing was removed, and Kubernetes keeps trying. For details, run: {cluster.Command} describe pods");
+        }
+    }
+
+    private static async Task<string[]> ListWaitingAsync(ClusterClient cluster)
+    {
+        try
+        {
+            V1StatefulSet[] sets = await cluster.ListAsync<V1StatefulSet>("statefulsets");
+            V1Pod[] pods = sets.All(IsComplete) ? [] : await cluster.ListAsync<V1Pod>("pods");
+            return
             [
                 .. sets.Where(static set => !IsComplete(set)).Select(Describe),
                 .. pods.Where(static pod => !ClusterClient.IsReady(pod)).Select(Describe),
             ];
-            throw new DistributedApplicationException($"Not ready after {timeout.TotalSeconds:0} s: {string.Join("; ", waiting)}. "
-                + $"Nothing was removed, and Kubernetes keeps trying. For details, run: {cluster.Command} describe pods");
+        }
+        catch (DistributedApplicationException unreachable)
+        {
+            // The rollout continues while the API server is away.
+            return [unreachable.Message];
         }
     }
 

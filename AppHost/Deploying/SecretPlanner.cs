@@ -7,7 +7,7 @@ namespace Walrus.AppHost.Deploying;
 /// <summary>Decides which Secrets to create. The cluster has the only copy of each, and an existing one is never written.</summary>
 internal sealed class SecretPlanner(ClusterClient cluster, string? database, bool hasData)
 {
-    private const string ClusterKey = "cluster-secret", DatabaseKey = "database-connection";
+    public const string ClusterKey = "cluster-secret", DatabaseKey = "database-connection";
 
     /// <summary>Returns the Secrets that the workloads need and the cluster lacks.</summary>
     public async Task<List<V1Secret>> PlanAsync(V1StatefulSet[] workloads)
@@ -49,7 +49,7 @@ internal sealed class SecretPlanner(ClusterClient cluster, string? database, boo
         if (hasData && keys.Contains(ClusterKey))
         {
             throw new DistributedApplicationException($"The Secret '{name}' is missing, and a new one could not read the existing "
-                + "volumes. Restore it from your copy, or deploy to another namespace.");
+                + "volumes. Restore it from your copy.");
         }
 
         if (keys.Contains(DatabaseKey) && database is null)

@@ -25,7 +25,7 @@ database:
 settings:
   Walrus__PostgresAuth: entra
   Walrus__Slivers: azure
-  # Nodes that share a storage account fail together.
+  # Nodes that share a storage account fail together. Add a line for each further node.
   ConnectionStrings__blobs_walrus_node_0: https://ACCOUNT0.blob.core.windows.net
   ConnectionStrings__blobs_walrus_node_1: https://ACCOUNT1.blob.core.windows.net
   ConnectionStrings__blobs_walrus_node_2: https://ACCOUNT2.blob.core.windows.net

@@ -87,8 +87,9 @@ public sealed class AddWalrusTests : IDisposable
             // Other publishers than the manifest's read the model.
             Assert.All(storage.ApplicationBuilder.Resources, resource => Assert.IsAssignableFrom<ParameterResource>(resource));
             Assert.False(storage.Resource.IsContainer());
-            Assert.Equal("{storage.value}", storage.Resource.ConnectionStringExpression.ValueExpression);
-            Assert.Equal("{before.value}", bucket.ConnectionStringExpression.ValueExpression);
+            Assert.Equal<object>(
+                storage.ApplicationBuilder.Resources.Take(2),
+                [.. storage.Resource.ConnectionStringExpression.ValueProviders, .. bucket.ConnectionStringExpression.ValueProviders]);
         });
         Assert.Empty(Warnings);
         Assert.Equal("{storage.value}", (string?)resources["storage"]!["connectionString"]);

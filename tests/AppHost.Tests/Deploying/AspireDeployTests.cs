@@ -43,7 +43,7 @@ public sealed class AspireDeployTests
         await cluster.Host.RunAsync($"{s3} cp s3://photos/photo - | cmp - photo");
 
         await AssertRefusedAsync(cluster, $"{settings} --Walrus:Nodes=1", "remove storage nodes that hold shards: walrus-node-1.");
-        await AssertOnlyTheOperatorGetsInAsync(cluster.Host, kubelet);
+        await AssertOnlyTheOperatorGetsInAsync(cluster, kubelet);
 
         async Task<string> DeployAsync()
         {
@@ -102,6 +102,25 @@ public sealed class AspireDeployTests
         await AssertRefusedAsync(cluster, Settings, "The Secret 'walrus' is missing");
     }
 
+    [Fact]
+    public async Task A_private_release_loses_no_values_and_stays_private()
+    {
+        await using HostNetwork network = await HostNetwork.CreateAsync();
+        TestCluster cluster = await StartAsync(network);
+        await cluster.RunAsync("""
+            echo 'settingsSecretName: more' >~/values.yaml
+            helm install walrus deploy/helm/walrus -n walrus --create-namespace -f ~/values.yaml
+            kubectl -n walrus create secret generic walrus --from-literal=cluster-secret=old --from-literal=database-password=old
+            kubectl -n walrus create secret generic more --from-literal=Walrus__ScrubRate=1MiB
+            """);
+        const string Settings = $"--Walrus:Image={Registry}/base:1 --Walrus:Timeout=1s";
+
+        (_, string output) = await cluster.AspireAsync("deploy", $"{Settings} --Walrus:Values={cluster.Host.Folder}/values.yaml");
+        Assert.Contains("Installed the chart", output, StringComparison.Ordinal);
+        Assert.Equal("ClusterIP", await cluster.RunAsync("kubectl -n walrus get service walrus-s3 -o jsonpath={.spec.type}"));
+        await AssertRefusedAsync(cluster, Settings, "values that this would reset: settingsSecretName.");
+    }
+
     private static async Task<string> AssertRefusedAsync(TestCluster cluster, string settings, string message, string path = "$PATH")
     {
         string before = await cluster.DescribeAsync();
@@ -113,8 +132,9 @@ public sealed class AspireDeployTests
         return output;
     }
 
-    private static async Task AssertOnlyTheOperatorGetsInAsync(TestHost client, Kubelet kubelet)
+    private static async Task AssertOnlyTheOperatorGetsInAsync(TestCluster cluster, Kubelet kubelet)
     {
+        TestHost client = cluster.Host;
         const string Status = "curl -s -o /dev/null -w '%{http_code} '";
         string stranger = await client.RunAsync($"""
             {Status} -T values.yaml {Gateway}:31415/v1/blobs
@@ -124,7 +144,8 @@ public sealed class AspireDeployTests
         Assert.Equal("400 403 401 ", stranger);
 
         string secret = await kubelet.ReadSecretAsync("walrus-access", "token-secret");
-        string login = await kubelet.ReadSecretAsync("walrus-access", "dashboard-token");
+        string login = await cluster.RunAsync(
+            "kubectl -n walrus get secret walrus-access -o jsonpath='{.data.dashboard-token}' | base64 -d");
         string owner = await client.RunAsync($$"""
             encode() { basenc --base64url -w 0 | tr -d =; }
             claims=$(printf '{"alg":"HS256"}' | encode).$(printf '{"jti":"1","exp":%s}' $(date -d '1 hour' +%s) | encode)

@@ -41,6 +41,18 @@ public sealed class DataGuardTests
         Assert.Null(await FindRefusalAsync(before, before, isInstalled: false));
     }
 
+    [Theory]
+    [InlineData("gateways", "Walrus__JwtDecodeSecret")]
+    [InlineData("dashboard", "Walrus__OidcAuthority")]
+    public async Task A_generated_token_does_not_override_the_operators_choice(string section, string variable)
+    {
+        string own = $"dashboard.enabled=true,settings.{variable}=own";
+        AccessGuard.CheckTokens((await RenderAsync(own))[0]);
+        V1StatefulSet both = (await RenderAsync($"{own},{section}.tokenSecretName=generated"))[0];
+        var refusal = Assert.Throws<DistributedApplicationException>(() => AccessGuard.CheckTokens(both));
+        Assert.Contains($"{section}.tokenSecretName", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static async Task<string?> FindRefusalAsync(string before, string after, bool isInstalled = true)
     {
         V1StatefulSet[] deployed = await RenderAsync(before);
@@ -49,9 +61,9 @@ public sealed class DataGuardTests
             from volume in set.Spec.VolumeClaimTemplates
             from ordinal in Enumerable.Range(0, set.Spec.Replicas!.Value)
             select $"{volume.Name()}-{set.Name()}-{ordinal}";
-        string[]? inUse = isInstalled ? [.. Enumerable.Range(0, 4).Select(static ordinal => $"walrus-node-{ordinal}")] : null;
+        string[] inUse = isInstalled ? [.. Enumerable.Range(0, 4).Select(static ordinal => $"walrus-node-{ordinal}")] : [];
         DataGuard guard = new(await RenderAsync(after), isInstalled ? deployed : [], [.. claims]);
-        Exception? refusal = await Record.ExceptionAsync(() => guard.CheckAsync(() => Task.FromResult<string[]?>(inUse)));
+        Exception? refusal = await Record.ExceptionAsync(() => guard.CheckAsync(() => Task.FromResult(new NodesInUse(inUse, isInstalled))));
         return refusal is null ? null : Assert.IsType<DistributedApplicationException>(refusal).Message;
     }
 

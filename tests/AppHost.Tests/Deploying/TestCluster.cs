@@ -78,7 +78,7 @@ internal sealed class TestCluster(TestHost host)
         string port = address.Split(':')[1];
         await File.WriteAllTextAsync(Path.Combine(host.Folder, $"{port}.yaml"), $$"""
             version: 0.1
-            log: {level: fatal, accesslog: {disabled: true} }
+            log: {level: error, accesslog: {disabled: true} }
             storage: {filesystem: {rootdirectory: {{host.Folder}}/registry-{{port}} } }
             http: {addr: "127.0.0.1:{{port}}"}
             {{access}}

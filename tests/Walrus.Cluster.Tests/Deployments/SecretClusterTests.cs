@@ -42,7 +42,7 @@ public sealed partial class SecretClusterTests
         string Resolve(JsonNode? text) => Expression().Replace($"{text}", match => match.Groups[1].Value.Split('.') switch
         {
             ["cluster-secret", "value"] => _secret,
-            ["token-secret", "value"] => "generated",
+            ["token-secret", "value"] => "signs-tokens",
             ["walrusdb", "connectionString"] => hosts.Database.ConnectionString,
             [string resource, "bindings", string binding, "targetPort"] => $"{resources[resource]!["bindings"]![binding]!["targetPort"]}",
             _ => throw new NotSupportedException($"A publisher would have to provide {match.Value}."),

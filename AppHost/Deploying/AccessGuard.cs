@@ -1,0 +1,40 @@
+using k8s.Models;
+using YamlDotNet.Serialization;
+
+namespace Walrus.AppHost.Deploying;
+
+/// <summary>Refuses to override who may reach the cluster without the operator's knowledge.</summary>
+internal static class AccessGuard
+{
+    /// <summary>For a deployment without a values file. A forgotten one would turn off TLS, or make a load balancer public.</summary>
+    public static void CheckNothingIsDropped(string deployedValues, string nextValues)
+    {
+        if (ListKeys(deployedValues).Except(ListKeys(nextValues)).ToArray() is [_, ..] dropped)
+        {
+            throw new DistributedApplicationException($"The release has values that this would reset: {string.Join(", ", dropped)}. "
+                + "Pass your values file with Walrus:Values. 'helm get values' shows the current ones.");
+        }
+    }
+
+    /// <summary>A generated token would hide the operator's own, or keep a gateway with OpenID Connect from starting.</summary>
+    public static void CheckTokens(V1StatefulSet gateways)
+    {
+        Check("gateways", "Walrus__JwtDecodeSecret");
+        Check("dashboard", "Walrus__DashboardToken", "Walrus__OidcAuthority");
+
+        void Check(string section, params string[] alternatives)
+        {
+            if (gateways.Spec.Template.Spec.Containers[0].Env.Count(variable => alternatives.Contains(variable.Name)) > 1)
+            {
+                throw new DistributedApplicationException(
+                    $"To use your own {string.Join(" or ", alternatives)}, set the chart value {section}.tokenSecretName to \"\".");
+            }
+        }
+    }
+
+    /// <summary>The keys of the first two levels, such as <c>tls.secretName</c>.</summary>
+    private static IEnumerable<string> ListKeys(string values) =>
+        from section in new Deserializer().Deserialize<Dictionary<string, object>?>(values) ?? []
+        from key in section.Value is Dictionary<object, object> map ? map.Keys.Select(static key => $".{key}") : [""]
+        select section.Key + key;
+}
