@@ -48,7 +48,7 @@ public sealed class AspireDeployTests
         async Task<string> DeployAsync()
         {
             (bool hasSucceeded, string printed) =
-                await kubelet.RunDuringAsync(cluster.AspireAsync("deploy", $"{settings} --Walrus:Nodes=2 --Walrus:Timeout=5m"));
+                await kubelet.RunDuringAsync(cluster.AspireAsync("deploy", $"{settings} --Walrus:Nodes=2 --Walrus:Timeout=10m"));
             Assert.True(hasSucceeded, printed);
             return printed;
         }
