@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Watching;
@@ -87,7 +88,7 @@ internal sealed partial class HealthBoard : BackgroundService
             }
 
             state.Since ??= _time.GetTimestamp();
-            state.Reason = reason;
+            state.Reason = StackFrame().Replace(reason, "");
             BeginIfDue(problem, state);
         }
     }
@@ -174,6 +175,10 @@ internal sealed partial class HealthBoard : BackgroundService
         if (problem.Node is { } node)
             yield return new("node", node);
     }
+
+    // Orleans puts the stack trace of a storage failure into its message.
+    [GeneratedRegex(@"\r?\n( +at .*\)( in .*:line \d+)?| *--- End of .* ---)")]
+    private static partial Regex StackFrame();
 
     private sealed class State
     {

@@ -44,6 +44,19 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reason_keeps_its_cause_and_remedy_but_no_stack_trace()
+    {
+        _board.Report(Full, """
+            Cannot write: no space left
+               at Store.Write(Byte[] bytes) in /src/Store.cs:line 12
+            --- End of stack trace from previous location ---
+               at Store.<Open>g__OpenCore|209_0(). It keeps trying.
+            """);
+        Assert.Equal((200, "Degraded\ndisk_full: Cannot write: no space left. It keeps trying."), await AskAsync(ListenerRoles.Node));
+        Assert.Equal(["Degraded (disk_full): Cannot write: no space left. It keeps trying."], _log);
+    }
+
+    [Fact]
     public async Task Only_the_listeners_of_a_stopped_role_are_unhealthy()
     {
         _board.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
