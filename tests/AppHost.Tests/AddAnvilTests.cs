@@ -72,9 +72,10 @@ public sealed class AddAnvilTests : IDisposable
     [Needs(Tool.Anvil)]
     public Task A_network_that_starts_anew_gets_a_new_light_client() => RunAsync(static _ => { }, async (app, chain) =>
     {
-        string first = await NetworkOfClientAsync(chain);
+        string? first = await NetworkOfClientAsync(chain);
+        Assert.NotNull(first);
         Assert.True((await app.ResourceCommands.ExecuteCommandAsync("storage", KnownResourceCommands.RestartCommand)).Success);
-        await Until("the light client is another", async () => await NetworkOfClientAsync(chain) is not "0x" and var id && id != first);
+        await Until("the light client is another", async () => await NetworkOfClientAsync(chain) is { } id && id != first);
 
         using HttpClient gateway = app.CreateHttpClient("storage", "http");
         Assert.Equal($"{(await gateway.GetFromJsonAsync<JsonNode>("/v1/ledger/info"))!["networkId"]}", await NetworkOfClientAsync(chain));
@@ -117,8 +118,12 @@ public sealed class AddAnvilTests : IDisposable
             app.ResourceNotifications.TryGetCurrentState("chain", out var now) ? now.Snapshot.HealthReports.FirstOrDefault() : null;
     }
 
-    private async Task<string> NetworkOfClientAsync(Dictionary<string, string> chain) =>
-        $"{await AskAsync(chain, "eth_call", new { to = chain["LightClient"], data = NetworkSelector }, "latest")}";
+    /// <summary>Returns null while anvil is being reset, and until the light client is deployed again.</summary>
+    private async Task<string?> NetworkOfClientAsync(Dictionary<string, string> chain)
+    {
+        JsonNode body = await PostAsync(chain, "eth_call", [new { to = chain["LightClient"], data = NetworkSelector }, "latest"]);
+        return (string?)body["result"] is not "0x" and var id ? id : null;
+    }
 
     private async Task<string> SecondBlockAsync(Dictionary<string, string> chain) =>
         $"{(await AskAsync(chain, "eth_getBlockByNumber", "0x2", false))!["hash"]}";
@@ -128,10 +133,15 @@ public sealed class AddAnvilTests : IDisposable
 
     private async Task<JsonNode?> AskAsync(Dictionary<string, string> chain, string method, params object[] arguments)
     {
-        using HttpResponseMessage answer =
-            await _http.PostAsJsonAsync(chain["Endpoint"], new { jsonrpc = "2.0", id = 1, method, @params = arguments });
-        JsonNode body = (await answer.Content.ReadFromJsonAsync<JsonNode>())!;
+        JsonNode body = await PostAsync(chain, method, arguments);
         Assert.Null(body["error"]);
         return body["result"];
+    }
+
+    private async Task<JsonNode> PostAsync(Dictionary<string, string> chain, string method, object[] arguments)
+    {
+        using HttpResponseMessage response =
+            await _http.PostAsJsonAsync(chain["Endpoint"], new { jsonrpc = "2.0", id = 1, method, @params = arguments });
+        return (await response.Content.ReadFromJsonAsync<JsonNode>())!;
     }
 }
