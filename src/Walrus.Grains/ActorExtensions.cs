@@ -299,7 +299,8 @@ public static class ActorExtensions
         services.AddSingleton(provider =>
         {
             LedgerReplica replica = provider.GetRequiredService<LedgerReplica>();
-            SoleOperator owner = new(replica, provider.GetRequiredService<ClusterNodes>(), parts.Keys);
+            ClusterNodes? cluster = provider.GetService<ISiloStatusOracle>() is null ? null : provider.GetRequiredService<ClusterNodes>();
+            SoleOperator owner = new(replica, cluster, parts.Keys);
             return new ReadPause(replica, parts.Clock) { Operator = owner };
         });
         services.AddSingleton<ChallengePace>();

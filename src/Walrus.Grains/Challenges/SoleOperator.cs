@@ -9,9 +9,9 @@ namespace Walrus.Grains.Challenges;
 
 /// <summary>Finds out whether this process's operator has the keys of all members of the committee.</summary>
 /// <param name="replica">Says who the members are.</param>
-/// <param name="cluster">A node that runs in this cluster is the operator's.</param>
+/// <param name="cluster">A node that runs in this cluster is the operator's. Null in a process without a silo.</param>
 /// <param name="keys">Also recognizes nodes that are down.</param>
-internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes cluster, KeyRing? keys)
+internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes? cluster, KeyRing? keys)
 {
     private readonly ConcurrentDictionary<ObjectId, bool> _isOwn = new();
 
@@ -26,7 +26,7 @@ internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes cluster, 
 
         // Requests lead here, so a key file is looked for only once.
         StorageNode node = replica.Read(machine => machine.FindNode(id))!;
-        isOwn = cluster.Hosts(node.Name) || (!wasChecked && keys?.HasAccount(node.Name, node.Account) == true);
+        isOwn = cluster?.Hosts(node.Name) == true || (!wasChecked && keys?.HasAccount(node.Name, node.Account) == true);
         return _isOwn.AddOrUpdate(id, isOwn, (_, known) => known || isOwn);
     }
 }
