@@ -3,7 +3,7 @@ using Xunit.v3;
 namespace Walrus.Support;
 
 /// <summary>
-/// The suites of the campaign. Each runs alone, with <c>./test campaign NAME</c>, in under 30 minutes on two cores.
+/// The suites of the campaign. Each runs alone, with <c>./test campaign NAME</c>, in up to 40 minutes on two cores.
 /// The script reads their names from this file.
 /// </summary>
 public enum Suite

@@ -14,6 +14,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>A stock PostgreSQL, with its 100 connections, that is full or falls silent.</summary>
 [Suite(Suite.Partitions)]
+[Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class DatabaseCampaign
 {

@@ -6,6 +6,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>A storage node that is cut off, or moves.</summary>
 [Suite(Suite.Partitions)]
+[Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class NodeCampaign
 {

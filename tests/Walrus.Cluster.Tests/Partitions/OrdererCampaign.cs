@@ -5,6 +5,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>However the orderer is cut off, another process takes over, and no process restarts more than once.</summary>
 [Suite(Suite.Partitions)]
+[Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class OrdererCampaign
 {

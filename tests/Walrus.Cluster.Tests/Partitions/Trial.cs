@@ -11,6 +11,9 @@ namespace Walrus.Cluster.Tests.Partitions;
 /// <summary>A cluster on hosts under a recorded load, for one fault. It writes its figures and all logs to the test's output.</summary>
 internal sealed class Trial : IAsyncDisposable
 {
+    /// <summary>The tests' collection. A trial takes most of a core, so a second one would starve a process that restarts.</summary>
+    public const string OneAtATime = "Trials";
+
     private const int MaxLogLinesPerHost = 30;
 
     // S3 retries a failed task after two minutes, and reports it until then.
