@@ -37,7 +37,9 @@ internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.
 
 /// <summary>A problem that the process has now.</summary>
 /// <param name="Problem">Which one.</param>
-/// <param name="Reason">The cause and the remedy. It may name hosts and folders, so only the log and the server's owner get it.</param>
+/// <param name="Reason">
+/// The cause and the remedy, in one line. It may name hosts and folders, so only the log and the server's owner get it.
+/// </param>
 internal sealed record ActiveProblem(Problem Problem, string Reason);
 
 /// <summary>
@@ -88,7 +90,7 @@ internal sealed partial class HealthBoard : BackgroundService
             }
 
             state.Since ??= _time.GetTimestamp();
-            state.Reason = StackFrame().Replace(reason, "");
+            state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ");
             BeginIfDue(problem, state);
         }
     }
@@ -176,8 +178,8 @@ internal sealed partial class HealthBoard : BackgroundService
             yield return new("node", node);
     }
 
-    // Orleans puts the stack trace of a storage failure into its message.
-    [GeneratedRegex(@"\r?\n( +at .*\)( in .*:line \d+)?| *--- End of .* ---)")]
+    // Orleans puts the stack trace of a storage failure into its message. Our own text may follow the last frame.
+    [GeneratedRegex(@"\r?\n( +at .*?\)(\+.*?\))?( in .*?:line \d+)?| *--- End of .*? ---)")]
     private static partial Regex StackFrame();
 
     private sealed class State

@@ -38,8 +38,7 @@ internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHe
             return HealthCheckResult.Healthy();
 
         HealthStatus status = problems.Any(active => active.Problem.Stops.HasFlag(role)) ? HealthStatus.Unhealthy : HealthStatus.Degraded;
-        string reasons = string.Join(
-            '\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason.ReplaceLineEndings(" ")}"));
+        string reasons = string.Join('\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason}"));
         string names = string.Join('\n', problems.Select(static active => active.Problem.Name).Distinct());
         return new HealthCheckResult(
             status, reasons, data: new Dictionary<string, object> { [DefaultEndpoints.PublicDescription] = names });

@@ -47,13 +47,16 @@ public sealed class ProcessHealthTests : IDisposable
     public async Task A_reason_keeps_its_cause_and_remedy_but_no_stack_trace()
     {
         _board.Report(Full, """
-            Cannot write: no space left
+            Cannot write:
+            no space left
                at Store.Write(Byte[] bytes) in /src/Store.cs:line 12
+               at Store.List(Int32 shard)+MoveNext()
             --- End of stack trace from previous location ---
-               at Store.<Open>g__OpenCore|209_0(). It keeps trying.
+               at Store.<Open>g__OpenCore|209_0(). It keeps trying (every second).
             """);
-        Assert.Equal((200, "Degraded\ndisk_full: Cannot write: no space left. It keeps trying."), await AskAsync(ListenerRoles.Node));
-        Assert.Equal(["Degraded (disk_full): Cannot write: no space left. It keeps trying."], _log);
+        const string Reason = "Cannot write: no space left. It keeps trying (every second).";
+        Assert.Equal((200, $"Degraded\ndisk_full: {Reason}"), await AskAsync(ListenerRoles.Node));
+        Assert.Equal([$"Degraded (disk_full): {Reason}"], _log);
     }
 
     [Fact]
