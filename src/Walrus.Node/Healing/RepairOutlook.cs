@@ -14,29 +14,37 @@ namespace Walrus.Node.Healing;
 internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock) : IOutlookSource
 {
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
-        new(nodes.All.Select(DescribeRepair).Concat(nodes.All.Select(DescribeHandover)).OfType<OutlookEntry>().ToArray());
+        new([
+            .. DescribeLostBlobs(),
+            .. nodes.All.Select(DescribeRepair).OfType<OutlookEntry>(),
+            .. nodes.All.Select(DescribeHandover).OfType<OutlookEntry>(),
+        ]);
+
+    /// <summary>The repairs that have only lost blobs left. Nodes that lack the same ones share an entry.</summary>
+    private IEnumerable<OutlookEntry> DescribeLostBlobs() =>
+        from node in nodes.All
+        let repair = healers.For(node).Repair
+        let cursor = repair.Cursor
+        where cursor is { Left: > 0, CanProgress: false }
+        let lost = RoundText.Count(cursor.Left, "blob")
+        group node.Name by $"The restored ledger lists {lost} that most nodes lack, such as {repair.NextBlob}." into names
+        let others = names.Count() > 1 ? $" and {RoundText.Count(names.Count() - 1, "other node")}" : ""
+        select new OutlookEntry(OutlookKind.Repair, names.First(), $"The repair of {names.First()}{others}", State: names.Key)
+        {
+            IsAtRisk = true,
+            Remedy = "Bring back any missing disks. Otherwise delete these blobs, or let them expire.",
+        };
 
     private OutlookEntry? DescribeRepair(LocalNode node)
     {
         NodeRepair repair = healers.For(node).Repair;
         (RepairCursor cursor, TimeSpan? timeLeft) = (repair.Cursor, repair.TimeLeft);
-        if (cursor.Left == 0)
+        if (!cursor.CanProgress)
             return null;
         long percent = 100 * cursor.Done / (cursor.Done + cursor.Left);
         string time = timeLeft is { } left ? $"about {RoundText.Duration((long)left.TotalSeconds + 1)} left" : "the time left is unknown";
         string state = $"{percent}% done, {RoundText.Count(cursor.Left, "blob")} to go; {time}.";
         OutlookEntry entry = new(OutlookKind.Repair, node.Name, $"The repair of {node.Name}", state);
-        if (!cursor.CanProgress)
-        {
-            string lost = RoundText.Count(cursor.Left, "blob");
-            return entry with
-            {
-                IsAtRisk = true,
-                State = $"The restored ledger lists {lost} that most nodes lack, such as {repair.NextBlob}.",
-                Remedy = "Bring back any missing disks. Otherwise delete these blobs, or let them expire.",
-            };
-        }
-
         if (repair.IsStalled)
         {
             entry = entry with
