@@ -66,8 +66,7 @@ public static class DashboardApp
         services.AddSingleton(_ => new TranscriptAudits(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<DevelopmentControls>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerBook>(process));
-        services.AddSingleton(viewer =>
-            new BlockSearch(process.GetRequiredService<LedgerArchive>(), viewer.GetRequiredService<LedgerBook>()));
+        services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlockSearch>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerPast>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer =>

@@ -33,11 +33,11 @@ internal sealed record FoundBlocks(ulong Newest, ulong Oldest, ImmutableArray<Bl
 /// Searches the journal backwards, because the ledger has no index of transactions by account. Each search reads a bounded part, and
 /// tells where the next one can continue.
 /// </summary>
-internal sealed class BlockSearch(LedgerArchive archive, LedgerBook book)
+internal sealed class BlockSearch(LedgerArchive archive)
 {
     public const int PageSize = 20;
 
-    // A block and each of its transactions count as one. An idle network makes this many blocks in a week.
+    // A block and each of its commands count as one. An idle network makes this many blocks in a week.
     private const int Budget = 20_000;
     private const int MaxBatch = 320;
 
@@ -53,15 +53,16 @@ internal sealed class BlockSearch(LedgerArchive archive, LedgerBook book)
         ulong floor = known?.Newest + 1 ?? 0, oldest = newest + 1;
         List<Block> found = [];
         int spent = 0;
-        for (int size = PageSize; oldest > floor && found.Count < PageSize && spent < Budget; size = Math.Min(2 * size, MaxBatch))
+        int size = PageSize;
+        while (oldest > floor && found.Count < PageSize && spent < Budget)
         {
-            int count = (int)Math.Min((ulong)size, oldest - floor);
-            Block[] batch = await ReadAsync(oldest - 1, count, cancellationToken);
+            Block[] batch = await ReadAsync(oldest - 1, (int)Math.Min((ulong)size, oldest - floor), cancellationToken);
+            if (batch is [])
+                return FirstPage(new FoundBlocks(newest, oldest, [.. found], HasOlder: false));
             found.AddRange(batch.Where(matches));
             oldest -= (ulong)batch.Length;
-            spent += batch.Sum(static block => 1 + block.Transactions.Length);
-            if (batch.Length < count)
-                return FirstPage(new FoundBlocks(newest, oldest, [.. found], HasOlder: false));
+            spent += batch.Sum(CostOf);
+            size = Math.Min(2 * batch.Length, MaxBatch);
         }
 
         return FirstPage(known is not null && oldest == floor
@@ -74,23 +75,27 @@ internal sealed class BlockSearch(LedgerArchive archive, LedgerBook book)
             ? new FoundBlocks(all.Newest, last, all.Blocks[..PageSize], HasOlder: true)
             : all;
 
-    /// <summary>Consecutive blocks, newest first. There are fewer if the journal began with a snapshot.</summary>
+    private static int CostOf(Block block) => 1 + block.Transactions.Sum(static signed => signed.Transaction.Commands.Length);
+
+    /// <summary>
+    /// Consecutive blocks, newest first. There are fewer than asked if they are large, or the journal began with a snapshot. There are none
+    /// if the newest is not kept.
+    /// </summary>
     private async Task<Block[]> ReadAsync(ulong newest, int count, CancellationToken cancellationToken)
     {
-        ulong oldest = newest + 1 - (ulong)count;
         // The genesis is not in the journal.
-        List<Block> blocks = oldest == 0 ? [(await archive.FindAsync(0, cancellationToken))!] : [];
-        while (blocks.Count < count)
+        if (newest == 0)
+            return [(await archive.FindAsync(0, cancellationToken))!];
+        count = (int)Math.Min((ulong)count, newest);
+        while (count > 0)
         {
-            if (await archive.ReadAsync(oldest + (ulong)blocks.Count, newest, cancellationToken) is not { } more)
-            {
-                IReadOnlyList<Block> kept = await book.ListAsync(newest, count, known: [], cancellationToken);
-                return [.. kept.TakeWhile((block, i) => block.Header.Height == newest - (ulong)i)];
-            }
-
-            blocks.AddRange(more);
+            // The archive reads upwards and stops after a few megabytes, so only a range that fits reaches the newest block.
+            List<Block>? blocks = await archive.ReadAsync(newest + 1 - (ulong)count, newest, cancellationToken);
+            if (blocks?.Count == count)
+                return [.. Enumerable.Reverse(blocks)];
+            count = Math.Min(count / 2, blocks?.Count ?? count);
         }
 
-        return [.. Enumerable.Reverse(blocks)];
+        return [];
     }
 }
