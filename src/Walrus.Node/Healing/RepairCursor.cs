@@ -23,7 +23,7 @@ internal sealed record RepairCursor
     /// <summary>The shards that were gained, and are still being filled.</summary>
     public ImmutableSortedSet<ShardIndex> Incoming { get; init; } = [];
 
-    /// <summary>The shards that had to be rebuilt from other shards during this repair. Lost blobs do not count.</summary>
+    /// <summary>The shards that had to be rebuilt from other shards during this repair.</summary>
     public ImmutableSortedSet<ShardIndex> Lacking { get; init; } = [];
 
     /// <summary>The first position that the node has not seen.</summary>
@@ -71,7 +71,7 @@ internal sealed record RepairCursor
         RepairCursor next = this with
         {
             Current = range with { From = blob.Position + 1, Blobs = Math.Max(1, range.Blobs - counted) },
-            Lacking = blob.IsLost ? Lacking : Lacking.Union(blob.Lacking),
+            Lacking = Lacking.Union(blob.Lacking),
         };
         return blob.Failure is null
             ? next with { Done = Done + counted }
@@ -83,9 +83,7 @@ internal sealed record RepairCursor
     {
         bool owes = Obtainable.Any(range => range.From < OwedUntil);
         RepairCursor next = owes ? this : this with { OwedUntil = 0, Incoming = [] };
-        if (!CanProgress)
-            next = next with { Lacking = [] };
-        return Left > 0 ? next : next with { Done = 0 };
+        return Left > 0 ? next : next with { Lacking = [], Done = 0 };
     }
 
     public byte[] ToBytes()

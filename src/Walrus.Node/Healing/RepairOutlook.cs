@@ -13,27 +13,29 @@ namespace Walrus.Node.Healing;
 /// <summary>The repairs of this process's nodes, and the shards that they still keep for later owners.</summary>
 internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock) : IOutlookSource
 {
-    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
-        new([
-            .. DescribeLostBlobs(),
-            .. nodes.All.Select(DescribeRepair).OfType<OutlookEntry>(),
-            .. nodes.All.Select(DescribeHandover).OfType<OutlookEntry>(),
-        ]);
+    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
+    {
+        OutlookEntry?[] entries = [DescribeLostBlobs(), .. nodes.All.Select(DescribeRepair), .. nodes.All.Select(DescribeHandover)];
+        return new([.. entries.OfType<OutlookEntry>()]);
+    }
 
-    /// <summary>The repairs that have only lost blobs left. Nodes that lack the same ones share an entry.</summary>
-    private IEnumerable<OutlookEntry> DescribeLostBlobs() =>
-        from node in nodes.All
-        let repair = healers.For(node).Repair
-        let cursor = repair.Cursor
-        where cursor is { Left: > 0, CanProgress: false }
-        let lost = RoundText.Count(cursor.Left, "blob")
-        group node.Name by $"The restored ledger lists {lost} that most nodes lack, such as {repair.NextBlob}." into names
-        let others = names.Count() > 1 ? $" and {RoundText.Count(names.Count() - 1, "other node")}" : ""
-        select new OutlookEntry(OutlookKind.Repair, names.First(), $"The repair of {names.First()}{others}", State: names.Key)
+    /// <summary>One entry for all repairs that have only lost blobs left, because every node lacks those.</summary>
+    private OutlookEntry? DescribeLostBlobs()
+    {
+        LocalNode[] lacking = [.. nodes.All.Where(node => healers.For(node).Repair.Cursor is { Left: > 0, CanProgress: false })];
+        if (lacking is not [var first, .. var others])
+            return null;
+        NodeRepair repair = healers.For(first).Repair;
+        string names = others is [] ? first.Name : $"{first.Name} and {RoundText.Count(others.Length, "other node")}";
+        string lost = RoundText.Count(repair.Cursor.Left, "blob");
+        string state = $"The restored ledger lists {lost} that most nodes lack, such as {repair.NextBlob}.";
+        return new OutlookEntry(OutlookKind.Repair, first.Name, $"The repair of {names}", state)
         {
             IsAtRisk = true,
+            Consequence = "The status counts the shards that lack them as incomplete.",
             Remedy = "Bring back any missing disks. Otherwise delete these blobs, or let them expire.",
         };
+    }
 
     private OutlookEntry? DescribeRepair(LocalNode node)
     {

@@ -123,19 +123,21 @@ public sealed class NodeRepairTests : IAsyncDisposable
         await NodeWatch.AssertServesAsync(_network, Node.Index, blobs[2]);
         string expected = $"The restored ledger lists 1 blob that most nodes lack, such as {blobs[1]}.";
         await Until("the outlook names it", async () => (await ReadOutlookAsync()).Any(entry => entry.State == expected));
-        await Until("the node's shards are whole again", () => Local.Shards.Repair.Lacking.IsEmpty);
     }
 
     [Fact]
-    public async Task After_a_restore_a_lost_blob_is_reported_once_and_lowers_no_redundancy()
+    public async Task After_a_restore_the_nodes_of_a_process_report_their_lost_blobs_once()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
         await Until("all have attested", () => _network.Ledger.Read(machine => machine.Nodes().All(node => node.LastSyncDone.Value == 1)));
         await Until("all have the blob", () => _network.Nodes.All(static node => node.Store.GetStatistics().Slivers == 3 * 2 * 3));
         foreach (WalrusTestNode node in _network.Nodes)
-            await node.Store.DeleteBlobAsync(blobs[1], Test);
-        LocalNode[] nodes = [.. Node.Services.GetRequiredService<LocalNodes>().All];
+        {
+            await node.Store.DeleteBlobAsync(blobs[0], Test);
+            await node.Store.DeleteBlobAsync(blobs[2], Test);
+        }
 
+        IReadOnlyList<LocalNode> nodes = Node.Services.GetRequiredService<LocalNodes>().All;
         foreach (NodeHealer healer in nodes.Select(Node.Services.GetRequiredService<NodeHealers>().For))
         {
             healer.Repair.Restored = new Epoch(1);
@@ -145,7 +147,6 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
         await Until("one entry names the loss", async () =>
             await ReadOutlookAsync() is [{ Title: "The repair of node-0 and 3 other nodes", IsAtRisk: true }]);
-        Assert.All(nodes, static node => Assert.Empty(node.Shards.Repair.Lacking));
     }
 
     [Theory]

@@ -28,15 +28,4 @@ public sealed class RepairCursorTests
 
         Assert.Equal(owedUntil, RepairCursor.FromBytes(cursor.ToBytes())!.Settle().OwedUntil);
     }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_blob_that_fails_counts_against_its_shards_unless_it_is_lost(bool isLost)
-    {
-        RepairCursor cursor = new() { Current = new RepairRange(0, 100, Blobs: 100) };
-        BlobOutcome failed = new(Position: 0) { Lacking = [new(7)], Failure = new IOException(), IsLost = isLost };
-
-        Assert.Equal(isLost, cursor.Advance(failed).Settle().Lacking.IsEmpty);
-    }
 }
