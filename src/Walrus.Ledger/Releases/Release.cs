@@ -19,7 +19,7 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     public static readonly Release OfNewRules = new(1, 2);
 
     /// <summary>The release of this program.</summary>
-    public static readonly Release Current = new(1, 2);
+    public static readonly Release Current = new(1, 3);
 
     /// <summary>Reads <c>MAJOR.MINOR</c>. Execution depends on this, so any other text counts as no statement.</summary>
     public static Release Parse(string? text)
