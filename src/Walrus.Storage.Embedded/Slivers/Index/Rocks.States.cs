@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <content>The functions that only the ledger's store uses.</content>
+/// <content>The functions for the ledger's store, and those that keep a full disk from blocking a caller.</content>
 internal static unsafe partial class Rocks
 {
     [LibraryImport(Library, EntryPoint = "rocksdb_writebatch_delete_range")]
@@ -34,4 +34,16 @@ internal static unsafe partial class Rocks
 
     [LibraryImport(Library, EntryPoint = "rocksdb_flushoptions_destroy")]
     public static partial void DestroyFlushOptions(nint options);
+
+    /// <summary>Makes a write fail with "Result incomplete" instead of waiting for flushes or compactions.</summary>
+    [LibraryImport(Library, EntryPoint = "rocksdb_writeoptions_set_no_slowdown")]
+    public static partial void SetNoSlowdown(nint options, byte failsInsteadOfWaiting);
+
+    /// <summary>Lets a flush begin at once. Otherwise it first waits for compactions, even if it should not wait for its result.</summary>
+    [LibraryImport(Library, EntryPoint = "rocksdb_flushoptions_set_allow_write_stall")]
+    public static partial void SetAllowWriteStall(nint options, byte allows);
+
+    /// <summary>Reads a numeric property, such as <c>rocksdb.is-write-stopped</c>. Returns 0 on success.</summary>
+    [LibraryImport(Library, EntryPoint = "rocksdb_property_int", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int GetProperty(nint database, string name, out ulong value);
 }
