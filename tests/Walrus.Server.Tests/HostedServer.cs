@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Hosting;
 using Walrus.Hosting.Cloud;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 
@@ -33,7 +34,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
 
     public static async Task<HostedServer> StartAsync(
         IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, Action<IServiceCollection>? replace = null,
-        TimeProvider? time = null, AzureAccess? azure = null)
+        TimeProvider? time = null, AzureAccess? azure = null, IDiskHardware? hardware = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
@@ -46,6 +47,8 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         ServerOptions options = ServerOptions.From(builder.Configuration);
         if (azure is not null)
             options = options with { AzureSettings = options.AzureSettings with { Access = new(azure) } };
+        if (hardware is not null)
+            options = options with { Hardware = hardware };
         ServerProcess process = await ServerProcess.OpenAsync(options, time ?? TimeProvider.System, CancellationToken.None);
         IHost? host = null;
         try
@@ -68,9 +71,11 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     }
 
     /// <summary>Requires that a server refuses to start. Returns the line that the program prints before it exits with 2.</summary>
-    public static async Task<string> RefusalAsync(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
+    public static async Task<string> RefusalAsync(
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, IDiskHardware? hardware = null)
     {
-        Exception? failure = await Record.ExceptionAsync(async () => await (await StartAsync(arguments, environment)).DisposeAsync());
+        Exception? failure = await Record.ExceptionAsync(
+            async () => await (await StartAsync(arguments, environment, hardware: hardware)).DisposeAsync());
         Assert.True(failure is not null, "The server has started.");
         Assert.True(ServerFailure.IsLasting(failure), $"The program would ask for a restart: {failure}");
         string line = ServerFailure.Explain(failure);

@@ -81,15 +81,14 @@ internal sealed class Disk(KnownDisk known, bool isListed)
     }
 
     /// <summary>Measures the space, and takes stores out of service whose files are gone. Open files would still take writes.</summary>
-    public void Check()
+    public void Check(IDiskHardware hardware)
     {
         foreach ((_, DiskSet set, DiskStore part) in Tenants.Where(static tenant => tenant.IsInService))
         {
             try
             {
-                if (!DiskFolders.IsPresent(part.Folder))
-                    throw new IOException($"The files in {part.Folder} are gone or unreadable.");
-                Space = DiskSpace.Of(part.Folder);
+                hardware.Probe(part.Folder);
+                Space = hardware.Measure(part.Folder);
                 part.Room = Space.Room;
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -24,10 +24,6 @@ internal static class DiskFolders
     /// <summary>Whether the disk has a folder for the node, or a link to one that may be missing.</summary>
     public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
 
-    /// <summary>Whether an open store's files are still there. A wipe replaces the identity, and a read-only disk takes no lock.</summary>
-    public static bool IsPresent(string store) =>
-        File.Exists(Path.Combine(store, LogFormat.LockFile)) || File.Exists(Path.Combine(store, LogFormat.IdentityFile));
-
     /// <summary>The folders of all stores: in the data folder, on the given disks, and on those of the last start.</summary>
     public static string[] ListStores(ServerOptions options)
     {

@@ -10,7 +10,8 @@ namespace Walrus.Hosting.Disks;
 internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
 {
     private readonly string _data = DiskFolders.Normalize(options.DataFolder!);
-    private readonly string[] _systemDisks = [Mount.Of("/").FileSystem, Mount.Of(options.DataFolder!).FileSystem];
+    private readonly string[] _systemDisks =
+        [options.Hardware.FindMount("/").FileSystem, options.Hardware.FindMount(options.DataFolder!).FileSystem];
     private readonly List<Disk> _found = [];
 
     private IEnumerable<KnownDisk> Unmatched => known.Where(disk => !_found.Exists(found => found.Known.Number == disk.Number));
@@ -87,7 +88,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         try
         {
             string slivers = DiskFolders.Slivers(folder), label = DiskFolders.Label(folder);
-            Mount mount = Mount.Of(slivers);
+            Mount mount = options.Hardware.FindMount(slivers);
             if (!Directory.Exists(slivers) && LooksUnmounted(folder, mount))
             {
                 string remedy = $"Mount its own disk, or create {slivers} to use it as it is.";
@@ -95,7 +96,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             }
 
             Guid? id = File.Exists(label) && Guid.TryParse(File.ReadAllText(label), out Guid parsed) ? parsed : null;
-            return new Sighting(folder, Obstacle: null, id, mount, DiskSpace.Of(folder));
+            return new Sighting(folder, Obstacle: null, id, mount, options.Hardware.Measure(folder));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -22,7 +22,7 @@ internal static class DiskServices
     {
         if (options.Slivers != StorageKind.Local || parts.Nodes is [])
             return;
-        DiskReport report = parts.Disks is { } listed ? ReportOn(listed) : ReportOnDataFolder(options, parts);
+        DiskReport report = parts.Disks is { } listed ? ReportOn(listed, options.Hardware) : ReportOnDataFolder(options, parts);
         services.AddSingleton(report);
         if (parts.Disks is null)
             return;
@@ -31,11 +31,11 @@ internal static class DiskServices
         services.AddJob<DiskWatch>().AddJob<DiskMoves>().AddJob<CapacityVoter>();
     }
 
-    private static DiskReport ReportOn(ProcessDisks disks)
+    private static DiskReport ReportOn(ProcessDisks disks, IDiskHardware hardware)
     {
         DiskTenant[] tenants = [.. disks.All.SelectMany(static disk => disk.Tenants)];
         Dictionary<DiskTenant, string> devices =
-            tenants.ToDictionary(static tenant => tenant, static tenant => DeviceOf(tenant.Part.Folder));
+            tenants.ToDictionary(static tenant => tenant, tenant => DeviceOf(hardware.FindMount(tenant.Part.Folder)));
         return new DiskReport(
             () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant])],
             () => [.. disks.All.Select(Describe)]);
@@ -46,7 +46,8 @@ internal static class DiskServices
         NodeDeviceBody[] devices =
         [
             .. from hosted in parts.Nodes
-               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(StorageFactory.SliverFolder(options, hosted.Node.Name))),
+               let mount = options.Hardware.FindMount(StorageFactory.SliverFolder(options, hosted.Node.Name))
+               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(mount)),
         ];
         return new DiskReport(() => devices, static () => null);
     }
@@ -66,6 +67,6 @@ internal static class DiskServices
             disk.Folder);
     }
 
-    private static string DeviceOf(string folder) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Machine} {Mount.Of(folder).Disk}")), 0, 8);
+    private static string DeviceOf(Mount mount) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Machine} {mount.Disk}")), 0, 8);
 }

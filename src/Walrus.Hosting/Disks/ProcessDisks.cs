@@ -99,7 +99,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     /// <summary>Checks every disk, and saves what has changed.</summary>
     public void Check()
     {
-        _disks.ForEach(static disk => disk.Check());
+        _disks.ForEach(disk => disk.Check(options.Hardware));
         Save();
     }
 
@@ -187,7 +187,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         bool isLeaving = !disk.Known.Nodes.Contains(node);
         try
         {
-            EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new LocalDevice(folder), index, null, cancellationToken);
+            EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(options.Hardware.Open(folder), index, null, cancellationToken);
             if (!isLeaving || store.GetStatistics() is not { Blobs: 0, Unwritable: null })
                 return new DiskStore(folder, store, TimeProvider.System) { IsLeaving = isLeaving };
             await store.DisposeAsync();

@@ -6,6 +6,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Cloud;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Tls;
 using Walrus.Keeper;
@@ -204,6 +205,9 @@ public sealed record ServerOptions
 
     /// <summary>The full paths of the folders for local slivers; null: the data folder.</summary>
     internal IReadOnlyList<string>? Disks { get; init; }
+
+    /// <summary>How the process reaches <see cref="Disks"/>. Tests replace it with disks that can fail.</summary>
+    internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 
     /// <summary>How to reach the database, from <c>ConnectionStrings:walrusdb</c>; null when there is none.</summary>
     public string? PostgresConnection { get; init; }

@@ -2,7 +2,6 @@ using Walrus.Client.Founding;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Process;
@@ -64,7 +63,7 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
 
     private int CountNodesPerDisk()
     {
-        int disks = options.Disks?.DistinctBy(static folder => Mount.Of(folder).Disk).Count() ?? 1;
+        int disks = options.Disks?.DistinctBy(folder => options.Hardware.FindMount(folder).Disk).Count() ?? 1;
         return (int)Math.Ceiling((double)(options.Nodes ?? ServerOptions.DefaultNodes) / disks);
     }
 

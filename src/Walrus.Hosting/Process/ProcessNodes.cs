@@ -181,8 +181,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, ISliverStore store, CancellationToken cancellationToken)
     {
-        ILedgerBookmark bookmark =
-            store is MultiDiskStore spread ? new DiskBookmark(spread.Disks, NetworkId.Of(genesis)) : _storage.CreateBookmark(node);
+        ILedgerBookmark bookmark = store is MultiDiskStore spread
+            ? new DiskBookmark(spread.Disks, NetworkId.Of(genesis), options.Hardware)
+            : _storage.CreateBookmark(node);
         if (options.Journal != StorageKind.Memory)
             return bookmark;
         // The slivers outlive a ledger in memory: the next start must not look for it.

@@ -16,6 +16,8 @@ public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
     /// <summary>Whether every write waits until it is on the disk.</summary>
     public bool IsSynced { get; init; }
 
+    internal Func<string, IStorageDevice> OpenDevice { get; init; } = static path => new LocalDevice(path);
+
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken = default)
     {
@@ -32,5 +34,5 @@ public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
         _next = number + 1;
     }
 
-    private EvidenceSlots Slots() => _slots ??= new EvidenceSlots(new LocalDevice(folder), FileName);
+    private EvidenceSlots Slots() => _slots ??= new EvidenceSlots(OpenDevice(folder), FileName);
 }

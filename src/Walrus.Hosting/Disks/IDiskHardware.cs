@@ -1,0 +1,19 @@
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>The way in which a process reaches the disks of <c>--disks</c>. Any call may block for as long as its disk hangs.</summary>
+internal interface IDiskHardware
+{
+    /// <summary>Opens the files of a folder, and creates the folder if it does not exist.</summary>
+    IStorageDevice Open(string folder);
+
+    /// <summary>Finds the file system that holds a folder. The folder need not exist.</summary>
+    Mount FindMount(string folder);
+
+    DiskSpace Measure(string folder);
+
+    /// <summary>Checks that the files of an open store are still there. It does not wake a disk that has spun down.</summary>
+    /// <exception cref="IOException">The files are gone or unreadable.</exception>
+    void Probe(string store);
+}

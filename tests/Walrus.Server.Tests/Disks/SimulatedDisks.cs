@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using Walrus.Hosting.Disks;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>
+/// Hardware for a <see cref="HostedServer"/> whose disks can fail. Each disk is a real folder that counts as a file system of its own.
+/// All other paths are on the machine's real disks. Call <see cref="ResumeAll"/> before the server stops, which waits for its disks.
+/// </summary>
+/// <param name="root">The folder that holds the mount points, and the disks that are unplugged.</param>
+internal sealed class SimulatedDisks(string root) : IDiskHardware
+{
+    private readonly ConcurrentQueue<SimulatedDisk> _disks = new();
+
+    public IReadOnlyCollection<SimulatedDisk> All => _disks;
+
+    /// <summary>The option <c>--disks</c> with the folders of these disks.</summary>
+    public static string[] Option(params IEnumerable<SimulatedDisk> disks) =>
+        ["--disks", string.Join(',', disks.Select(static disk => disk.Folder))];
+
+    /// <summary>Plugs in a blank disk at a path below the root.</summary>
+    public SimulatedDisk Add(string path, long size = 1L << 30)
+    {
+        SimulatedDisk disk = new(Path.Combine(root, "unplugged", $"{Guid.NewGuid():N}"), size);
+        disk.PlugIn(Path.Combine(root, path));
+        _disks.Enqueue(disk);
+        return disk;
+    }
+
+    public void ResumeAll()
+    {
+        foreach (SimulatedDisk disk in _disks)
+            disk.Resume();
+    }
+
+    public IStorageDevice Open(string folder) => Find(folder) is { } disk ? new SimulatedDevice(disk, folder) : new LocalDevice(folder);
+
+    public Mount FindMount(string folder) => Find(folder) is { } disk ? new Mount(disk.Folder, disk.Id, disk.Id) : Mount.Of(folder);
+
+    public DiskSpace Measure(string folder)
+    {
+        if (Find(folder) is not { } disk)
+            return DiskSpace.Of(folder);
+        disk.Require(DiskCalls.Listing);
+        return new DiskSpace(disk.Size, disk.MeasureFree());
+    }
+
+    public void Probe(string store)
+    {
+        Find(store)?.Require(DiskCalls.Listing);
+        LocalHardware.Instance.Probe(store);
+    }
+
+    private SimulatedDisk? Find(string path) => _disks
+        .Where(disk => disk.IsPluggedIn && $"{path}{Path.DirectorySeparatorChar}".StartsWith(
+            $"{disk.Folder}{Path.DirectorySeparatorChar}", StringComparison.Ordinal))
+        .MaxBy(static disk => disk.Folder.Length);
+}
