@@ -13,7 +13,7 @@ namespace Walrus.Storage.Slivers;
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
 /// <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore
+public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore, ILocalStore
 {
     private const string IndexFolder = "index";
     private const int ExpiredAtATime = 256;
@@ -36,12 +36,14 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _lacksSegments = opened.LacksSegments;
         _location = device.Location;
         _writer = new StoreWriter(device, options, opened);
-        _reader = new StoreReader(_writer);
+        _reader = new StoreReader(_writer, new ReadFailures(device, _writer));
         _rewriter = new StoreRewriter(_writer, options);
         _scrub = new DiskOrderScrub(this, device, _writer, _reader);
         _lock = opened.Lock;
         _cutBytes = opened.CutBytes;
     }
+
+    event Action<string> ILocalStore.Failed { add => _writer.Failed += value; remove => _writer.Failed -= value; }
 
     /// <inheritdoc/>
     public Guid StoreId => _writer.Log.StoreId;
@@ -53,6 +55,10 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     IScrubWalk IDiskStore.Scrub => _scrub;
 
     bool IDiskStore.IsPaused { get => _rewriter.IsPaused; set => _rewriter.IsPaused = value; }
+
+    string? ILocalStore.Failure => _writer.Failure;
+
+    string? ILocalStore.IndexWriteError => Index.WriteError;
 
     /// <summary>Keys that were read from the present index.</summary>
     internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);
@@ -168,13 +174,13 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _reader.ReadPartsAsync(keys, offset, targets, cancellationToken);
 
     /// <inheritdoc/>
-    public bool ContainsMetadata(BlobId blob) => Index.Find(EntryKey.Metadata(blob)) is not null;
+    public bool ContainsMetadata(BlobId blob) => _reader.Find(EntryKey.Metadata(blob)) is not null;
 
     /// <inheritdoc/>
-    public bool ContainsSliver(SliverKey key) => Index.Find(EntryKey.Sliver(key)) is not null;
+    public bool ContainsSliver(SliverKey key) => _reader.Find(EntryKey.Sliver(key)) is not null;
 
     /// <inheritdoc/>
-    public int? FindSliverLength(SliverKey key) => Index.Find(EntryKey.Sliver(key))?.Length;
+    public int? FindSliverLength(SliverKey key) => _reader.Find(EntryKey.Sliver(key))?.Length;
 
     /// <inheritdoc/>
     public Epoch? FindEnd(BlobId blob)
@@ -188,7 +194,13 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         Index.Ask((after, limit), static (books, page) => books.Catalog.ListBlobs(page.after, page.limit));
 
     /// <inheritdoc/>
-    public IReadOnlyList<SliverKey> ListSlivers(BlobId blob) => Index.Ask(blob, static (books, blob) => books.Catalog.ListSlivers(blob));
+    public IReadOnlyList<SliverKey> ListSlivers(BlobId blob)
+    {
+        List<SliverKey> slivers = Index.Ask(blob, static (books, blob) => books.Catalog.ListSlivers(blob));
+        if (!_writer.Hidden.IsEmpty)
+            slivers.RemoveAll(key => _writer.Hidden.Contains(EntryKey.Sliver(key)));
+        return slivers;
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) => Index.Ask(
@@ -196,9 +208,13 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         static (books, page) => books.Catalog.ListSlivers(page.shard, page.axis, page.after, page.limit));
 
     /// <inheritdoc/>
-    public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) => await NoteIfAsync(
-        catalog => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true },
-        LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
+    public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default)
+    {
+        await _reader.CacheHeadersAsync(blob, cancellationToken);
+        return await NoteIfAsync(IsKnown, LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
+
+        bool IsKnown(SliverCatalog catalog) => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true };
+    }
 
     /// <inheritdoc/>
     public async ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => await NoteIfAsync(
@@ -291,6 +307,16 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         (Guid index, LogPoint lastLoss) = History;
         bool hasDropped = wasReopened && lastLoss.Position != earlier.LastLoss;
         return hasDropped || index != earlier.Index ? StoreContinuity.Doubtful : StoreContinuity.Unbroken;
+    }
+
+    IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);
+
+    async ValueTask<bool> ILocalStore.ConfirmEmptyAsync(CancellationToken cancellationToken)
+    {
+        if (GetStatistics().Blobs > 0)
+            return false;
+        await Writer.RebuildIndexAsync(cancellationToken);
+        return GetStatistics().Blobs == 0;
     }
 
     /// <summary>Runs a pass of the rewriter now.</summary>

@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>Reads payloads by position, on any thread and without the writer's queue. Only damage takes a turn there.</summary>
-internal sealed class StoreReader(StoreWriter writer)
+internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
 {
     // Skipping fewer bytes than this is cheaper than another read.
     private const int MinSeekBytes = 16 << 10;
@@ -15,53 +15,74 @@ internal sealed class StoreReader(StoreWriter writer)
     // Neighbours share a read and a buffer up to this size. Rounded to pages of 4 KiB, that fits in one huge page.
     private const int MaxRunBytes = (2 << 20) - (8 << 10);
 
+    // The headers of a smaller blob take one or two reads.
+    private const int MinCachedBlobBytes = 128 << 10;
+
     // Linux cuts longer advice off at the size of the disk's largest request.
     private const int MaxPrefetchBytes = 1 << 20;
 
     /// <summary>One entry, verified; null when it is not held.</summary>
-    /// <exception cref="SliverCorruptedException">It is damaged, and has been dropped.</exception>
+    /// <exception cref="SliverCorruptedException">It is damaged or unreadable, and no longer counts as held.</exception>
+    /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
     {
-        while (writer.Index.Find(key) is { } location)
+        while (Find(key) is { } location)
         {
-            Exception? cause = null;
-            try
-            {
-                SliverLog log = writer.Log;
-                if (log.Find(location.Segment) is { } segment
-                    && await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken) is { } bytes)
-                    return bytes;
-            }
-            catch (Exception error) when (error is IOException or ObjectDisposedException)
-            {
-                // An unreadable sector; or the segment was removed between looking up and reading, which the drop below tells apart.
-                cause = error;
-            }
-            if (await writer.DropDamagedAsync(key, location))
-                throw key.Corrupted(cause);
+            if (await TryReadEntryAsync(key, location, cancellationToken) is { } bytes)
+                return bytes;
+            if (await failures.ExamineAsync(key, location, cancellationToken) is { } damage)
+                throw damage;
         }
         return null;
     }
 
-    /// <summary>Drops and returns the entries of a blob whose bundle has a damaged header. A rebuilt index would lack them.</summary>
-    public async ValueTask<List<EntryKey>> DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
+    /// <summary>The location of an entry; null if it is not held, or hidden.</summary>
+    public LogLocation? Find(EntryKey key) => writer.Hidden.Contains(key) ? null : writer.Index.Find(key);
+
+    /// <summary>Hides and returns the entries of a blob whose bundle has a damaged header. A rebuilt index would lack them.</summary>
+    /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
+    public async ValueTask<List<EntryKey>> HideHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        List<EntryKey> dropped = [];
-        byte[] header = new byte[LogRecordHeader.Length];
+        List<EntryKey> hidden = [];
         IndexRow[] rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.RowsOf(blob));
         foreach (IGrouping<LogPoint, IndexRow> bundle in rows.GroupBy(static row => row.Location.BundleHeader.Start))
         {
-            if (await TryFillAsync(bundle.Key.Segment, bundle.Key.Offset, header, cancellationToken)
-                && LogRecordHeader.TryRead(header, writer.Log.Seed, bundle.Key, out _))
+            if (await HasHeaderAsync(bundle.Key, cancellationToken))
                 continue;
-            // If the header was erased since the lookup, its parts have moved or gone, and none is dropped.
+            await failures.RequireWorkingDiskAsync(bundle.Key.Segment, cancellationToken);
+            if (await HasHeaderAsync(bundle.Key, cancellationToken))
+                continue;
+            // If the header was erased since the lookup, its parts have moved or gone, and none is hidden.
             foreach ((uint slot, LogLocation location) in bundle)
             {
-                if (await writer.DropDamagedAsync(new EntryKey(blob, slot), location))
-                    dropped.Add(new EntryKey(blob, slot));
+                if (await writer.HideAsync(new EntryKey(blob, slot), location))
+                    hidden.Add(new EntryKey(blob, slot));
             }
         }
-        return dropped;
+        return hidden;
+    }
+
+    /// <summary>
+    /// Reads the headers of a large blob into the page cache. Its erasure reads them again, while uploads wait for the writer.
+    /// </summary>
+    public async ValueTask CacheHeadersAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        List<IndexRow> rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.EntriesOf(blob));
+        if (rows.Sum(static row => (long)row.Location.Length) < MinCachedBlobBytes)
+            return;
+        byte[] page = new byte[FileWindow.BytesAfterJump];
+        try
+        {
+            foreach (LogPoint header in rows.Select(static row => row.Location.Record).Order())
+            {
+                if (await TryReadAsync(header.Segment, file => file.ReadAsync(header.Offset, page, cancellationToken)) == 0)
+                    return;
+            }
+        }
+        catch (StoreUnreachableException)
+        {
+            // The blob can be deleted although a segment does not open. Its erasure is then postponed.
+        }
     }
 
     /// <summary>Reads slivers, neighbours together. Any that is damaged, has just moved or is not held is left out.</summary>
@@ -96,7 +117,7 @@ internal sealed class StoreReader(StoreWriter writer)
     public async ValueTask<bool> TryReadPiecesAsync(
         EntryKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken)
     {
-        if (pieces.Distance < MinSeekBytes || writer.Index.Find(key) is not { } location || location.Length != pieces.SliverLength)
+        if (pieces.Distance < MinSeekBytes || Find(key) is not { } location || location.Length != pieces.SliverLength)
             return false;
         for (int i = 0; i < pieces.Count; i++)
         {
@@ -172,6 +193,8 @@ internal sealed class StoreReader(StoreWriter writer)
     private List<WantedSliver> Locate(IReadOnlyList<SliverKey> keys)
     {
         List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
+        if (!writer.Hidden.IsEmpty)
+            wanted.RemoveAll(sliver => writer.Hidden.Contains(EntryKey.Sliver(keys[sliver.Position])));
         wanted.Sort(static (one, other) => one.Location.Record.CompareTo(other.Location.Record));
         return wanted;
     }
@@ -204,6 +227,29 @@ internal sealed class StoreReader(StoreWriter writer)
     {
         long gap = (long)next.Start.Offset - run.End.Offset, length = run.Length + gap + next.Length;
         return next.Segment == run.Segment && gap < MinSeekBytes && length <= maxBytes ? run with { Length = (int)length } : null;
+    }
+
+    private async ValueTask<PooledPayload?> TryReadEntryAsync(EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    {
+        try
+        {
+            SliverLog log = writer.Log;
+            return log.Find(location.Segment) is { } segment
+                ? await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken)
+                : null;
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            // The caller finds out whether the sector is bad, the disk is failing, or the segment has just been removed.
+            return null;
+        }
+    }
+
+    private async ValueTask<bool> HasHeaderAsync(LogPoint record, CancellationToken cancellationToken)
+    {
+        byte[] header = new byte[LogRecordHeader.Length];
+        return await TryFillAsync(record.Segment, record.Offset, header, cancellationToken)
+            && LogRecordHeader.TryRead(header, writer.Log.Seed, record, out _);
     }
 
     private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>

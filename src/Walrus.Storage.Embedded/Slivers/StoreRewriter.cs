@@ -31,7 +31,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
     {
         _writer = writer;
         _options = options;
-        writer.Erased += () => _erased.Writer.TryWrite(true);
+        writer.MaintenanceDue += () => _erased.Writer.TryWrite(true);
         _rewriting = Task.Run(RewriteWhenErasedAsync);
     }
 
@@ -51,6 +51,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     /// <summary>Rewrites every segment that is worth it, and removes those that only hold deletions.</summary>
     public async Task RewriteAsync(CancellationToken cancellationToken)
     {
+        if (_writer.Log.Broken is not null)
+            return;
         await _onePass.WaitAsync(cancellationToken);
         try
         {
@@ -62,12 +64,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
                 rewritten.Add(segment);
                 await CopyLiveAsync(segment, pace, cancellationToken);
             }
-            await ReleaseAsync(pace, cancellationToken);
-            while (await ChooseBlockingAsync(rewritten) is { } segment)
-            {
-                rewritten.Add(segment);
-                await CopyLiveAsync(segment, pace, cancellationToken);
-            }
+            do
+                await ReleaseAsync(cancellationToken);
+            while (await RebuildWrongIndexAsync(cancellationToken));
         }
         finally
         {
@@ -111,25 +110,6 @@ internal sealed class StoreRewriter : IAsyncDisposable
         List<SegmentCost> costs = [];
         await _writer.Queue.RunAsync(async () => costs = await _writer.Index.AskInTurnAsync(books => CostsOf(books, except)));
         return SegmentChoice.FindNext(costs, _options.SegmentBytes);
-    }
-
-    /// <summary>
-    /// Where the file system cannot punch holes, one deleted record in a full segment keeps every later segment with a deletion. Only
-    /// rewriting the full one frees them.
-    /// </summary>
-    private async Task<LogSegment?> ChooseBlockingAsync(HashSet<LogSegment> except)
-    {
-        LogSegment? chosen = null;
-        await _writer.Queue.RunAsync(async () => chosen = await _writer.Index.AskInTurnAsync(books =>
-        {
-            List<SegmentCost> costs = CostsOf(books, except);
-            if (!SegmentChoice.IsOver(costs, _options.SegmentBytes))
-                return null;
-            HashSet<LogSegment> blocking = [.. new LogReclaim(_writer.Log, books).FindBlocking(_writer.Log.DurablePoint)];
-            return costs.Where(static cost => cost is { MayGo: true, LiveBytes: > 0 }).Select(static cost => cost.Segment)
-                .FirstOrDefault(segment => blocking.Contains(segment) && books.UseOf(segment.Number).HasUnerased);
-        }));
-        return chosen;
     }
 
     private List<SegmentCost> CostsOf(SliverBooks books, HashSet<LogSegment> except)
@@ -211,53 +191,43 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes segments that are only kept for their deletions.
-    /// They may go once nothing that they delete can be read, not even after a power failure.
+    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after
+    /// a power failure.
     /// </summary>
-    private async Task ReleaseAsync(ReadPace pace, CancellationToken cancellationToken)
+    private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         SliverLog log = _writer.Log;
-        List<(LogSegment Segment, bool HasUnerased)> blocking = [];
-        await _writer.Queue.RunAsync(
-            async () => blocking = await _writer.Index.AskInTurnAsync(books => new LogReclaim(log, books).FindBlocking(log.DurablePoint)
-                .ConvertAll(segment => (segment, books.UseOf(segment.Number).HasUnerased))), cancellationToken);
-        if (blocking.Count == 0)
-            return;
-        foreach ((LogSegment segment, bool hasUnerased) in blocking)
+        List<LogSegment> blocking = [];
+        await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.AskInTurnAsync(FindBlocking), cancellationToken);
+        foreach (LogSegment segment in blocking.Where(static segment => segment.HasUnsyncedHoles))
         {
             await WaitWhilePausedAsync(cancellationToken);
-            if (hasUnerased)
-                await EraseDeletedAsync(log, segment, pace, cancellationToken);
             await segment.SyncHolesAsync();
         }
         await _writer.Queue.RunAsync(
-            async () => await _writer.Index.ChangeAsync(books => new LogReclaim(log, books).RemoveDead(log.DurablePoint)),
-            cancellationToken);
+            () => _writer.Index.ReclaimAsync(reclaim => reclaim.RemoveDeadAsync(_writer.Log.DurablePoint)), cancellationToken);
+
+        List<LogSegment> FindBlocking(SliverBooks books)
+        {
+            Array.ForEach(log.Snapshot(), static segment => segment.IsPostponed = false);
+            List<LogSegment> found = new LogReclaim(log, books).FindBlocking(log.DurablePoint);
+            // Earlier releases may have left deleted records behind. Only a walk over the log can confirm that these are dead.
+            foreach (LogSegment segment in found)
+                segment.ContradictsIndex |= books.UseOf(segment.Number).HasUnerased;
+            return found;
+        }
     }
 
-    /// <summary>Erases deleted records of which only the payload is gone: programs that did not erase them left their headers.</summary>
-    private async Task EraseDeletedAsync(SliverLog log, LogSegment segment, ReadPace pace, CancellationToken cancellationToken)
+    /// <summary>Rebuilds the index if a segment has records that it does not account for. Returns whether it did.</summary>
+    private async Task<bool> RebuildWrongIndexAsync(CancellationToken cancellationToken)
     {
-        List<LogRange> dead = [];
-        using (var walk = new LogWalk(segment, log.Seed, 0))
-        {
-            while (await walk.NextAsync(cancellationToken))
-            {
-                if (walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End && !IsLive(walk))
-                    dead.Add(walk.Location.Range);
-                await pace.KeepAsync(0, cancellationToken);
-            }
-        }
-        // Whatever deleted them is durable then.
-        await _writer.FlushAsync().WaitAsync(cancellationToken);
-        await _writer.Queue.RunAsync(async () => await _writer.Index.ChangeAsync(books =>
-        {
-            if (log.Find(segment.Number) != segment)
-                return;
-            books.NoteUnerased(segment.Number, hasUnerased: false);
-            new LogReclaim(log, books).Erase(dead);
-            _writer.Commit(books);
-        }), cancellationToken);
+        LogSegment[] causes = [.. _writer.Log.Snapshot().Where(static segment => segment.ContradictsIndex && !segment.HasCausedRebuild)];
+        if (causes is [])
+            return false;
+        await WaitWhilePausedAsync(cancellationToken);
+        Array.ForEach(causes, static segment => segment.HasCausedRebuild = true);
+        await _writer.RebuildIndexAsync(cancellationToken);
+        return true;
     }
 }
 
@@ -319,6 +289,6 @@ internal static class SegmentChoice
     }
 
     /// <summary>Whether the store takes more of the disk than it should.</summary>
-    public static bool IsOver(IReadOnlyList<SegmentCost> segments, long segmentBytes) =>
+    private static bool IsOver(IReadOnlyList<SegmentCost> segments, long segmentBytes) =>
         segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
 }

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers.Index;
@@ -11,8 +12,6 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal sealed class StoreWriter : IAsyncDisposable
 {
-    private const long RoomForDeletions = 64 << 10;
-
     private readonly IStorageDevice _device;
     private readonly EmbeddedStoreOptions _options;
     private readonly GroupCommit _commit;
@@ -28,6 +27,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     private readonly List<LogEntry> _entries = [];
     private volatile SliverLog _log;
     private volatile string? _refusal;
+    private volatile string? _failure;
     private long _dropped;
 
     public StoreWriter(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
@@ -40,10 +40,18 @@ internal sealed class StoreWriter : IAsyncDisposable
         Index = new StoreIndex(opened, Queue, () => _log);
     }
 
-    /// <summary>Raised in the writer's turn when deleted records were erased.</summary>
-    public event Action? Erased;
+    /// <summary>Raised when deleted records were erased, or a segment contradicts the index.</summary>
+    public event Action? MaintenanceDue;
+
+    /// <summary>Raised once, when the disk can no longer be read.</summary>
+    public event Action<string>? Failed;
 
     public WriteQueue Queue { get; }
+
+    public HiddenEntries Hidden { get; } = new();
+
+    /// <summary>Why the disk cannot be read; null if it can.</summary>
+    public string? Failure => _failure;
 
     public StoreIndex Index { get; }
 
@@ -88,41 +96,78 @@ internal sealed class StoreWriter : IAsyncDisposable
             }
             Commit(books);
         });
+        await RemoveStaleHiddenAsync(entries);
         return isEntered ? removed : entries.Count;
     }
 
     /// <summary>Ends the open batch: everything that was appended is in the books now.</summary>
-    public void Commit(SliverBooks books) => books.Commit(_log.End, _log.DurablePoint);
+    public void Commit(SliverBooks books)
+    {
+        books.Mark = _log.LastMark ?? books.Mark;
+        books.Commit(_log.End, _log.DurablePoint);
+    }
 
     /// <summary>Completes when everything that was appended before the call is durable.</summary>
     public Task FlushAsync() => _commit.JoinAsync();
 
-    /// <summary>Drops an entry that was found damaged; false when it has moved or gone since, so that reading again may help.</summary>
-    public async ValueTask<bool> DropDamagedAsync(EntryKey key, LogLocation damaged)
+    /// <summary>Stops all writes until the next start, so that nothing about a failing disk is persisted.</summary>
+    /// <param name="log">The log whose files could not be read. After a wipe, that says nothing about the disk.</param>
+    /// <param name="reason">The error.</param>
+    public ValueTask FailAsync(SliverLog log, string reason) => Queue.RunAsync(() =>
     {
-        bool dropped = false;
-        await Queue.RunAsync(async () =>
+        if (log == _log && _failure is null)
         {
-            dropped = await Index.AskInTurnAsync(books => books.Find(key) == damaged);
-            if (!dropped)
-                return;
-            Interlocked.Increment(ref _dropped);
-            try
-            {
-                await AppendNotesAsync([LogEntry.Note(LogRecordKind.DeleteEntry, key)]);
-            }
-            catch (StoreUnwritableException)
-            {
-                // The disk cannot record it; after the index is rebuilt, the next read finds the damage again.
-                await Index.ChangeAsync(books =>
-                {
-                    books.Forget(key);
-                    Commit(books);
-                });
-            }
-        });
-        return dropped;
+            _failure = reason;
+            log.Broken ??= reason;
+            Failed?.Invoke(reason);
+        }
+
+        return ValueTask.CompletedTask;
+    });
+
+    /// <summary>Deletes an entry whose payload is corrupt. Returns false if it has moved or gone since it was read.</summary>
+    public ValueTask<bool> DeleteCorruptAsync(EntryKey key, LogLocation location) => DropAsync(key, location, async () =>
+    {
+        try
+        {
+            await AppendNotesAsync([LogEntry.Note(LogRecordKind.DeleteEntry, key)]);
+        }
+        catch (StoreUnwritableException)
+        {
+            Hide(key, location);
+        }
+    });
+
+    /// <summary>Hides an entry that cannot be read. Returns false if it has moved or gone since it was read.</summary>
+    /// <exception cref="StoreUnreachableException">Too many entries are hidden.</exception>
+    public ValueTask<bool> HideAsync(EntryKey key, LogLocation location) => DropAsync(key, location, () =>
+    {
+        Hide(key, location);
+        return ValueTask.CompletedTask;
+    });
+
+    /// <summary>Schedules a rebuild of the index, because a segment has records that it does not know.</summary>
+    public void ReportWrongIndex(LogSegment segment)
+    {
+        segment.ContradictsIndex = true;
+        MaintenanceDue?.Invoke();
     }
+
+    /// <summary>Rebuilds the index from the log, and frees the space of the deleted records that it finds.</summary>
+    public ValueTask RebuildIndexAsync(CancellationToken cancellationToken) => Queue.RunAsync(async () =>
+    {
+        if (_log.Broken is { } reason)
+            throw new StoreUnwritableException(_device.Location, reason);
+        await Index.RebuildAsync();
+        foreach (LogSegment segment in _log.Snapshot())
+            segment.ContradictsIndex = false;
+        await Index.ChangeAsync(books =>
+        {
+            Hidden.RemoveStale(books.Find);
+            books.Persist();
+        });
+        await Index.ReclaimAsync(async reclaim => await reclaim.RunAsync(_log.DurablePoint));
+    }, cancellationToken);
 
     /// <summary>Removes all files and starts again under a new identity.</summary>
     public async ValueTask WipeAsync(CancellationToken cancellationToken)
@@ -162,6 +207,40 @@ internal sealed class StoreWriter : IAsyncDisposable
         _log.Dispose();
     }
 
+    private async ValueTask<bool> DropAsync(EntryKey key, LogLocation location, Func<ValueTask> drop)
+    {
+        bool isDropped = false;
+        await Queue.RunAsync(async () =>
+        {
+            if (Hidden.Contains(key) || await Index.AskInTurnAsync(books => books.Find(key) != location))
+                return;
+            await drop();
+            Interlocked.Increment(ref _dropped);
+            isDropped = true;
+        });
+        return isDropped;
+    }
+
+    private void Hide(EntryKey key, LogLocation location)
+    {
+        if (Hidden.IsFull)
+            throw new StoreUnreachableException($"More than {HiddenEntries.Capacity} entries in {_device.Location} cannot be read.");
+        Hidden.Add(key, location);
+    }
+
+    private async ValueTask RemoveStaleHiddenAsync(List<LogEntry> appended)
+    {
+        if (Hidden.IsEmpty)
+            return;
+        await Index.ChangeAsync(books =>
+        {
+            if (appended.Exists(static entry => entry.Kind == LogRecordKind.DeleteShard))
+                Hidden.RemoveStale(books.Find);
+            foreach (BlobId blob in appended.Select(static entry => entry.Key.Blob).Distinct())
+                Hidden.RemoveStale(blob, books.Find);
+        });
+    }
+
     private async ValueTask PutAllAsync(List<PutRequest> requests)
     {
         try
@@ -188,8 +267,9 @@ internal sealed class StoreWriter : IAsyncDisposable
             bool isNewBlob = request.Puts.Count > 1 && books.FindBlob(request.Puts[0].Key.Blob).Entries == 0;
             foreach (LogEntry put in request.Puts)
             {
-                if ((isNewBlob || books.Find(put.Key) is null) && _seen.Add(put.Key))
-                    _entries.Add(put);
+                LogLocation? held = isNewBlob ? null : books.Find(put.Key);
+                if ((held is null || Hidden.Contains(put.Key)) && _seen.Add(put.Key))
+                    _entries.Add(put with { Former = held });
             }
             request.Accepted = _entries.Count - first;
             if (request.Accepted > 1)
@@ -215,38 +295,23 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>A full disk has no room for the record that deletes; what it deletes makes some.</summary>
+    /// <summary>If a full disk has no room for a blob's deletion record, erasing the blob makes some.</summary>
     private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
     {
+        int erased = 0;
         try
         {
             return await AppendForCallerAsync(notes);
         }
         catch (StoreUnwritableException full) when (full.InnerException is { } cause && DiskFull.Is(cause))
         {
-            if (!await Index.AskInTurnAsync(books => notes.Exists(note => TryMakeRoom(books.Catalog, note))))
+            foreach (LogEntry note in notes.Where(static note => note.Kind == LogRecordKind.DeleteBlob))
+                await Index.ReclaimAsync(async reclaim => erased += await reclaim.EraseBlobAsync(note.Key.Blob));
+            if (erased == 0)
                 throw;
         }
-        return await AppendForCallerAsync(notes);
-    }
-
-    /// <summary>Erases entries that a record is about to delete, until there is room for it; none when they are too short.</summary>
-    private bool TryMakeRoom(SliverCatalog catalog, LogEntry note)
-    {
-        List<LogLocation> payloads = note.Kind switch
-        {
-            LogRecordKind.DeleteEntry when catalog.Find(note.Key) is { } location => [location],
-            LogRecordKind.DeleteBlob => catalog.EntriesOf(note.Key.Blob).ConvertAll(static row => row.Location),
-            _ => [],
-        };
-        if (payloads.Sum(static payload => (long)payload.Length) < RoomForDeletions)
-            return false;
-        long freed = 0;
-        // Neighbours together: short slivers free no block one by one.
-        foreach (LogRange range in LogRange.Merge(payloads.Select(static payload => payload.Range))
-            .TakeWhile(_ => freed < RoomForDeletions))
-            freed += _log.Find(range.Segment)?.File.TryPunch(range.Start.Offset, range.Length) == true ? range.Length : 0;
-        return freed > 0;
+        await RemoveStaleHiddenAsync(notes);
+        return erased + await AppendForCallerAsync(notes);
     }
 
     /// <summary>One commit for all waiting flushes: sync, free what was deleted, move the durable point.</summary>
@@ -287,9 +352,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         while (_unsynced.TryPeek(out (EntryKey, LogLocation Location, LogLocation?) oldest) && oldest.Location.Record < durable)
             _unsynced.Dequeue();
         bool hasErased = true;
-        await Index.ChangeAsync(books => hasErased = new LogReclaim(_log, books).Run(durable));
-        if (hasErased)
-            Erased?.Invoke();
+        await Index.ReclaimAsync(async reclaim => hasErased = await reclaim.RunAsync(durable));
+        if (hasErased || durable.Segment > _log.DurablePoint.Segment)
+            MaintenanceDue?.Invoke();
         _log.SetDurable(durable);
     }
 
@@ -339,6 +404,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         Guid storeId = await new StoreIdentity(_device, _options.NewId).ReplaceAsync(_options.NewId());
         Index.Reset(storeId);
         _unsynced.Clear();
+        Hidden.RemoveStale(static _ => null);
         _log = new SliverLog(_device, _options, storeId);
         _refusal = null;
         await Index.ChangeAsync(static books => books.PersistIfNew());

@@ -14,8 +14,9 @@ internal interface IFileWindow : IDisposable
 /// <summary>Reads a file front to back through a pooled buffer, so that walking many small records costs few system calls.</summary>
 internal sealed class FileWindow(IStorageFile file) : IFileWindow
 {
+    public const int BytesAfterJump = 4 << 10;
+
     private const int BytesAhead = 64 << 10;
-    private const int BytesAfterJump = 4 << 10;
 
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(BytesAhead);
     private long _start;

@@ -40,6 +40,9 @@ public interface IStorageFile : IDisposable
     /// <returns>False if the caller has to read them. The targets may have been overwritten even then.</returns>
     ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) => ValueTask.FromResult(false);
 
+    /// <summary>Skips a hole: everything from <paramref name="offset"/> up to the returned offset reads as zeros.</summary>
+    internal long FindData(long offset) => offset;
+
     /// <summary>Says that a range will be read soon: the system may begin to read it now. Only advice.</summary>
     void Prefetch(long offset, long length) { }
 

@@ -42,6 +42,8 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
     public ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) =>
         reader.TryReadScatteredAsync(handle, pieces);
 
+    long IStorageFile.FindData(long offset) => Math.Min(SystemCalls.FindData(handle, offset), Math.Max(Length, offset));
+
     public void Prefetch(long offset, long length) => SystemCalls.AdviseNeeded(handle, offset, length);
 
     public ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)

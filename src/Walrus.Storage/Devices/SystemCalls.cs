@@ -46,6 +46,18 @@ internal static partial class SystemCalls
         return AllocateRange(handle, PunchHoleKeepSize, offset, length) == 0;
     }
 
+    /// <summary>The end of the hole at an offset, or <see cref="long.MaxValue"/> if no data follows it.</summary>
+    public static long FindData(SafeFileHandle handle, long offset)
+    {
+        const int SeekData = 3, NoSuchAddress = 6;
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+            return offset;
+        long found = Seek(handle, offset, SeekData);
+        if (found >= 0)
+            return found;
+        return Marshal.GetLastPInvokeError() == NoSuchAddress ? long.MaxValue : offset;
+    }
+
     /// <summary>Bytes that an open file takes on its disk; null where the system does not say.</summary>
     public static long? FindAllocatedBytes(SafeFileHandle handle)
     {
@@ -131,6 +143,9 @@ internal static partial class SystemCalls
     /// <summary>One read from such a handle. Returns the bytes read: none after an error.</summary>
     public static int TryRead(SafeFileHandle handle, Span<byte> bytes, long offset) =>
         (int)Math.Max(ReadAt(handle, bytes, bytes.Length, offset), 0);
+
+    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
+    private static partial long Seek(SafeFileHandle handle, long offset, int origin);
 
     [LibraryImport("libc", EntryPoint = "pread")]
     private static partial nint ReadAt(SafeFileHandle handle, Span<byte> bytes, nint length, long offset);

@@ -34,11 +34,11 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
         if (source.Store.ListBlobs(_cursors.GetValueOrDefault(source), StepBlobs) is { Count: > 0 } page)
             await MoveAsync(source, page, cancellationToken);
         else
-            EndPass(source);
+            await EndPassAsync(source, cancellationToken);
         return true;
     }
 
-    private void EndPass(DiskStore source)
+    private async Task EndPassAsync(DiskStore source, CancellationToken cancellationToken)
     {
         _cursors.Remove(source);
         if (_skipped.Remove(source, out StoreUnreachableException? error))
@@ -48,8 +48,23 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
         }
 
         source.MayHaveDuplicates = false;
-        if (source.IsLeaving)
+        if (source.IsLeaving && await IsEmptiedAsync(source, cancellationToken))
             disks.Remove(source);
+    }
+
+    /// <summary>The operator will wipe an emptied disk, so its index is not trusted. A read-only disk keeps its originals.</summary>
+    private static async ValueTask<bool> IsEmptiedAsync(DiskStore source, CancellationToken cancellationToken)
+    {
+        if (source.Store is not ILocalStore local || source.Store.GetStatistics() is { Blobs: > 0 } or { Unwritable: not null })
+            return true;
+        try
+        {
+            return await local.ConfirmEmptyAsync(cancellationToken);
+        }
+        catch (IOException error)
+        {
+            throw new StoreUnreachableException($"{source.Folder} cannot be read: {error.Message}", error);
+        }
     }
 
     private async Task MoveAsync(DiskStore source, IReadOnlyList<BlobId> page, CancellationToken cancellationToken)
@@ -64,7 +79,11 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
                 continue;
             try
             {
-                copies.Add(new Copy(blob, await placement.CopyOffAsync(blob, source, cancellationToken)));
+                DiskStore target = await placement.CopyOffAsync(blob, source, cancellationToken);
+                if (BlobPlacement.HasUnreadable(blob, source, target))
+                    _skipped[source] = new StoreUnreachableException($"A part of blob {blob} in {source.Folder} has to be healed first.");
+                else
+                    copies.Add(new Copy(blob, target));
             }
             catch (StoreUnreachableException error)
             {

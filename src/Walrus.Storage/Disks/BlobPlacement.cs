@@ -58,7 +58,7 @@ internal sealed class BlobPlacement(DiskSet disks)
         foreach (DiskStore source in FindHolders(blob).Where(holder => holder != target))
         {
             bool isCopied = !LacksMetadata(blob, source.Store, target.Store) && !ListLacking(blob, source.Store, target.Store).Any();
-            if (!isCopied || target.Failure is not null)
+            if (!isCopied || HasUnreadable(blob, source, target) || target.Failure is not null)
                 return false;
             try
             {
@@ -73,6 +73,11 @@ internal sealed class BlobPlacement(DiskSet disks)
 
         return true;
     }
+
+    /// <summary>Whether the source has an entry that it failed to read, and that has not been healed onto the target yet.</summary>
+    public static bool HasUnreadable(BlobId blob, DiskStore source, DiskStore target) =>
+        source.Store is ILocalStore local && local.ListUnreadable(blob).Any(
+            key => key.IsMetadata ? !target.Store.ContainsMetadata(blob) : !target.Store.ContainsSliver(key.ToSliverKey()));
 
     /// <summary>Runs a write with its target and the blob's other holders, until a disk takes it.</summary>
     private async ValueTask<T> TryEachDiskAsync<T>(BlobId blob, DiskStore? except, Func<DiskStore, DiskStore[], ValueTask<T>> write)
@@ -120,6 +125,7 @@ internal sealed class BlobPlacement(DiskSet disks)
 
     private async ValueTask CopyAsync(BlobId blob, ISliverStore source, ISliverStore target, CancellationToken cancellationToken)
     {
+        await VerifyDuplicatesAsync(blob, source, target, cancellationToken);
         Epoch? end = source.FindEnd(blob);
         using IMemoryOwner<byte>? read =
             LacksMetadata(blob, source, target) ? await ReadMetadataAsync(blob, source, cancellationToken) : null;
@@ -139,6 +145,16 @@ internal sealed class BlobPlacement(DiskSet disks)
         // A disk that was absent has missed renewals, so the later end counts.
         if (end is { } known && !(target.FindEnd(blob) >= known))
             await target.SetEndAsync(blob, known, cancellationToken);
+    }
+
+    /// <summary>An original is deleted only in favor of a verified copy. Reading a damaged copy drops it, so it is copied again.</summary>
+    private async ValueTask VerifyDuplicatesAsync(
+        BlobId blob, ISliverStore source, ISliverStore target, CancellationToken cancellationToken)
+    {
+        if (source.ContainsMetadata(blob))
+            (await ReadMetadataAsync(blob, target, cancellationToken))?.Dispose();
+        foreach (List<SliverKey> keys in Batch(target, source.ListSlivers(blob).Intersect(target.ListSlivers(blob))))
+            (await target.ReadSliversAsync(keys, cancellationToken)).Dispose();
     }
 
     private async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, ISliverStore source, CancellationToken cancellationToken)

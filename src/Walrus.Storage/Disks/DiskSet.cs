@@ -35,6 +35,11 @@ internal sealed class DiskSet
 
         // Reads and writes use a blob's first holder. A healed copy is more trustworthy than one on a disk that was away.
         _inService = [.. disks.OrderBy(static disk => disk.MayHaveDuplicates)];
+        foreach (DiskStore disk in disks)
+        {
+            if (disk.Store is ILocalStore local)
+                local.Failed += reason => Fail(disk, reason);
+        }
     }
 
     public IReadOnlyList<DiskStore> All { get; }

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// A stored entry does not match its checksum, or cannot be read. The store has dropped the entry: it is no longer held, and can
+/// A stored entry does not match its checksum, or cannot be read. The store no longer reports the entry as held, so it can
 /// be put again once it is recovered.
 /// </summary>
 public sealed class SliverCorruptedException : StorageException

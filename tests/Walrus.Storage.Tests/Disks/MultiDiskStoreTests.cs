@@ -5,6 +5,7 @@ using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
+using Walrus.Storage.Tests.Slivers;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Disks;
@@ -203,6 +204,60 @@ public sealed class MultiDiskStoreTests
         await ((IBitRot)_a.Part.Store).RotAsync(rate: 1, seed: 1, Cancel);
         await store.SetEndAsync(Bytes.Blob(1), End.Plus(1), Cancel);
         await AssertHeldAsync(store);
+    }
+
+    [Fact]
+    public async Task A_disk_that_cannot_be_read_leaves_service_and_keeps_its_blobs()
+    {
+        await FillAloneAsync(_a);
+        await using (MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]))
+        {
+            _a.Refuse(DeviceOperationKind.Read, DeviceFaultKind.Error);
+            await Assert.ThrowsAsync<StoreUnreachableException>(async () => await store.ReadSliverAsync(Bytes.Key(1), Cancel));
+            Assert.Equal([_b.Part], store.Disks.InService);
+        }
+
+        _a.Refuse(DeviceOperationKind.Read, DeviceFaultKind.None);
+        await using MultiDiskStore restarted = new([await _a.OpenAsync(), await _b.OpenAsync()]);
+        await AssertHeldAsync(restarted);
+    }
+
+    [Fact]
+    public async Task A_move_copies_an_original_again_if_its_duplicate_is_damaged()
+    {
+        await FillAloneAsync(_a);
+        await FillAloneAsync(_b);
+        await using MultiDiskStore store = new([await _a.OpenAsync(isLeaving: true), await _b.OpenAsync()]);
+        await ((IBitRot)_b.Part.Store).RotAsync(rate: 0.5, seed: 1, Cancel);
+        await MoveAllAsync(store);
+        await AssertHeldAsync(Assert.Single(store.Parts));
+    }
+
+    [Fact]
+    public async Task A_move_keeps_an_original_that_could_not_be_read()
+    {
+        await FillAloneAsync(_a, count: 1);
+        await using MultiDiskStore store = new([await _a.OpenAsync(isLeaving: true), await _b.OpenAsync()]);
+        _a.BadOffset = _a.Device.Read(LogFormat.SegmentName(1)).AsSpan().IndexOf(Bytes.For(Bytes.Key(1)));
+        await Assert.ThrowsAsync<StoreUnreachableException>(() => MoveAllAsync(store));
+        Assert.Equal(Slivers, _a.Part.Store.GetStatistics().Slivers);
+
+        await store.PutSliverAsync(Bytes.Key(1), Bytes.For(Bytes.Key(1)), Cancel);
+        _a.BadOffset = null;
+        await MoveAllAsync(store);
+        await AssertHeldAsync(Assert.Single(store.Parts), count: 1);
+    }
+
+    [Fact]
+    public async Task A_leaving_disk_with_an_emptied_index_still_hands_over_its_blobs()
+    {
+        using TemporaryFolder index = TemporaryFolder.InMemory();
+        await using (EmbeddedSliverStore filled = await EmbeddedSliverStore.OpenAsync(_a.Device, index.Path, null, Cancel))
+            await FillAsync(filled);
+        IndexEdits.Empty(index.Path);
+        await using MultiDiskStore store = new([await _a.OpenAsync(isLeaving: true, indexFolder: index.Path), await _b.OpenAsync()]);
+        await MoveAllAsync(store);
+        await AssertHeldAsync(Assert.Single(store.Parts));
     }
 
     [Fact]

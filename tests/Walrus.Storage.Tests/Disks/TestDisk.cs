@@ -20,6 +20,9 @@ internal sealed class TestDisk(MemoryDevice device)
 
     public string? UnopenableFile { get; set; }
 
+    /// <summary>Reads of a segment fail if they include this offset.</summary>
+    public long? BadOffset { get; set; }
+
     public DiskStore Part { get; private set; } = null!;
 
     public long Blobs => Part.Store.GetStatistics().Blobs;
@@ -38,6 +41,9 @@ internal sealed class TestDisk(MemoryDevice device)
     {
         if (operation.Kind == DeviceOperationKind.Open && operation.File == UnopenableFile)
             throw new UnauthorizedAccessException("Permission denied.");
+        bool includesBadOffset = operation.Offset <= BadOffset && BadOffset < operation.Offset + operation.Length;
+        if (operation.Kind == DeviceOperationKind.Read && includesBadOffset)
+            return new DeviceFault(DeviceFaultKind.Error);
         DeviceFault fault = new(Fault(operation.Kind));
         if (operation.Kind == DeviceOperationKind.Sync)
             Synced = device.Copy();

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Log;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
@@ -23,7 +24,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Opening_after_a_clean_end_reads_nothing_but_the_headers_of_the_files()
+    public async Task Opening_after_a_clean_stop_reads_only_the_file_headers_and_one_record_header()
     {
         await CreateAsync();
         List<DeviceOperation> reads = [];
@@ -34,8 +35,24 @@ public sealed class EmbeddedIndexTests : IDisposable
             return default;
         });
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Index, Options, Cancel);
-        Assert.All(reads, read => Assert.Equal(0, read.Offset));
+        Assert.Equal(LogRecordHeader.Length, Assert.Single(reads, static read => read.Offset > 0).Length);
         Assert.Equal(0, store.GetStatistics().IndexRebuilds);
+        await CheckAsync(store);
+    }
+
+    [Fact]
+    public async Task A_read_only_disk_is_not_walked_when_its_index_is_on_another_disk()
+    {
+        await CreateAsync();
+        DeviceFaultRates readOnly = new(seed: 1) { ReadOnly = true };
+        long bytesRead = 0;
+        FaultyDevice device = new(new LocalDevice(Store), operation =>
+        {
+            bytesRead += operation is { Kind: DeviceOperationKind.Read, Offset: > 0 } ? operation.Length : 0;
+            return readOnly.Next(operation);
+        });
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Index, Options, Cancel);
+        Assert.Equal(LogRecordHeader.Length, bytesRead);
         await CheckAsync(store);
     }
 

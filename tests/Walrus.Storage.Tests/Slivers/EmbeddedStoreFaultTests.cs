@@ -29,7 +29,7 @@ public sealed class EmbeddedStoreFaultTests
             await store.FlushAsync(Cancel);
             _fault = operation => operation.Kind == DeviceOperationKind.Write ? new(kind, bytes) : default;
             await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.PutSliverAsync(Bytes.Key(2), new byte[200], Cancel));
-            await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.DeleteBlobAsync(Bytes.Blob(1), Cancel));
+            await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.DeleteSliverAsync(Bytes.Key(1), Cancel));
             Assert.False(store.ContainsSliver(Bytes.Key(2)));
             Assert.NotNull(store.GetStatistics().Unwritable);
             Assert.Equal(Bytes.Of("held").ToArray(), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1), Cancel)));
@@ -85,27 +85,6 @@ public sealed class EmbeddedStoreFaultTests
         _fault = new DeviceFaultRates(seed: 1) { ReadOnly = true }.Next;
         await Assert.ThrowsAsync<StoreUnwritableException>(
             async () => await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel));
-    }
-
-    [Theory]
-    [InlineData(DeviceFaultKind.Error)]
-    [InlineData(DeviceFaultKind.BitFlip)]
-    public async Task A_failing_read_drops_the_sliver_so_that_it_can_be_recovered(DeviceFaultKind kind)
-    {
-        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel);
-        await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 100), Cancel);
-        await store.PutMetadataAsync(Bytes.Blob(1), Bytes.Random(2, 100), Cancel);
-        _fault = operation => operation.Kind == DeviceOperationKind.Read ? new(kind, 33) : default;
-        SliverCorruptedException sliver =
-            await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(Bytes.Key(1), Cancel));
-        SliverCorruptedException metadata =
-            await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadMetadataAsync(Bytes.Blob(1), Cancel));
-        _fault = _ => default;
-        Assert.Equal((Bytes.Key(1), null), (sliver.Key, metadata.Key));
-        Assert.Equal(2, store.GetStatistics().DamagedRecords);
-        Assert.Null(await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1), Cancel)));
-        Assert.True(await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 100), Cancel));
-        Assert.Equal(Bytes.Random(1, 100), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1), Cancel)));
     }
 
     [Fact]

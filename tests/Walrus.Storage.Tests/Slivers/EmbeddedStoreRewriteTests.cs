@@ -134,36 +134,6 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task What_other_programs_or_disks_left_of_deleted_records_is_erased_before_their_deletions_go()
-    {
-        var disk = new MemoryDevice();
-        var options = new EmbeddedStoreOptions { SegmentBytes = 2000 };
-        var withoutHoles =
-            new FaultyDevice(disk, operation => operation.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
-        using TemporaryFolder index = TemporaryFolder.InMemory();
-        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(withoutHoles, index.Path, options, Cancel))
-        {
-            for (byte number = 1; number <= 3; number++)
-                await store.PutSliverAsync(Bytes.Key(number), Bytes.Random(number, 500), Cancel);
-            await store.PutSliverAsync(Bytes.Key(4), Bytes.Random(4, 1500), Cancel);
-            await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
-            await store.PutSliverAsync(Bytes.Key(5), Bytes.Random(5, 1500), Cancel);
-            await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
-            await store.DeleteBlobAsync(Bytes.Blob(4), Cancel);
-            await store.FlushAsync(Cancel);
-            Assert.Equal(3, store.GetStatistics().Segments);
-        }
-        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, index.Path, options, Cancel))
-        {
-            Assert.Equal(0, store.GetStatistics().IndexRebuilds);
-            await store.RewriteAsync(Cancel);
-            Assert.Equal((2, 0), (store.GetStatistics().Segments, store.GetStatistics().RewrittenBytes));
-        }
-        await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, options, Cancel);
-        Assert.Equal([Bytes.Blob(2), Bytes.Blob(5)], reopened.ListBlobs(null, 10));
-    }
-
-    [Fact]
     public async Task A_power_cut_at_any_moment_of_the_rewriting_loses_nothing_and_brings_nothing_back()
     {
         var device = new RecordingDevice();
@@ -203,9 +173,10 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(400)]
-    public async Task A_full_disk_gives_back_what_is_deleted(int slivers)
+    [InlineData(1, 1 << 20)]
+    [InlineData(400, 1 << 20)]
+    [InlineData(4, 20_000)]
+    public async Task A_full_disk_gives_back_what_is_deleted(int slivers, int bytes)
     {
         var disk = new MemoryDevice();
         long size = long.MaxValue;
@@ -217,7 +188,7 @@ public sealed class EmbeddedStoreRewriteTests
 
         await using EmbeddedSliverStore store =
             await EmbeddedSliverStore.OpenAsync(new FaultyDevice(disk, Fault), null, cancellationToken: Cancel);
-        await store.PutTogetherAsync(Bytes.Keys(1, slivers), _ => Bytes.Random(1, (1 << 20) / slivers));
+        await store.PutTogetherAsync(Bytes.Keys(1, slivers), _ => Bytes.Random(1, bytes / slivers));
         await store.PutSliverAsync(Bytes.Key(2), Bytes.Of("lives on"), Cancel);
         await store.FlushAsync(Cancel);
         size = AllocatedOf(disk);

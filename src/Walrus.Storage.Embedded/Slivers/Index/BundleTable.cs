@@ -18,6 +18,19 @@ internal readonly record struct IndexRow(uint Slot, LogLocation Location)
     public static LogLocation? Find(ReadOnlySpan<IndexRow> rows, uint slot) =>
         Search(rows, slot) is >= 0 and int at ? rows[at].Location : null;
 
+    /// <summary>The ranges that all rows of a blob occupy, with the headers of their bundles. Adjacent ranges are merged.</summary>
+    public static List<Garbage> ToGarbage(BlobId blob, List<IndexRow> rows, LogPoint deletion)
+    {
+        List<LogLocation> locations = rows.ConvertAll(static row => row.Location);
+        IEnumerable<LogRange> headers = from location in locations where location.IsPart select location.BundleHeader;
+        IEnumerable<LogRange> ranges = locations.Select(static location => location.Range).Concat(headers.Distinct());
+        return LogRange.Merge(ranges).ConvertAll(range => new Garbage(deletion, range)
+        {
+            Blob = blob,
+            Bundle = locations.Find(location => location.Record == range.Start).Bundle,
+        });
+    }
+
     private readonly struct BySlot(uint slot) : IComparable<IndexRow>
     {
         public int CompareTo(IndexRow other) => slot.CompareTo(other.Slot);

@@ -1,7 +1,15 @@
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>The index cannot be read or written. It holds nothing that the segments do not hold, so it is rebuilt from them.</summary>
-internal sealed class IndexFailedException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class IndexFailedException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    // RocksDB's C interface reports errors only as text.
+    private static readonly string[] WriteErrors =
+        ["No space left", "not enough space", "quota exceeded", "File too large", "Read-only file system"];
+
+    /// <summary>Whether the disk is full or read-only. The files of the index are intact then.</summary>
+    public bool IsUnwritable => WriteErrors.Any(text => Message.Contains(text, StringComparison.OrdinalIgnoreCase));
+}
 
 /// <summary>Sees one key and value of a range; false ends the walk.</summary>
 internal delegate bool IndexVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
@@ -25,6 +33,9 @@ internal sealed unsafe class IndexDatabase : IDisposable
         + "allow_concurrent_memtable_write=false;write_buffer_size=4M;max_write_buffer_number=2;"
         // Nearly all keys that are looked up before a write are new: a filter says so sooner than a search of the write buffer.
         + "memtable_prefix_bloom_size_ratio=0.05;memtable_whole_key_filtering=true;"
+        // A disk may have room for flushes, but not for a compaction. Writes and flushes would then wait for it forever.
+        + "level0_slowdown_writes_trigger=1000000;level0_stop_writes_trigger=1000000;"
+        + "soft_pending_compaction_bytes_limit=0;hard_pending_compaction_bytes_limit=0;"
         + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
 
     // All indexes of a process share cache and write buffers, so that their memory has one bound however many nodes it hosts.
@@ -38,12 +49,12 @@ internal sealed unsafe class IndexDatabase : IDisposable
     private nint _database;
     private long _reads;
 
-    private IndexDatabase(string path, nint environment)
+    private IndexDatabase(string path, nint environment, bool isReadOnly = false)
     {
         nint error = 0, options = Rocks.CopyOptions(SharedOptions);
         if (environment != 0)
             Rocks.SetEnvironment(options, environment);
-        _database = Rocks.Open(options, path, ref error);
+        _database = isReadOnly ? Rocks.OpenForReading(options, path, failsWithLog: 0, ref error) : Rocks.Open(options, path, ref error);
         Rocks.DestroyOptions(options);
         Rocks.Check(error);
         _environment = environment;
@@ -76,6 +87,32 @@ internal sealed unsafe class IndexDatabase : IDisposable
 
     /// <summary>Creates an index that is gone with its process: for disks that cannot keep one.</summary>
     public static IndexDatabase CreateInMemory() => new("/index", Rocks.CreateMemoryEnvironment());
+
+    /// <summary>Copies the last persisted state of the index in a folder into memory. It writes nothing to the folder.</summary>
+    /// <exception cref="IndexFailedException">The index is damaged.</exception>
+    public static IndexDatabase CopyToMemory(string folder)
+    {
+        const int KeysPerBatch = 4096;
+        using IndexDatabase source = new(folder, environment: 0, isReadOnly: true);
+        IndexDatabase copy = CreateInMemory();
+        try
+        {
+            source.Walk([], [], (key, value) =>
+            {
+                copy.Put(key, value);
+                if (copy.Pending == KeysPerBatch)
+                    copy.Commit();
+                return true;
+            });
+            copy.Commit();
+            return copy;
+        }
+        catch
+        {
+            copy.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>The value of a key, to be disposed; empty when there is none.</summary>
     public IndexValue Get(scoped ReadOnlySpan<byte> key)

@@ -3,60 +3,80 @@ using System.Globalization;
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>
-/// The folders of an index. A damaged one is not mended but followed by the next, which is made from the segments; the highest
-/// number counts, the others are removed.
+/// The numbered folders of an index. A damaged index is not repaired, but rebuilt from the segments under the next number. Older
+/// folders are removed only once a newer one is in use.
 /// </summary>
-/// <param name="folder">Where they lie; null: the index is kept in memory alone.</param>
+/// <param name="folder">The parent folder, or null to keep the index only in memory.</param>
 internal sealed class IndexFiles(string? folder)
 {
-    private int _number;
+    // The folder of the index in use; 0 if that is in memory.
+    private int _current;
+
+    // The folder of the index that was opened last, which may still turn out not to match the log.
+    private int _candidate;
+
+    /// <summary>Why the index is in memory although it has a folder; null if it is not.</summary>
+    public string? WriteError { get; private set; }
 
     /// <summary>Opens the newest index, or creates the first.</summary>
     /// <exception cref="IndexFailedException">It cannot be opened, or belongs to another store.</exception>
-    public SliverBooks OpenNewest(Guid storeId)
+    public SliverBooks OpenNewest(Guid storeId) => Newest() is > 0 and int number ? Open(number, storeId) : Create(storeId);
+
+    /// <summary>Creates an empty index.</summary>
+    /// <exception cref="IndexFailedException">The disk refuses.</exception>
+    public SliverBooks Create(Guid storeId) => folder is null ? CreateInMemory(storeId, cause: null) : Open(Newest() + 1, storeId);
+
+    /// <summary>Continues in memory with the newest index, whose disk takes no writes. Its files are kept for the next start.</summary>
+    /// <exception cref="IndexFailedException">There is no such index, or it is damaged.</exception>
+    public SliverBooks CopyToMemory(Guid storeId, IndexFailedException cause)
     {
-        if (folder is null)
-            return CreateInMemory(storeId);
-        _number = Numbers().DefaultIfEmpty(0).Max();
-        return _number == 0 ? Create(storeId) : SliverBooks.Open(IndexDatabase.Open(PathOf(_number)), storeId);
+        (_candidate, WriteError) = (0, cause.Message);
+        return Newest() is > 0 and int number ? SliverBooks.Open(IndexDatabase.CopyToMemory(PathOf(number)), storeId) : throw cause;
     }
 
-    /// <summary>A new index, in memory when the disk does not take one.</summary>
-    public SliverBooks Create(Guid storeId)
+    /// <summary>Creates an empty index that ends with its process.</summary>
+    public SliverBooks CreateInMemory(Guid storeId, IndexFailedException? cause)
     {
-        if (folder is null)
-            return CreateInMemory(storeId);
+        (_candidate, WriteError) = (0, cause?.Message);
+        return SliverBooks.Open(IndexDatabase.CreateInMemory(), storeId);
+    }
+
+    /// <summary>Makes the index that was opened last the one in use, and removes all older ones.</summary>
+    public void Accept()
+    {
+        _current = _candidate;
+        foreach (int number in Numbers().Where(number => number < _current).ToList())
+            Remove(number);
+    }
+
+    /// <summary>Removes an index that was created but not completed, so that the next start opens its predecessor.</summary>
+    public void Discard()
+    {
+        if (_candidate > _current)
+            Remove(_candidate);
+    }
+
+    private SliverBooks Open(int number, Guid storeId)
+    {
+        _candidate = number;
+        SliverBooks books = SliverBooks.Open(IndexDatabase.Open(PathOf(number)), storeId);
+        WriteError = null;
+        return books;
+    }
+
+    private void Remove(int number)
+    {
         try
         {
-            _number = Numbers().Append(_number).Max() + 1;
-            return SliverBooks.Open(IndexDatabase.Open(PathOf(_number)), storeId);
+            Directory.Delete(PathOf(number), recursive: true);
         }
-        catch (IndexFailedException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A full or read-only disk: stored slivers can still be found, and the next start indexes them again.
-            return CreateInMemory(storeId);
+            // It is no longer used, and a later start removes it.
         }
     }
 
-    /// <summary>A new index that is gone with its process.</summary>
-    public static SliverBooks CreateInMemory(Guid storeId) => SliverBooks.Open(IndexDatabase.CreateInMemory(), storeId);
-
-    /// <summary>Removes every index but the newest, which must be the one in use.</summary>
-    public void RemoveOld()
-    {
-        foreach (int number in Numbers().Where(number => number < _number).ToList())
-        {
-            try
-            {
-                Directory.Delete(PathOf(number), recursive: true);
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-            {
-                // It is no longer used, and is removed by a later start.
-                return;
-            }
-        }
-    }
+    private int Newest() => Numbers().DefaultIfEmpty(0).Max();
 
     private string PathOf(int number) => Path.Combine(folder!, number.ToString(CultureInfo.InvariantCulture));
 

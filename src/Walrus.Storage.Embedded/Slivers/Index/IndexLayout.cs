@@ -18,13 +18,16 @@ internal static class IndexLayout
 
     private const byte EntryLetter = (byte)'e', ShardLetter = (byte)'s', BlobLetter = (byte)'b', ExpiryLetter = (byte)'x';
     private const byte SegmentLetter = (byte)'n', GarbageLetter = (byte)'g', StateLetter = (byte)'v';
-    private const byte RowsLetter = (byte)'r', CountsLetter = (byte)'c', HistoryLetter = (byte)'h';
+    private const byte RowsLetter = (byte)'r', CountsLetter = (byte)'c', HistoryLetter = (byte)'h', MarkLetter = (byte)'m';
 
     /// <summary>The key of <see cref="IndexState"/>.</summary>
     public static ReadOnlySpan<byte> State => [StateLetter];
 
     /// <summary>The key of <see cref="IndexHistory"/>.</summary>
     public static ReadOnlySpan<byte> History => [HistoryLetter];
+
+    /// <summary>The key of the newest <see cref="LogMark"/> that the index has seen.</summary>
+    public static ReadOnlySpan<byte> Mark => [MarkLetter];
 
     /// <summary>Prefix of everything that is said of segments.</summary>
     public static ReadOnlySpan<byte> Segments => [SegmentLetter];
@@ -95,13 +98,13 @@ internal static class IndexLayout
     public static uint ReadSegment(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key[1..]);
 
     /// <summary>Reads which range was deleted by which record.</summary>
-    public static (LogPoint Deletion, LogRange Range) ReadGarbage(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public static Garbage ReadGarbage(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var deletion = new LogPoint(BinaryPrimitives.ReadUInt32BigEndian(key[1..]), BinaryPrimitives.ReadUInt32BigEndian(key[5..]));
         var payload = new LogLocation(
             BinaryPrimitives.ReadUInt32BigEndian(key[9..]), BinaryPrimitives.ReadUInt32BigEndian(key[13..]),
             BinaryPrimitives.ReadInt32LittleEndian(value));
-        return (deletion, payload.Range);
+        return IndexValues.ReadHints(new Garbage(deletion, payload.Range), value);
     }
 
     private static ReadOnlySpan<byte> Write(Span<byte> space, byte letter, BlobId blob)

@@ -7,6 +7,7 @@ internal sealed class IndexOpening(
     IndexFiles files, IReadOnlyList<LogSegment> segments, IReadOnlyList<LogSegment> headless, Guid storeId)
 {
     private readonly uint _seed = LogFormat.SeedOf(storeId);
+    private IndexFailedException? _failure;
 
     /// <summary>Gets the number of the first segment that is about to be walked.</summary>
     public Func<uint, ValueTask> BeforeWalk { get; init; } = static _ => ValueTask.CompletedTask;
@@ -20,24 +21,31 @@ internal sealed class IndexOpening(
     /// <summary>Whether the old index had live records in a segment that is gone.</summary>
     public bool LacksSegments { get; private set; }
 
-    /// <summary>Opens the newest index if it fits the log, else makes another.</summary>
-    public async ValueTask<SliverBooks> OpenAsync(CancellationToken cancellationToken)
-    {
-        if (await TryAsync(() => files.OpenNewest(storeId), cancellationToken) is not { } books)
-            return await RebuildAsync(cancellationToken);
-        files.RemoveOld();
-        return books;
-    }
+    /// <summary>Opens the newest index if it matches the log, and otherwise rebuilds it.</summary>
+    public async ValueTask<SliverBooks> OpenAsync(CancellationToken cancellationToken) =>
+        await TryAsync(() => files.OpenNewest(storeId), cancellationToken) ?? await ReplaceAsync(_failure, cancellationToken);
 
-    /// <summary>Rebuilds the index from the segments.</summary>
-    public async ValueTask<SliverBooks> RebuildAsync(CancellationToken cancellationToken)
+    /// <summary>Replaces an index that has failed or does not match the log. A full or read-only disk causes no rebuild.</summary>
+    public async ValueTask<SliverBooks> ReplaceAsync(IndexFailedException? failure, CancellationToken cancellationToken)
     {
+        if (failure is { IsUnwritable: true } && await TryAsync(() => files.CopyToMemory(storeId, failure), cancellationToken) is { } copy)
+            return copy;
+
         WasRebuilt = true;
-        SliverBooks books = await TryAsync(() => files.Create(storeId), cancellationToken)
-            ?? await TryAsync(() => IndexFiles.CreateInMemory(storeId), cancellationToken)
-            ?? throw new InvalidOperationException("An empty index in memory fits every log.");
-        files.RemoveOld();
-        return books;
+        SliverBooks? books = null;
+        try
+        {
+            books = await TryAsync(() => files.Create(storeId), cancellationToken);
+        }
+        finally
+        {
+            if (books is null && !cancellationToken.IsCancellationRequested)
+                files.Discard();
+        }
+
+        return books
+            ?? await TryAsync(() => files.CreateInMemory(storeId, _failure), cancellationToken)
+            ?? throw new InvalidOperationException("An empty index in memory matches every log.");
     }
 
     private async ValueTask<SliverBooks?> TryAsync(Func<SliverBooks> open, CancellationToken cancellationToken)
@@ -49,12 +57,16 @@ internal sealed class IndexOpening(
             await BeforeWalk(books.State.Durable.Segment);
             Recovery = new LogRecovery(books, _seed, headless);
             if (await Recovery.RunAsync(segments, cancellationToken))
+            {
+                files.Accept();
                 return books;
+            }
+
             LacksSegments |= Recovery.LacksSegments;
         }
-        catch (IndexFailedException)
+        catch (IndexFailedException failure)
         {
-            // The segments hold everything that the index holds.
+            _failure = failure;
         }
         catch
         {

@@ -43,7 +43,8 @@ internal sealed record IndexState(Guid StoreId, LogPoint Applied, LogPoint Durab
 /// <summary>The values of the index as bytes.</summary>
 internal static class IndexValues
 {
-    public const int LocationLength = 12, BlobLength = 16, UseLength = 25, StateLength = 60, GarbageLength = 4, HistoryLength = 24;
+    public const int LocationLength = 12, BlobLength = 16, UseLength = 25, StateLength = 60, GarbageLength = 44, HistoryLength = 24;
+    public const int MarkLength = 32;
 
     // The second is only set by programs that erase what they delete: of what others wrote, remains have to be expected.
     private const byte DeletesFlag = 1, ErasedFlag = 2;
@@ -98,6 +99,33 @@ internal static class IndexValues
     }
 
     public static IndexHistory ReadHistory(ReadOnlySpan<byte> bytes) => new(new Guid(bytes[..16]), ReadPoint(bytes[16..]));
+
+    public static void Write(Garbage garbage, Span<byte> bytes)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(bytes, garbage.Range.Length - LogRecordHeader.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[4..], garbage.Bundle);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[8..], garbage.DeletionBundle);
+        garbage.Blob.Bytes.CopyTo(bytes[12..]);
+    }
+
+    /// <summary>Releases before 1.3 wrote only the length.</summary>
+    public static Garbage ReadHints(Garbage garbage, ReadOnlySpan<byte> bytes) => bytes.Length < GarbageLength ? garbage : garbage with
+    {
+        Bundle = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]),
+        DeletionBundle = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]),
+        Blob = new BlobId(bytes[12..GarbageLength]),
+    };
+
+    public static void Write(LogMark mark, LogPoint applied, Span<byte> bytes)
+    {
+        Write(applied, bytes);
+        Write(mark.Place, bytes[8..]);
+        mark.Opening.TryWriteBytes(bytes[16..]);
+    }
+
+    /// <summary>Returns null if a release before 1.3, which does not update the mark, was the last to change the index.</summary>
+    public static LogMark? ReadMark(ReadOnlySpan<byte> bytes, LogPoint applied) =>
+        bytes.Length == MarkLength && ReadPoint(bytes) == applied ? new LogMark(ReadPoint(bytes[8..]), new Guid(bytes[16..])) : null;
 
     public static void Write(IndexState state, Span<byte> bytes)
     {

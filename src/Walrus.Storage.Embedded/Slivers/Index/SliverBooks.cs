@@ -36,8 +36,8 @@ internal sealed class SliverBooks : IDisposable
     private long _unpersistedBytes;
     private long _pendingGarbage;
 
-    // No garbage is left of deletions before this point. Starting here avoids RocksDB's tombstones of it.
-    private LogPoint _garbageFrom;
+    // The last garbage that was listed. Continuing from here skips RocksDB's tombstones, and ranges that could not be erased.
+    private Garbage _lastGarbage;
     private volatile IndexState _state;
     private volatile IndexHistory _history;
     private IndexHistory? _committedHistory;
@@ -56,6 +56,7 @@ internal sealed class SliverBooks : IDisposable
         _isNew = _committedHistory is null;
         _history = _committedHistory ?? new IndexHistory(new Guid(RandomNumberGenerator.GetBytes(16)), LastLoss: default);
         _bundles = new BundleTable(database);
+        Mark = Catalog.ReadMark(_state.Applied);
     }
 
     /// <summary>The books in a database, which they own from now on.</summary>
@@ -81,6 +82,9 @@ internal sealed class SliverBooks : IDisposable
 
     /// <summary>The identity of the index, and its last loss; open to all threads.</summary>
     public IndexHistory History => _history;
+
+    /// <summary>The newest mark of the log that the index has seen. Null if the index is new, or from an earlier release.</summary>
+    public LogMark? Mark { get; set; }
 
     /// <inheritdoc cref="IndexDatabase.Reads"/>
     public long Reads => _database.Reads;
@@ -110,7 +114,7 @@ internal sealed class SliverBooks : IDisposable
         {
             case LogRecordKind.Put:
                 if (former is { } replaced)
-                    Discard(key, replaced, location.Record);
+                    Discard(key, replaced, location);
                 Add(key, location);
                 return 0;
             case LogRecordKind.End:
@@ -124,9 +128,9 @@ internal sealed class SliverBooks : IDisposable
             NoteLoss(location.Record);
         return kind switch
         {
-            LogRecordKind.DeleteEntry => DeleteEntry(key, location.Record),
+            LogRecordKind.DeleteEntry => DeleteEntry(key, location),
             LogRecordKind.DeleteBlob => DeleteBlob(key.Blob, location.Record),
-            LogRecordKind.DeleteShard => DeleteShard(new ShardIndex((ushort)key.Slot), location.Record),
+            LogRecordKind.DeleteShard => DeleteShard(new ShardIndex((ushort)key.Slot), location),
             _ => throw new StorageFormatException($"Segment {location.Segment} has a record of unknown kind {(byte)kind}."),
         };
     }
@@ -143,31 +147,26 @@ internal sealed class SliverBooks : IDisposable
             SettleGarbage(deletion, restored.BundleHeader);
     }
 
-    /// <summary>Removes an entry and leaves its bytes alone.</summary>
-    public void Forget(EntryKey key)
-    {
-        if (Find(key) is { } location)
-            Remove(key, location);
-        NoteLoss(State.Applied);
-    }
+    /// <summary>Removes an entry whose bytes have been erased already.</summary>
+    public void RemoveErased(EntryKey key, LogLocation location) => Remove(key, location);
 
     /// <summary>Notes that an entry was lost when the log ended at this point.</summary>
     public void NoteLoss(LogPoint end) => _history = _history with { LastLoss = end };
 
-    /// <summary>One page of the ranges whose deletion is durable, and that wait to be erased.</summary>
-    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint durable, int limit)
+    /// <summary>The next page of ranges whose deletion is durable. Each range is returned once while the index is open.</summary>
+    public List<Garbage> NextGarbage(LogPoint durable, int limit)
     {
-        List<(LogPoint Deletion, LogRange Range)> page = _pendingGarbage > 0 ? Catalog.ListGarbage(_garbageFrom, durable, limit) : [];
+        List<Garbage> page = _pendingGarbage > 0 ? Catalog.ListGarbage(_lastGarbage, durable, limit) : [];
         if (page.Count > 0)
-            _garbageFrom = page[0].Deletion;
+            _lastGarbage = page[^1];
         return page;
     }
 
     /// <summary>Notes the disk space of a closed segment.</summary>
     public void NoteSize(uint segment, long bytes) => Change(segment, UseOf(segment) with { AllocatedBytes = bytes });
 
-    /// <summary>Notes whether deleted records may still be read in a segment.</summary>
-    public void NoteUnerased(uint segment, bool hasUnerased) => Change(segment, UseOf(segment) with { HasUnerased = hasUnerased });
+    /// <summary>Records that a segment may still have readable records that were deleted.</summary>
+    public void NoteUnerased(uint segment) => Change(segment, UseOf(segment) with { HasUnerased = true });
 
     /// <summary>Notes that nothing more has to be done about a deleted record.</summary>
     public void SettleGarbage(LogPoint deletion, LogRange range)
@@ -203,6 +202,8 @@ internal sealed class SliverBooks : IDisposable
             WriteBlob(blob, known, space, value);
         _bundles.WriteChanges();
         WriteHistory(value);
+        IndexValues.Write(Mark.GetValueOrDefault(), applied, value);
+        _database.Put(IndexLayout.Mark, value[..IndexValues.MarkLength]);
         var state = new IndexState(_state.StoreId, applied, durable, _blobCount, _sliverCount, _liveBytes);
         IndexValues.Write(state, value);
         _database.Put(IndexLayout.State, value);
@@ -305,20 +306,21 @@ internal sealed class SliverBooks : IDisposable
     }
 
     /// <summary>Removes a held entry; its bytes are erased once the log is durable beyond <paramref name="deletion"/>.</summary>
-    private void Discard(EntryKey key, LogLocation location, LogPoint deletion)
+    private void Discard(EntryKey key, LogLocation location, LogLocation deletion)
     {
-        AddGarbage(deletion, location.Range);
+        Garbage garbage = new(deletion.Record, location.Range) { Blob = key.Blob, DeletionBundle = deletion.Bundle };
+        AddGarbage(garbage with { Bundle = location.Bundle });
         if (!Remove(key, location))
             return;
-        AddGarbage(deletion, location.BundleHeader);
-        _emptied[location.BundleHeader] = deletion;
+        AddGarbage(garbage with { Range = location.BundleHeader });
+        _emptied[location.BundleHeader] = deletion.Record;
     }
 
-    private int DeleteEntry(EntryKey key, LogPoint record)
+    private int DeleteEntry(EntryKey key, LogLocation deletion)
     {
         if (Find(key) is not { } location)
             return 0;
-        Discard(key, location, record);
+        Discard(key, location, deletion);
         return 1;
     }
 
@@ -328,20 +330,17 @@ internal sealed class SliverBooks : IDisposable
         if (_blobs.ContainsKey(blob))
             Commit(record, State.Durable);
         List<IndexRow> rows = Catalog.EntriesOf(blob);
-        List<LogRange> garbage = [];
         foreach ((uint slot, LogLocation location) in rows)
-        {
-            garbage.Add(location.Range);
-            if (Remove(new EntryKey(blob, slot), location))
-                garbage.Add(location.BundleHeader);
-        }
-        LogRange.Merge(garbage).ForEach(range => AddGarbage(record, range));
+            Remove(new EntryKey(blob, slot), location);
+        foreach (Garbage garbage in IndexRow.ToGarbage(blob, rows, record))
+            AddGarbage(garbage);
         SetEnd(blob, default, record);
         return rows.Count;
     }
 
-    private int DeleteShard(ShardIndex shard, LogPoint record)
+    private int DeleteShard(ShardIndex shard, LogLocation deletion)
     {
+        LogPoint record = deletion.Record;
         // Each page is committed as not yet applied: after a crash the record is applied to the rest.
         int removed = 0;
         Commit(record, State.Durable);
@@ -353,7 +352,7 @@ internal sealed class SliverBooks : IDisposable
                 after = page[^1].Blob)
             {
                 // Both slivers of a pair at once, so that the rows of their blob are written once.
-                removed += page.Sum(sliver => axes.Sum(axis => DeleteEntry(EntryKey.Sliver(sliver with { Axis = axis }), record)));
+                removed += page.Sum(sliver => axes.Sum(axis => DeleteEntry(EntryKey.Sliver(sliver with { Axis = axis }), deletion)));
                 Commit(record, State.Durable);
             }
         }
@@ -369,7 +368,7 @@ internal sealed class SliverBooks : IDisposable
         {
             _database.Delete(IndexLayout.Expiry(known.End, blob, space));
             CountRecord(known.EndRecord.Segment, -1, LogRecordHeader.Length);
-            AddGarbage(record, new LogRange(known.EndRecord, LogRecordHeader.Length));
+            AddGarbage(new Garbage(record, new LogRange(known.EndRecord, LogRecordHeader.Length)) { Blob = blob });
         }
         if (end.Value > 0)
         {
@@ -379,13 +378,13 @@ internal sealed class SliverBooks : IDisposable
         Change(blob, known with { End = end, EndRecord = end.Value > 0 ? record : default });
     }
 
-    private void AddGarbage(LogPoint deletion, LogRange range)
+    private void AddGarbage(Garbage garbage)
     {
-        Span<byte> length = stackalloc byte[IndexValues.GarbageLength];
-        BitConverter.TryWriteBytes(length, range.Length - LogRecordHeader.Length);
-        _database.Put(IndexLayout.Garbage(deletion, range, stackalloc byte[IndexLayout.KeyLengthMax]), length);
-        SegmentUse use = UseOf(range.Segment);
-        Change(range.Segment, use with { PendingGarbage = use.PendingGarbage + 1 });
+        Span<byte> value = stackalloc byte[IndexValues.GarbageLength];
+        IndexValues.Write(garbage, value);
+        _database.Put(IndexLayout.Garbage(garbage.Deletion, garbage.Range, stackalloc byte[IndexLayout.KeyLengthMax]), value);
+        SegmentUse use = UseOf(garbage.Range.Segment);
+        Change(garbage.Range.Segment, use with { PendingGarbage = use.PendingGarbage + 1 });
     }
 
     private void Count(EntryKey key, LogLocation location, int sign)

@@ -148,17 +148,18 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>Ranges that can be erased, in the order of their deletion, as far as the deletion lies between two points.</summary>
-    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint from, LogPoint durable, int limit)
+    /// <summary>One page of the ranges whose deletion is durable, in the order of their deletion.</summary>
+    public List<Garbage> ListGarbage(Garbage after, LogPoint durable, int limit)
     {
-        List<(LogPoint, LogRange)> found = [];
-        ReadOnlySpan<byte> start = IndexLayout.Garbage(from, default, stackalloc byte[IndexLayout.KeyLengthMax]);
+        List<Garbage> found = [];
+        ReadOnlySpan<byte> start = IndexLayout.Garbage(after.Deletion, after.Range, stackalloc byte[IndexLayout.KeyLengthMax]);
         database.Walk(IndexLayout.AllGarbage, start, (key, value) =>
         {
-            (LogPoint deletion, LogRange range) = IndexLayout.ReadGarbage(key, value);
-            if (deletion >= durable)
+            Garbage garbage = IndexLayout.ReadGarbage(key, value);
+            if (garbage.Deletion >= durable)
                 return false;
-            found.Add((deletion, range));
+            if (garbage != after)
+                found.Add(garbage);
             return found.Count < limit;
         });
         return found;
@@ -181,6 +182,13 @@ internal sealed class SliverCatalog(IndexDatabase database)
     {
         using IndexValue value = database.Get(IndexLayout.History);
         return value.Bytes.IsEmpty ? null : IndexValues.ReadHistory(value.Bytes);
+    }
+
+    /// <inheritdoc cref="IndexValues.ReadMark"/>
+    public LogMark? ReadMark(LogPoint applied)
+    {
+        using IndexValue value = database.Get(IndexLayout.Mark);
+        return IndexValues.ReadMark(value.Bytes, applied);
     }
 
     /// <summary>The state of the log that the index belongs to; null when it is empty.</summary>

@@ -21,6 +21,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     /// <summary>Damaged places that walks over the segments have found.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
+    /// <inheritdoc cref="IndexFiles.WriteError"/>
+    public string? WriteError => _files.WriteError;
+
     /// <summary>The location of an entry; null when it is not held. Not for the writer's turn.</summary>
     public LogLocation? Find(EntryKey key) => Ask(key, static (books, key) => books.Catalog.Find(key));
 
@@ -33,9 +36,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             return AskUnderLock(argument, question);
         }
-        catch (IndexFailedException)
+        catch (IndexFailedException failure)
         {
-            WaitForRebuild(asked);
+            WaitForRebuild(asked, failure);
             return AskUnderLock(argument, question);
         }
     }
@@ -47,9 +50,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             return question(_books);
         }
-        catch (IndexFailedException)
+        catch (IndexFailedException failure)
         {
-            await RebuildAsync(_books);
+            await RebuildAsync(_books, failure);
             return question(_books);
         }
     }
@@ -63,18 +66,43 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
             change(_books);
             return true;
         }
-        catch (IndexFailedException)
+        catch (IndexFailedException failure)
         {
-            await RebuildAsync(_books);
+            await RebuildAsync(_books, failure);
             return false;
         }
     }
 
+    /// <summary>In the writer's turn: frees space. If the index fails meanwhile, its replacement is used to try again.</summary>
+    public async ValueTask ReclaimAsync(Func<LogReclaim, ValueTask> reclaim)
+    {
+        try
+        {
+            await reclaim(new LogReclaim(currentLog(), _books));
+        }
+        catch (IndexFailedException failure)
+        {
+            await RebuildAsync(_books, failure);
+            await reclaim(new LogReclaim(currentLog(), _books));
+        }
+    }
+
+    /// <summary>In the writer's turn: replaces the index with one that is made from the log. Readers use the old one meanwhile.</summary>
+    public ValueTask RebuildAsync() => RebuildAsync(_books, failure: null);
+
     /// <summary>In the writer's turn: starts an empty index for a new identity.</summary>
     public void Reset(Guid storeId)
     {
-        Replace(_files.Create(storeId));
-        _files.RemoveOld();
+        try
+        {
+            Replace(_files.Create(storeId));
+        }
+        catch (IndexFailedException failure)
+        {
+            Replace(_files.CreateInMemory(storeId, failure));
+        }
+
+        _files.Accept();
     }
 
     public void Dispose() => Replace(next: null);
@@ -93,16 +121,17 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    private void WaitForRebuild(SliverBooks failed) => queue.RunAsync(() => RebuildAsync(failed)).AsTask().GetAwaiter().GetResult();
+    private void WaitForRebuild(SliverBooks failed, IndexFailedException failure) =>
+        queue.RunAsync(() => RebuildAsync(failed, failure)).AsTask().GetAwaiter().GetResult();
 
-    private async ValueTask RebuildAsync(SliverBooks failed)
+    private async ValueTask RebuildAsync(SliverBooks failed, IndexFailedException? failure)
     {
         if (!ReferenceEquals(_books, failed))
             return;
         SliverLog log = currentLog();
         var opening = new IndexOpening(_files, log.Snapshot(), [], log.StoreId);
-        Replace(await opening.RebuildAsync(CancellationToken.None));
-        Interlocked.Increment(ref _rebuilds);
+        Replace(await opening.ReplaceAsync(failure, CancellationToken.None));
+        Interlocked.Add(ref _rebuilds, opening.WasRebuilt ? 1 : 0);
         Interlocked.Add(ref _damaged, opening.Recovery.Damaged);
         await log.EraseAsync(opening.Recovery.Torn);
     }

@@ -31,8 +31,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             segments.AddRange(ListSegments(log.Sizes));
             uint newest = segments.Count > NewestSegments ? segments[^NewestSegments].Number : 0;
             await InspectAsync(segments, newest, storeId, cancellationToken);
-            // Beside a disk that takes no writes there is no room for an index either.
-            var files = new IndexFiles(_unwritable is null ? indexFolder : null);
+            var files = new IndexFiles(indexFolder);
             var opening = new IndexOpening(files, segments, _headless, storeId)
             {
                 BeforeWalk = first => InspectAsync(segments, first, storeId, cancellationToken),
@@ -133,7 +132,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
                 await log.MendHeaderAsync(segment);
             await log.EraseAsync(torn);
             LogPoint durable = await log.SyncAsync();
-            new LogReclaim(log, books).Run(durable);
+            await new LogReclaim(log, books).RunAsync(durable);
             log.SetDurable(durable);
             books.PersistIfNew();
         }

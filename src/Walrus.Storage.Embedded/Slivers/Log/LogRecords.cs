@@ -70,6 +70,19 @@ internal readonly record struct LogLocation(uint Segment, uint Offset, int Lengt
         new(header.Segment, header.Offset + (uint)(bundle != 0 ? LogRecords.PartHeaderLength : LogRecordHeader.Length), length, bundle);
 }
 
+/// <summary>Identifies a record of the kind <see cref="LogRecordKind.Durable"/>, which is never erased.</summary>
+/// <param name="Place">The start of the record.</param>
+/// <param name="Opening">A random value of the process that wrote it. Copies of a store that have diverged have different ones.</param>
+internal readonly record struct LogMark(LogPoint Place, Guid Opening)
+{
+    private const int OpeningLength = 16;
+
+    /// <summary>The record keeps <see cref="Opening"/> in place of a blob id.</summary>
+    public EntryKey Key => new(new BlobId([.. Opening.ToByteArray(), .. new byte[Bytes32.Length - OpeningLength]]), 0);
+
+    public static LogMark Of(LogRecordHeader header) => new(header.Place, new Guid(header.Key.Blob.Bytes.ToArray()[..OpeningLength]));
+}
+
 /// <summary>Consecutive bytes of a segment.</summary>
 internal readonly record struct LogRange(LogPoint Start, int Length)
 {
@@ -158,6 +171,18 @@ internal static class LogRecords
         }
         bytes.Dispose();
         return null;
+    }
+
+    /// <summary>Reads the header of a record, or of a part if <paramref name="bundle"/> is not 0. Null if there is no valid one.</summary>
+    public static async ValueTask<LogRecordHeader?> ReadHeaderAsync(
+        LogSegment segment, LogPoint place, BlobId blob, uint bundle, uint seed, CancellationToken cancellationToken)
+    {
+        byte[] bytes = new byte[bundle == 0 ? LogRecordHeader.Length : PartHeaderLength];
+        int read = await segment.File.ReadAsync(place.Offset, bytes, cancellationToken);
+        bool isValid = bundle == 0
+            ? LogRecordHeader.TryRead(bytes.AsSpan(0, read), seed, place, out LogRecordHeader header)
+            : TryReadPart(bytes.AsSpan(0, read), seed, place, blob, bundle, out header);
+        return isValid ? header : null;
     }
 
     /// <summary>Whether header and payload match their checksums and are the entry that is expected there.</summary>

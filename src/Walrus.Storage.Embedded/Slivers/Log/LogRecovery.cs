@@ -36,8 +36,12 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <returns>False when the books do not fit the log: they have to be rebuilt.</returns>
     public async ValueTask<bool> RunAsync(IReadOnlyList<LogSegment> segments, CancellationToken cancellationToken)
     {
-        if (!Fits(segments))
+        LogMatch match = new(books, segments, seed);
+        LacksSegments = match.LacksSegments;
+        if (!await match.IsMatchAsync(cancellationToken))
             return false;
+        foreach (uint removed in books.KnownSegments.Except(segments.Select(static segment => segment.Number)).ToList())
+            books.RemoveSegment(removed);
         foreach (LogSegment segment in segments)
             await WalkAsync(segment, isLast: segment == segments[^1], cancellationToken);
         LogPoint end = segments is [.., LogSegment last] ? new LogPoint(last.Number, (uint)last.End) : default;
@@ -51,26 +55,6 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         if (Damaged > 0)
             books.NoteLoss(end);
         books.Commit(end, Durable < end ? Durable : end);
-        return true;
-    }
-
-    /// <summary>Whether every segment is there in which the books have something, and every one that was started since.</summary>
-    private bool Fits(IReadOnlyList<LogSegment> segments)
-    {
-        HashSet<uint> present = [.. segments.Select(segment => segment.Number)];
-        LacksSegments = books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !present.Contains(number));
-        if (LacksSegments)
-            return false;
-        if (_applied == default)
-            return true;
-        uint last = segments.Count > 0 ? segments[^1].Number : 0;
-        for (uint number = Math.Max(_start.Segment, 1); number <= Math.Max(last, _applied.Segment); number++)
-        {
-            if (!present.Contains(number))
-                return false;
-        }
-        foreach (uint number in books.KnownSegments.Where(number => !present.Contains(number)).ToList())
-            books.RemoveSegment(number);
         return true;
     }
 
@@ -118,6 +102,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         {
             former = header.Kind == LogRecordKind.Put ? books.Find(header.Key) : null;
             books.Apply(header.Kind, header.Key, location, former);
+            if (header.Kind == LogRecordKind.Durable)
+                books.Mark = LogMark.Of(header);
         }
         if (header.Kind == LogRecordKind.Put)
             _unproven.Add((header.Key, location, former));

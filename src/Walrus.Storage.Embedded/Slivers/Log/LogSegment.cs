@@ -31,6 +31,23 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
     /// <summary>Whether what was erased in it could be read again after a power failure; after a start that is not known.</summary>
     public bool HasUnsyncedHoles { get; set; } = end is null or > LogFormat.HeaderLength;
 
+    /// <summary>Whether it has records that the index does not account for. It is kept, and the index is rebuilt.</summary>
+    public bool ContradictsIndex { get; set; }
+
+    /// <summary>Whether the index has been rebuilt because of this segment. That happens once between two starts.</summary>
+    public bool HasCausedRebuild { get; set; }
+
+    /// <summary>Whether an error has prevented its removal. The rewriter's next pass tries again.</summary>
+    public bool IsPostponed { get; set; }
+
+    /// <summary>Whether the file begins with an intact header.</summary>
+    public async ValueTask<bool> HasHeaderAsync(CancellationToken cancellationToken)
+    {
+        byte[] header = new byte[LogFormat.HeaderLength];
+        int read = await File.ReadAsync(0, header, cancellationToken);
+        return LogFormat.TryRead(header.AsSpan(0, read), File.Name, Number, out _);
+    }
+
     /// <summary>Makes durable what was erased in it; holes that are made while it syncs count for the next time.</summary>
     public async ValueTask SyncHolesAsync()
     {

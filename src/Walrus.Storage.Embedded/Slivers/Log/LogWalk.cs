@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Slivers.Log;
@@ -44,6 +45,9 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     /// <summary>Behind that record.</summary>
     public LogPoint Next => new(segment.Number, (uint)_next);
 
+    /// <summary>Lets a walk start at a part, whose header does not name its blob and bundle.</summary>
+    public void EnterBundle(BlobId blob, uint bundle) => (Header, _bundle) = (Header with { Key = new EntryKey(blob, 0) }, bundle);
+
     public void Dispose() => _window.Dispose();
 
     private async ValueTask<bool> TryReadAsync(long offset, CancellationToken cancellationToken)
@@ -72,7 +76,11 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
             ReadOnlyMemory<byte> bytes = await _window.ReadAsync(piece, stride + LogRecords.CommonMagic.Length, cancellationToken);
             int blank = bytes.Span[..Math.Min(stride, bytes.Length)].IndexOfAnyExcept((byte)0);
             if (blank < 0)
+            {
+                // The scrub's window reads every byte, so that the disk never seeks.
+                piece = _window is FileWindow ? Math.Max(piece, segment.File.FindData(piece + stride) - stride) : piece;
                 continue;
+            }
             foreach (long candidate in Candidates(bytes.Span, piece))
             {
                 if (!await TryReadAsync(candidate, cancellationToken))

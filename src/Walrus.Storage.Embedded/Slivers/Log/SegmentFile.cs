@@ -115,6 +115,12 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         lease?.File.Uncache(offset, length);
     }
 
+    long IStorageFile.FindData(long offset)
+    {
+        using Lease lease = AcquireForReading();
+        return lease.File.FindData(offset);
+    }
+
     public void Dispose() => _handle.Dispose();
 
     private void NoteWritten()
@@ -123,7 +129,7 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         sizes.Invalidate(number, this);
     }
 
-    /// <summary>Readers take an I/O error for damage, and drop the entry. A lack of handles or permissions must not cause that.</summary>
+    /// <summary>An I/O error makes readers have the entry healed. A lack of handles or permissions must not cause that.</summary>
     private Lease AcquireForReading()
     {
         try

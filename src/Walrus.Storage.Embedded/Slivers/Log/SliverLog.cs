@@ -15,11 +15,14 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     // From here on, filling the page cache costs more than waiting for the disk before the sync.
     private const long UncachedAppendBytes = 256 << 10;
 
+    private static readonly ReadOnlyMemory<byte> Zeros = new byte[64 << 10];
+
     private readonly Lock _gate = new();
     private readonly SortedList<uint, LogSegment> _segments = [];
     private readonly HashSet<LogSegment> _unsynced = [];
     private readonly List<ReadOnlyMemory<byte>> _buffers = [];
     private readonly CachedTail _cached = new(options.CachedTailBytes);
+    private readonly Guid _opening = options.NewId();
     private bool _namesUnsynced;
     private LogPoint _durable;
     private LogPoint _marked;
@@ -45,6 +48,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     /// <summary>Why nothing can be appended until the store is opened again, or null.</summary>
     public string? Broken { get; set; }
+
+    /// <summary>The last mark of the durable point that was written since the log was opened.</summary>
+    public LogMark? LastMark { get; private set; }
 
     /// <summary>Behind the last record.</summary>
     public LogPoint End
@@ -124,11 +130,12 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         byte[] headers = ArrayPool<byte>.Shared.Rent(headerBytes);
         try
         {
-            LogLocation[] locations =
-                LayOut(new LogPoint(segment.Number, checked((uint)segment.End)), marks ? durable : null, entries, headers);
+            LogPoint start = new(segment.Number, checked((uint)segment.End));
+            LogLocation[] locations = LayOut(start, marks ? durable : null, entries, headers);
             await WriteBuffersAsync(segment, entries, length);
             Publish(segment, length);
-            _marked = marks ? durable : _marked;
+            if (marks)
+                (_marked, LastMark) = (durable, new LogMark(start, _opening));
             return locations;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -203,15 +210,29 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             foreach (LogLocation record in records)
             {
                 LogSegment segment = Find(record.Segment)!;
-                int length = record.Range.Length;
-                if (!segment.File.TryPunch(record.Record.Offset, length))
-                    await segment.File.WriteAsync(record.Record.Offset, [new byte[length]]);
+                await ZeroAsync(segment, record.Range);
                 Publish(segment, length: 0);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new StoreUnwritableException(device.Location, error.Message, error);
+        }
+    }
+
+    /// <summary>Zeroes dead records, and frees their blocks where the file system can. Returns false if the disk refuses.</summary>
+    public async ValueTask<bool> TryEraseAsync(LogRange range)
+    {
+        LogSegment segment = Find(range.Segment)!;
+        try
+        {
+            await ZeroAsync(segment, range);
+            segment.HasUnsyncedHoles = true;
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
         }
     }
 
@@ -262,7 +283,8 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     {
         if (durable is { } mark)
         {
-            new LogRecordHeader(LogRecordKind.Durable, default, 0, Checksum.Of([]), place, mark).Write(headers.Span, Seed);
+            EntryKey key = new LogMark(place, _opening).Key;
+            new LogRecordHeader(LogRecordKind.Durable, key, 0, Checksum.Of([]), place, mark).Write(headers.Span, Seed);
             _buffers.Add(headers[..LogRecordHeader.Length]);
             headers = headers[LogRecordHeader.Length..];
             place = LogLocation.Of(place, 0).Range.End;
@@ -302,6 +324,15 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             segment.File.BeginSync(segment.End, cached);
         if (cached < length)
             await segment.File.AppendUncachedAsync(segment.End + cached, _buffers[cachedBuffers..]);
+    }
+
+    private async ValueTask ZeroAsync(LogSegment segment, LogRange range)
+    {
+        if (segment.File.TryPunch(range.Start.Offset, range.Length))
+            return;
+        for (int done = 0; done < range.Length; done += Zeros.Length)
+            await segment.File.WriteAsync(range.Start.Offset + done, [Zeros[..Math.Min(Zeros.Length, range.Length - done)]]);
+        Publish(segment, length: 0);
     }
 
     private void Publish(LogSegment segment, long length)

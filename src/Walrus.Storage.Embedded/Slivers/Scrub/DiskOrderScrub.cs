@@ -35,6 +35,8 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
 
     public async Task<ScrubPass> StepAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
+        if (writer.Failure is { } failure)
+            throw new StoreUnreachableException(failure);
         SliverLog log = writer.Log;
         if (pass.LastSegment == 0)
             pass = pass with { LastSegment = log.End.Segment };
@@ -84,7 +86,7 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
     private async Task<long> CountDamagedAsync(
         BlobId blob, List<IndexRow> rows, ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
-        List<EntryKey> headless = await reader.DropHeadlessAsync(blob, cancellationToken);
+        List<EntryKey> headless = await reader.HideHeadlessAsync(blob, cancellationToken);
         foreach (EntryKey key in headless)
             await callbacks.OnDamaged(key.Corrupted(null), cancellationToken);
         long damaged = headless.Count;

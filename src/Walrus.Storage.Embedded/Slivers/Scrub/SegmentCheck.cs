@@ -16,6 +16,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
 
     public ScrubReport Totals { get; private set; } = new(0, 0, 0);
 
+    private bool IsErased => _use is { HasUnerased: false, PendingGarbage: 0 };
+
     /// <summary>Returns whether every live record was found. A deletion during the check can also make that false.</summary>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -23,6 +25,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         {
             await writer.Queue.RunAsync(ReadBooksAsync, cancellationToken);
             await WalkAsync(cancellationToken);
+            if (IsErased && _foundBytes > _use.LiveBytes)
+                writer.ReportWrongIndex(segment);
             return _foundBytes == _use.LiveBytes;
         }
         catch (Exception error) when (error is IOException || (error is ObjectDisposedException && log.Find(segment.Number) is null))
@@ -62,7 +66,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     }
 
     /// <summary>Where every deleted record has been erased, all others are live.</summary>
-    private bool IsLive(LogWalk walk) => _use is { HasUnerased: false, PendingGarbage: 0 }
+    private bool IsLive(LogWalk walk) => IsErased
         ? walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End
         : writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
 

@@ -1,0 +1,137 @@
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Storage.Slivers.Log;
+
+/// <summary>A range that the index nominates for erasing. Every field is only a hint, which the log has to confirm.</summary>
+/// <param name="Deletion">The start of the record or part that deleted or replaced the range.</param>
+/// <param name="Range">Records and parts of one blob.</param>
+internal readonly record struct Garbage(LogPoint Deletion, LogRange Range)
+{
+    /// <summary>The blob. A part's header cannot be verified without it.</summary>
+    public BlobId Blob { get; init; }
+
+    /// <summary>The offset of the bundle in which the range begins, or 0 if it begins with a record.</summary>
+    public uint Bundle { get; init; }
+
+    /// <summary>The offset of the bundle that contains <see cref="Deletion"/>, or 0 if that is a record.</summary>
+    public uint DeletionBundle { get; init; }
+}
+
+/// <summary>The log's verdict on a <see cref="Garbage"/> range.</summary>
+internal sealed class Confirmation
+{
+    /// <summary>The records that may be erased.</summary>
+    public List<LogRange> Dead { get; } = [];
+
+    /// <summary>The bundle headers that may be erased once no part follows them.</summary>
+    public List<LogRange> BundleHeaders { get; } = [];
+
+    /// <summary>Whether the range has a record that the deletion does not cover.</summary>
+    public bool ContradictsIndex { get; set; }
+}
+
+/// <summary>Decides from the log's own headers, without the index, which records are dead.</summary>
+internal sealed class DeadRecords(SliverLog log)
+{
+    // One deletion of a shard confirms many ranges in a row.
+    private LogRecordHeader? _lastDeletion;
+
+    /// <summary>Compares each record in the range with the record that is said to delete it.</summary>
+    /// <returns>Null if the disk cannot be read at the moment.</returns>
+    public async ValueTask<Confirmation?> ConfirmAsync(Garbage garbage)
+    {
+        try
+        {
+            return await ConfirmAsync(garbage, await ReadDeletionAsync(garbage));
+        }
+        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Compares each record in the range with a deletion.</summary>
+    public async ValueTask<Confirmation> ConfirmAsync(Garbage garbage, LogRecordHeader? deletion)
+    {
+        Confirmation found = new();
+        LogRange range = garbage.Range;
+        if (log.Find(range.Segment) is not { } segment)
+            return found;
+        using LogWalk walk = new(segment, log.Seed, range.Start.Offset, range.End.Offset);
+        walk.EnterBundle(garbage.Blob, garbage.Bundle);
+        try
+        {
+            while (await walk.NextAsync(CancellationToken.None))
+            {
+                if (deletion is { } deleting && Deletes(deleting, walk.Header))
+                    found.Dead.Add(walk.Location.Range);
+                else if (walk.Header.Kind == LogRecordKind.Bundle)
+                    found.BundleHeaders.Add(walk.Location.Range);
+                else
+                    found.ContradictsIndex = true;
+            }
+        }
+        catch (IOException) when (!found.ContradictsIndex && deletion is { Kind: LogRecordKind.Put } copy && copy.Key.Blob == garbage.Blob)
+        {
+            // The log has a healed copy of an entry in a bad sector. The sector must go, or it would stop the next rebuild of the index.
+            found.Dead.Add(range);
+        }
+        return found;
+    }
+
+    /// <summary>Whether all parts of a bundle have been erased. A rebuild needs the bundle's header to find any that are left.</summary>
+    public async ValueTask<bool> HasNoPartsAsync(LogRange bundleHeader)
+    {
+        using LogWalk walk = new(log.Find(bundleHeader.Segment)!, log.Seed, bundleHeader.Start.Offset);
+        try
+        {
+            await walk.NextAsync(CancellationToken.None);
+            return !await walk.NextAsync(CancellationToken.None) || !walk.Location.IsPart;
+        }
+        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether a segment has an entry or a blob's end that has not been erased.</summary>
+    /// <exception cref="IOException">The segment cannot be read.</exception>
+    public async ValueTask<bool> HasRecordsAsync(LogSegment segment)
+    {
+        // A failing disk may return zeros, which would look like erased records.
+        if (!await segment.HasHeaderAsync(CancellationToken.None))
+            throw new IOException($"The header of {segment.File.Name} is damaged.");
+        using LogWalk walk = new(segment, log.Seed, start: 0);
+        while (await walk.NextAsync(CancellationToken.None))
+        {
+            if (walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End)
+                return true;
+        }
+        return false;
+    }
+
+    private static bool Deletes(LogRecordHeader deletion, LogRecordHeader record)
+    {
+        bool isOfBlob = record.Key.Blob == deletion.Key.Blob;
+        return record.Place < deletion.Place && (deletion.Kind, record.Kind) switch
+        {
+            (LogRecordKind.DeleteBlob, LogRecordKind.Put or LogRecordKind.End or LogRecordKind.Bundle) => isOfBlob,
+            (LogRecordKind.DeleteEntry or LogRecordKind.Put, LogRecordKind.Put) => record.Key == deletion.Key,
+            (LogRecordKind.DeleteShard, LogRecordKind.Put) =>
+                !record.Key.IsMetadata && record.Key.ToSliverKey().Shard.Value == deletion.Key.Slot,
+            (LogRecordKind.End, LogRecordKind.End) => isOfBlob,
+            _ => false,
+        };
+    }
+
+    private async ValueTask<LogRecordHeader?> ReadDeletionAsync(Garbage garbage)
+    {
+        if (_lastDeletion?.Place == garbage.Deletion)
+            return _lastDeletion;
+        if (log.Find(garbage.Deletion.Segment) is not { } segment)
+            return null;
+        _lastDeletion = await LogRecords.ReadHeaderAsync(
+            segment, garbage.Deletion, garbage.Blob, garbage.DeletionBundle, log.Seed, CancellationToken.None);
+        return _lastDeletion;
+    }
+}

@@ -1,0 +1,58 @@
+using Walrus.Storage.Slivers.Index;
+
+namespace Walrus.Storage.Slivers.Log;
+
+/// <summary>
+/// Checks that an index was made from this log, and not from a longer, shorter or diverged copy of it. It reads one record header, so
+/// a start does not walk the disk.
+/// </summary>
+internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segments, uint seed)
+{
+    private readonly Dictionary<uint, LogSegment> _present = segments.ToDictionary(static segment => segment.Number);
+
+    /// <summary>Whether a segment is gone in which the index has live records.</summary>
+    public bool LacksSegments => books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !_present.ContainsKey(number));
+
+    public async ValueTask<bool> IsMatchAsync(CancellationToken cancellationToken)
+    {
+        if (LacksSegments)
+            return false;
+        if (books.State.Applied == default)
+            return true;
+        if (!HasRecentSegments() || !Reaches(books.State.Durable) || !Reaches(books.State.Applied) || segments.Any(IsTruncated))
+            return false;
+        return books.Mark is { } mark ? await HasMarkAsync(mark, cancellationToken) : !MayBeWrongSinceEarlierRelease();
+    }
+
+    /// <summary>Segments are never removed from the index's durable point on.</summary>
+    private bool HasRecentSegments()
+    {
+        uint last = Math.Max(segments.Count > 0 ? segments[^1].Number : 0, books.State.Applied.Segment);
+        for (uint number = Math.Max(books.State.Durable.Segment, 1); number <= last; number++)
+        {
+            if (!_present.ContainsKey(number))
+                return false;
+        }
+        return true;
+    }
+
+    private bool Reaches(LogPoint point) => point == default || _present[point.Segment].End >= point.Offset;
+
+    private bool IsTruncated(LogSegment segment) => segment.IsInspected && segment.End < books.UseOf(segment.Number).LiveBytes;
+
+    private async ValueTask<bool> HasMarkAsync(LogMark mark, CancellationToken cancellationToken)
+    {
+        if (!_present.TryGetValue(mark.Place.Segment, out LogSegment? segment))
+            return true;
+        LogRecordHeader? header = await LogRecords.ReadHeaderAsync(segment, mark.Place, default, bundle: 0, seed, cancellationToken);
+        return header is { Kind: LogRecordKind.Durable } found && LogMark.Of(found) == mark;
+    }
+
+    /// <summary>
+    /// Release 1.2 dropped intact entries from its index after I/O errors. It also kept its index for an older copy of the log, and
+    /// then appended beyond the end of the file, which left a hole where the index has live records.
+    /// </summary>
+    private bool MayBeWrongSinceEarlierRelease() =>
+        books.History.LastLoss != default
+        || segments.Any(segment => books.UseOf(segment.Number).LiveBytes is > 0 and long live && segment.File.AllocatedBytes < live);
+}

@@ -1,0 +1,104 @@
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>
+/// Decides what a failed read means. If the disk itself is failing, the store stops writing and forgets nothing. If the log shows that
+/// the entry's payload is corrupt, the entry is deleted. In every other case the entry is only hidden, in memory, until a healed copy
+/// replaces it.
+/// </summary>
+internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
+{
+    /// <summary>Examines an entry after a read of it has failed.</summary>
+    /// <returns>Null if another read may succeed, because the entry has moved or the error has passed.</returns>
+    /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
+    public async ValueTask<SliverCorruptedException?> ExamineAsync(EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (writer.Index.Find(key) != location)
+                return null;
+            await RequireWorkingDiskAsync(location.Segment, cancellationToken);
+            return await ReadAgainAsync(key, location, cancellationToken);
+        }
+        catch (ObjectDisposedException) when (writer.Log.Find(location.Segment) is null)
+        {
+            // The segment was removed after the lookup.
+            return null;
+        }
+    }
+
+    /// <summary>Tells a bad sector from a failing disk, by reading file headers from the medium.</summary>
+    /// <exception cref="StoreUnreachableException">Neither the segment's header nor the store's identity can be read.</exception>
+    public async ValueTask RequireWorkingDiskAsync(uint segment, CancellationToken cancellationToken)
+    {
+        SliverLog log = writer.Log;
+        if (await FindProbeErrorAsync(segment, cancellationToken) is not { } error)
+            return;
+        if (await FindProbeErrorAsync(number: 0, cancellationToken) is null)
+            return;
+
+        string reason = $"The disk of {device.Location} cannot be read: {error.Message}";
+        if (!IsLimitOfProcess(error))
+            await writer.FailAsync(log, reason);
+        throw new StoreUnreachableException(reason, error);
+    }
+
+    // errno ENOMEM, ENFILE and EMFILE.
+    private static bool IsLimitOfProcess(Exception error) => error is UnauthorizedAccessException or { HResult: 12 or 23 or 24 };
+
+    private async ValueTask<SliverCorruptedException?> ReadAgainAsync(
+        EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    {
+        SliverLog log = writer.Log;
+        bool isCorrupt = false;
+        IOException? cause = null;
+        try
+        {
+            if (log.Find(location.Segment) is { } segment)
+            {
+                segment.File.Uncache(location.Record.Offset, location.Range.Length);
+                using PooledPayload? payload = await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken);
+                if (payload is not null)
+                    return null;
+                isCorrupt = await HasHeaderAsync(segment, key, location, cancellationToken);
+            }
+        }
+        catch (IOException error)
+        {
+            cause = error;
+        }
+
+        bool isDropped = isCorrupt ? await writer.DeleteCorruptAsync(key, location) : await writer.HideAsync(key, location);
+        return isDropped ? key.Corrupted(cause) : null;
+    }
+
+    /// <summary>Without the entry's own header, a wrong index cannot be told from damage.</summary>
+    private async ValueTask<bool> HasHeaderAsync(
+        LogSegment segment, EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    {
+        LogRecordHeader? header =
+            await LogRecords.ReadHeaderAsync(segment, location.Record, key.Blob, location.Bundle, writer.Log.Seed, cancellationToken);
+        return header is { Kind: LogRecordKind.Put } put && put.Key == key && put.PayloadLength == location.Length;
+    }
+
+    /// <summary>Reads the header of a segment, or for number 0 the identity file. Returns null if it is intact.</summary>
+    private async ValueTask<Exception?> FindProbeErrorAsync(uint number, CancellationToken cancellationToken)
+    {
+        string name = number == 0 ? LogFormat.IdentityFile : LogFormat.SegmentName(number);
+        try
+        {
+            using IStorageFile file = device.Open(name, FileAccess.Read);
+            file.Uncache(0, Environment.SystemPageSize);
+            byte[] header = new byte[LogFormat.HeaderLength];
+            int read = await file.ReadAsync(0, header, cancellationToken);
+            bool isIntact = LogFormat.TryRead(header.AsSpan(0, read), name, number, out Guid owner) && owner == writer.Log.StoreId;
+            return isIntact ? null : new IOException($"It returns wrong bytes for {name}.");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return error;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Log;
+using Walrus.Support.Stores;
+
+namespace Walrus.Storage.Tests.Slivers;
+
+/// <summary>A read that fails never costs an intact entry.</summary>
+public sealed class ReadFailureTests : IDisposable
+{
+    private const int Blobs = 20, Slivers = 4;
+
+    private static readonly EmbeddedStoreOptions Options = new() { SegmentBytes = 2000 };
+    private static readonly string First = LogFormat.SegmentName(1);
+
+    private readonly TemporaryFolder _index = TemporaryFolder.InMemory();
+    private readonly MemoryDevice _disk = new();
+    private Func<DeviceOperation, DeviceFaultKind> _fault = static _ => DeviceFaultKind.None;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private static SliverKey[] AllKeys => [.. Enumerable.Range(0, Blobs).SelectMany(static blob => Bytes.Keys((byte)blob, Slivers))];
+
+    public void Dispose() => _index.Dispose();
+
+    [Theory]
+    [InlineData(DeviceFaultKind.Error, true)]
+    [InlineData(DeviceFaultKind.Error, false)]
+    [InlineData(DeviceFaultKind.BitFlip, false)]
+    public async Task Everything_reads_after_an_outage_of_the_disk(DeviceFaultKind fault, bool failsWrites)
+    {
+        await using (EmbeddedSliverStore store = await FillAsync())
+        {
+            _fault = operation => failsWrites || operation.Kind == DeviceOperationKind.Read ? fault : DeviceFaultKind.None;
+            foreach (SliverKey key in AllKeys)
+                await Assert.ThrowsAsync<StoreUnreachableException>(async () => await store.ReadSliverAsync(key, Cancel));
+            await Assert.ThrowsAsync<StoreUnreachableException>(() => new SliverScrub(store).RunAsync((damage, _) => throw damage, Cancel));
+            Assert.Contains("cannot be read", store.GetStatistics().Unwritable, StringComparison.Ordinal);
+        }
+
+        _fault = static _ => DeviceFaultKind.None;
+        await AssertIntactAfterRestartAsync();
+    }
+
+    [Fact]
+    public async Task A_scrub_that_runs_into_an_outage_drops_nothing()
+    {
+        await using (EmbeddedSliverStore store = await FillAsync())
+        {
+            _fault = static _ => DeviceFaultKind.Error;
+            await Assert.ThrowsAsync<StoreUnreachableException>(() => new SliverScrub(store).RunAsync((damage, _) => throw damage, Cancel));
+        }
+
+        _fault = static _ => DeviceFaultKind.None;
+        await AssertIntactAfterRestartAsync();
+    }
+
+    [Theory]
+    [InlineData(DeviceFaultKind.Error)]
+    [InlineData(DeviceFaultKind.BitFlip)]
+    public async Task A_read_that_fails_once_is_repeated(DeviceFaultKind fault)
+    {
+        await using EmbeddedSliverStore store = await FillAsync();
+        int reads = 0;
+        _fault = operation => operation.Kind == DeviceOperationKind.Read && ++reads == 1 ? fault : DeviceFaultKind.None;
+        Assert.Equal(Bytes.For(Bytes.Key(0)), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(0), Cancel)));
+        Assert.Equal(0, store.GetStatistics().DamagedRecords);
+    }
+
+    [Fact]
+    public async Task Entries_in_sectors_that_fail_for_a_while_are_missing_only_until_a_restart()
+    {
+        await using (EmbeddedSliverStore store = await FillAsync())
+        {
+            _fault = static operation => operation is { Kind: DeviceOperationKind.Read, Offset: > 0 } ? DeviceFaultKind.Error : default;
+            Assert.All(await store.ReadTogetherAsync(AllKeys), Assert.Null);
+            Assert.Empty(store.ListSlivers(Bytes.Blob(0)));
+            Assert.False(store.ContainsSliver(Bytes.Key(0)));
+            _fault = static _ => DeviceFaultKind.None;
+            await store.FlushAsync(Cancel);
+            await store.RewriteAsync(Cancel);
+        }
+
+        await AssertIntactAfterRestartAsync();
+    }
+
+    [Fact]
+    public async Task A_healed_copy_replaces_an_entry_in_a_bad_sector_and_the_sector_is_freed()
+    {
+        SliverKey key = Bytes.Key(0);
+        await using (EmbeddedSliverStore store = await FillAsync())
+        {
+            int bad = _disk.Read(First).AsSpan().IndexOf(Bytes.For(key));
+            _fault = operation => operation.Kind == DeviceOperationKind.Read && operation.File == First
+                && operation.Offset <= bad && bad < operation.Offset + operation.Length ? DeviceFaultKind.Error : default;
+            SliverCorruptedException damage =
+                await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(key, Cancel));
+            Assert.Equal((key, 1, null), (damage.Key, store.GetStatistics().DamagedRecords, store.GetStatistics().Unwritable));
+
+            Assert.True(await store.PutSliverAsync(key, Bytes.For(key), Cancel));
+            await store.FlushAsync(Cancel);
+            Assert.Equal(Bytes.For(key), await Bytes.TakeAsync(store.ReadSliverAsync(key, Cancel)));
+            Assert.Equal(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(key)));
+        }
+
+        _fault = static _ => DeviceFaultKind.None;
+        await AssertIntactAfterRestartAsync();
+    }
+
+    private async Task AssertIntactAfterRestartAsync()
+    {
+        await using EmbeddedSliverStore store = await OpenAsync();
+        await store.RewriteAsync(Cancel);
+        Assert.Equal(AllKeys.Select(Bytes.For), await store.ReadTogetherAsync(AllKeys));
+        Assert.Equal((AllKeys.Length, 0), (store.GetStatistics().Slivers, store.GetStatistics().IndexRebuilds));
+    }
+
+    private async Task<EmbeddedSliverStore> FillAsync()
+    {
+        EmbeddedSliverStore store = await OpenAsync();
+        foreach (SliverKey[] blob in AllKeys.Chunk(Slivers))
+            await store.PutTogetherAsync(blob, Bytes.For);
+        await store.FlushAsync(Cancel);
+        return store;
+    }
+
+    private ValueTask<EmbeddedSliverStore> OpenAsync() =>
+        EmbeddedSliverStore.OpenAsync(new FaultyDevice(_disk, operation => new(_fault(operation), 33)), _index.Path, Options, Cancel);
+}

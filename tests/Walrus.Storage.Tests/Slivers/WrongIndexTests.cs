@@ -1,0 +1,218 @@
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+using Walrus.Support.Stores;
+
+namespace Walrus.Storage.Tests.Slivers;
+
+/// <summary>When the index and the log disagree, the index is rebuilt, and no live byte is freed.</summary>
+public sealed class WrongIndexTests : IDisposable
+{
+    private const int Slivers = 4;
+
+    private static readonly EmbeddedStoreOptions SmallSegments = new() { SegmentBytes = 2000 };
+    private static readonly string First = LogFormat.SegmentName(1);
+
+    private readonly TemporaryFolder _index = TemporaryFolder.InMemory();
+    private readonly MemoryDevice _disk = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _index.Dispose();
+
+    [Fact]
+    public async Task An_emptied_index_frees_nothing_and_is_rebuilt()
+    {
+        await FillAsync(_disk, 0..20, SmallSegments);
+        IndexEdits.Empty(_index.Path);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
+        Assert.Equal(0, store.GetStatistics().Blobs);
+        await store.PutTogetherAsync(Bytes.Keys(99, Slivers), Bytes.For);
+        await store.DeleteBlobAsync(Bytes.Blob(99), Cancel);
+        await store.FlushAsync(Cancel);
+        await store.RewriteAsync(Cancel);
+
+        await AssertHoldsAsync(store, 0..20, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task The_scrub_finds_records_that_the_index_has_lost_in_the_open_segment()
+    {
+        await FillAsync(_disk, 0..5);
+        IndexEdits.Empty(_index.Path);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        await new SliverScrub(store).RunAsync((damage, _) => throw damage, Cancel);
+        await store.RewriteAsync(Cancel);
+
+        await AssertHoldsAsync(store, 0..5, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task Deleting_a_blob_whose_rows_point_at_another_blob_leaves_that_one_intact()
+    {
+        await using (EmbeddedSliverStore filled = await OpenAsync(_disk))
+        {
+            await filled.PutTogetherAsync(Bytes.Keys(0, Slivers), Bytes.For);
+            await filled.PutTogetherAsync(Bytes.Keys(1, Slivers), Bytes.For);
+        }
+
+        IndexEdits.Edit(_index.Path, static index =>
+        {
+            using IndexValue rows = index.Get(IndexLayout.Rows(Bytes.Blob(0), new byte[IndexLayout.KeyLengthMax]));
+            index.Put(IndexLayout.Rows(Bytes.Blob(1), new byte[IndexLayout.KeyLengthMax]), rows.Bytes);
+        });
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
+        await store.FlushAsync(Cancel);
+        await store.RewriteAsync(Cancel);
+
+        await AssertHoldsAsync(store, 0..1, rebuilds: 1);
+        Assert.Equal(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(Bytes.Key(1))));
+    }
+
+    [Fact]
+    public async Task A_range_is_not_erased_if_the_log_has_no_deletion_for_it()
+    {
+        await FillAsync(_disk, 0..5);
+        byte[] before = _disk.Read(First);
+        IndexEdits.Edit(_index.Path, index =>
+        {
+            LogPoint lastRecord = new(1, (uint)before.Length - LogRecordHeader.Length);
+            LogRange everything = new(new LogPoint(1, LogFormat.HeaderLength), (int)lastRecord.Offset - LogFormat.HeaderLength);
+            byte[] value = new byte[IndexValues.GarbageLength], use = new byte[IndexValues.UseLength];
+            IndexValues.Write(new Garbage(lastRecord, everything), value);
+            index.Put(IndexLayout.Garbage(lastRecord, everything, new byte[IndexLayout.KeyLengthMax]), value);
+            IndexValues.Write(new SliverCatalog(index).ReadUses()[1] with { PendingGarbage = 1 }, use);
+            index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
+        });
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        await store.RewriteAsync(Cancel);
+
+        Assert.Equal(before, _disk.Read(First));
+        await AssertHoldsAsync(store, 0..5, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task The_index_is_rebuilt_for_an_older_copy_of_the_log()
+    {
+        await FillAsync(_disk, 0..5);
+        MemoryDevice older = _disk.Copy();
+        await FillAsync(_disk, 5..10);
+
+        await using EmbeddedSliverStore store = await OpenAsync(older);
+        await AssertHoldsAsync(store, 0..5, rebuilds: 1);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(8)]
+    public async Task The_index_is_rebuilt_for_a_diverged_copy_of_the_same_or_greater_length(int blobs)
+    {
+        await FillAsync(_disk, 10..15);
+        MemoryDevice diverged = _disk.Copy();
+        await using (EmbeddedSliverStore other = await EmbeddedSliverStore.OpenAsync(diverged, null, null, Cancel))
+            await PutAsync(other, (10 - blobs)..10);
+        await FillAsync(_disk, 15..20);
+
+        await using EmbeddedSliverStore store = await OpenAsync(diverged);
+        await AssertHoldsAsync(store, (10 - blobs)..15, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task An_upgrade_restores_the_entries_that_release_1_2_dropped_during_an_outage()
+    {
+        await FillAsync(_disk, 0..20, SmallSegments);
+        IndexEdits.Empty(_index.Path);
+        IndexEdits.Edit(_index.Path, static index =>
+        {
+            SliverCatalog catalog = new(index);
+            byte[] history = new byte[IndexValues.HistoryLength];
+            IndexValues.Write(catalog.ReadHistory()! with { LastLoss = catalog.ReadState()!.Applied }, history);
+            index.Put(IndexLayout.History, history);
+            index.Delete(IndexLayout.Mark);
+        });
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
+        await AssertHoldsAsync(store, 0..20, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task An_upgrade_notices_the_hole_that_release_1_2_left_after_an_older_copy()
+    {
+        await FillAsync(_disk, 0..5);
+        int olderLength = _disk.Read(First).Length;
+        await FillAsync(_disk, 5..100);
+        using (IStorageFile segment = _disk.Open(First, FileAccess.ReadWrite))
+            segment.TryPunch(olderLength, segment.Length - LogRecordHeader.Length - olderLength);
+        IndexEdits.Edit(_index.Path, static index => index.Delete(IndexLayout.Mark));
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        await AssertHoldsAsync(store, 0..5, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task Deleted_records_that_an_earlier_release_left_readable_are_erased_before_their_deletions_are_removed()
+    {
+        await FillAsync(_disk, 0..4, SmallSegments);
+        byte[] unerased = _disk.Read(First);
+        await using (EmbeddedSliverStore earlier = await OpenAsync(_disk, SmallSegments))
+        {
+            await earlier.PutSliverAsync(Bytes.Key(50), new byte[1500], Cancel);
+            await earlier.DeleteBlobAsync(Bytes.Blob(3), Cancel);
+            await earlier.PutSliverAsync(Bytes.Key(51), new byte[1500], Cancel);
+            await earlier.DeleteBlobAsync(Bytes.Blob(50), Cancel);
+            await earlier.DeleteBlobAsync(Bytes.Blob(51), Cancel);
+        }
+
+        _disk.Replace(First, unerased);
+        IndexEdits.Edit(_index.Path, static index =>
+        {
+            byte[] use = new byte[IndexValues.UseLength];
+            IndexValues.Write(new SliverCatalog(index).ReadUses()[1] with { HasUnerased = true }, use);
+            index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
+        });
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
+        await store.RewriteAsync(Cancel);
+
+        await AssertHoldsAsync(store, 0..3, rebuilds: 1);
+        Assert.DoesNotContain(LogFormat.SegmentName(2), _disk.List());
+        Assert.Equal(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(Bytes.Key(3))));
+    }
+
+    private static IEnumerable<byte> Numbers(Range blobs) =>
+        Enumerable.Range(blobs.Start.Value, blobs.End.Value - blobs.Start.Value).Select(static number => (byte)number);
+
+    private static async Task AssertHoldsAsync(EmbeddedSliverStore store, Range blobs, int rebuilds)
+    {
+        BlobId[] expected = [.. Numbers(blobs).Select(Bytes.Blob)];
+        Assert.Equal(expected, store.ListBlobs(null, 1000));
+        SliverKey[] keys = [.. Numbers(blobs).SelectMany(static blob => Bytes.Keys(blob, Slivers))];
+        Assert.Equal(keys.Select(Bytes.For), await store.ReadTogetherAsync(keys));
+        Assert.Equal(rebuilds, store.GetStatistics().IndexRebuilds);
+    }
+
+    private static async Task PutAsync(EmbeddedSliverStore store, Range blobs)
+    {
+        foreach (byte blob in Numbers(blobs))
+        {
+            await store.PutTogetherAsync(Bytes.Keys(blob, Slivers), Bytes.For);
+            await store.FlushAsync(Cancel);
+        }
+    }
+
+    private async Task FillAsync(MemoryDevice disk, Range blobs, EmbeddedStoreOptions? options = null)
+    {
+        await using EmbeddedSliverStore store = await OpenAsync(disk, options);
+        await PutAsync(store, blobs);
+    }
+
+    private ValueTask<EmbeddedSliverStore> OpenAsync(MemoryDevice disk, EmbeddedStoreOptions? options = null) =>
+        EmbeddedSliverStore.OpenAsync(disk, _index.Path, options, Cancel);
+}
