@@ -32,6 +32,8 @@ internal sealed class DataRecorder(string server, string output)
         Directory.CreateDirectory(output);
         await OldSiteTests.RecordAsync(_release, output);
         await OldKeeperTests.RecordAsync(_release, output);
+        await OldDiskTests.RecordAsync(_release, output);
+        await OldHoldTests.RecordAsync(_release, output);
         await RecordStoppedAsync();
         await RecordKilledAsync();
         await RecordPostgresAsync();

@@ -19,6 +19,9 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v5", OldNetwork.Buckets, false)]
     [InlineData("v5", OldNetwork.Buckets, true)]
     [InlineData("v5", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v6", OldNetwork.Buckets, false)]
+    [InlineData("v6", OldNetwork.Buckets, true)]
+    [InlineData("v6", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_buckets_of_an_earlier_version_are_as_it_left_them(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -34,6 +37,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [Theory]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task A_backup_of_an_earlier_version_brings_back_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
@@ -51,6 +55,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [Theory]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task Locked_versions_come_back_from_their_records_alone_and_a_kept_receipt_is_good(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);

@@ -54,6 +54,6 @@ internal static class OldBuckets
         }
     }
 
-    private static async Task AdvanceAsync(HttpClient gateway, int seconds) =>
+    public static async Task AdvanceAsync(HttpClient gateway, int seconds) =>
         (await gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds })).EnsureSuccessStatusCode().Dispose();
 }

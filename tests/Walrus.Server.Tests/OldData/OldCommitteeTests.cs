@@ -11,6 +11,7 @@ public sealed class OldCommitteeTests
     [Theory]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_decides_a_new_store(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Committee);

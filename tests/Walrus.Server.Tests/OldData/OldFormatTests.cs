@@ -31,6 +31,8 @@ public sealed class OldFormatTests
     [InlineData("v4", OldNetwork.Killed)]
     [InlineData("v5", OldNetwork.Stopped)]
     [InlineData("v5", OldNetwork.Killed)]
+    [InlineData("v6", OldNetwork.Stopped)]
+    [InlineData("v6", OldNetwork.Killed)]
     public async Task Slivers_are_found_by_the_old_index_and_fit_their_blobs(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -55,6 +57,7 @@ public sealed class OldFormatTests
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task Keys_are_those_of_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -73,6 +76,7 @@ public sealed class OldFormatTests
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task A_voucher_that_was_not_settled_is_read(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -97,6 +101,8 @@ public sealed class OldFormatTests
     [InlineData("v4", OldNetwork.Killed)]
     [InlineData("v5", OldNetwork.Stopped)]
     [InlineData("v5", OldNetwork.Killed)]
+    [InlineData("v6", OldNetwork.Stopped)]
+    [InlineData("v6", OldNetwork.Killed)]
     public async Task Grain_state_is_of_types_that_are_still_there(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -125,6 +131,7 @@ public sealed class OldFormatTests
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task A_proof_and_a_folder_of_slivers_that_people_kept_are_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -144,6 +151,7 @@ public sealed class OldFormatTests
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

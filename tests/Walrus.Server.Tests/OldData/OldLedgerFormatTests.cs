@@ -1,10 +1,13 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Process;
 using Walrus.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Snapshots;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -27,6 +30,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task A_journal_of_several_segments_is_read_as_the_one_it_was_copied_from(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files),
@@ -44,6 +48,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     [Needs(Tool.Postgres)]
     public async Task A_dump_of_a_journal_is_read_and_appended_to(string version)
     {
@@ -75,19 +80,24 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
         long position = Assert.Single(await snapshots.ListAsync());
         LedgerMachine restored = LedgerMachine.Restore(genesis, Certificates, snapshots.ReadAsync(position).ToBlockingEnumerable(), out _);
         Assert.Equal(entries.Count, position);
+        await AssertMatchesJournalAsync(network, restored, entries);
+    }
 
-        LedgerMachine executed = new(genesis, Certificates);
-        foreach (JournalEntry.Appended appended in entries.OfType<JournalEntry.Appended>())
-            executed.Apply(appended.Block);
-        Assert.Equal(executed.Head, restored.Head);
+    /// <summary>From release 1.2 on, a server that stops saves its store instead of a snapshot.</summary>
+    [Theory]
+    [InlineData("v6")]
+    public async Task The_ledgers_store_and_the_event_log_match_the_journal(string version)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
+        await using LocalLedgerJournal journal = new(LedgerOf(network));
+        List<JournalEntry> entries = await EntriesAsync(journal);
+        Genesis genesis = Assert.IsType<JournalEntry.Founding>(entries[0]).Genesis;
+        using StateFolder folder = new(Path.Combine(LedgerOf(network), "state"), isExpected: true);
+        Assert.Null(folder.Loss);
 
-        await using LocalEventLog events = new(Path.Combine(LedgerOf(network), "events"), NetworkId.Of(genesis).Bytes);
-        await events.GoOnFromAsync(new EventLogStart(restored.NextEventPosition, restored.Head.Height + 1));
-        Assert.Equal(default, events.Start);
-        ulong next = 0;
-        await foreach (EventRun run in events.ReadAsync(0))
-            next = run.End;
-        Assert.Equal(executed.NextEventPosition, next);
+        SnapshotHeader note = BcsFormat.FromBytes<SnapshotHeader>(folder.Options.Store.Find(StoredState.NoteKey)!);
+        Assert.Equal((ulong)entries.Count, note.JournalPosition);
+        await AssertMatchesJournalAsync(network, LedgerMachine.Open(genesis, Certificates, folder.Options), entries);
     }
 
     [Theory]
@@ -96,6 +106,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
+    [InlineData("v6")]
     public async Task Signed_hand_overs_and_the_newest_checkpoint_hold_from_the_genesis_on(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -112,6 +123,23 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
 
         Checkpoint newest = BcsFormat.FromBytes<Checkpoint>(await store.FindNewestAsync());
         newest.Verify(committees[newest.Header.Epoch], Certificates);
+    }
+
+    private static async Task AssertMatchesJournalAsync(OldNetwork network, LedgerMachine restored, List<JournalEntry> entries)
+    {
+        Genesis genesis = restored.Genesis;
+        LedgerMachine executed = new(genesis, Certificates);
+        foreach (JournalEntry.Appended appended in entries.OfType<JournalEntry.Appended>())
+            executed.Apply(appended.Block);
+        Assert.Equal(executed.Head, restored.Head);
+
+        await using LocalEventLog events = new(Path.Combine(LedgerOf(network), "events"), NetworkId.Of(genesis).Bytes);
+        await events.GoOnFromAsync(new EventLogStart(restored.NextEventPosition, restored.Head.Height + 1));
+        Assert.Equal(default, events.Start);
+        ulong next = 0;
+        await foreach (EventRun run in events.ReadAsync(0))
+            next = run.End;
+        Assert.Equal(executed.NextEventPosition, next);
     }
 
     private static string LedgerOf(OldNetwork network) => Path.Combine(network.Data, "ledger");

@@ -41,6 +41,12 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>A keeper's folder, and the state of the chain that has its contracts.</summary>
     public const string Keeper = "keeper";
 
+    /// <summary>Four nodes whose slivers are on five disks, and whose indexes are in the data folder.</summary>
+    public const string Disks = "disks";
+
+    /// <summary>A backup with a hold, and the server that keeps the held quilt although most of its files were deleted.</summary>
+    public const string Held = "held";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -56,7 +62,7 @@ internal sealed class OldNetwork : IDisposable
     private const int NodesAtMost = 10;
 
     private static readonly string[] ByPort =
-        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper];
+        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held];
 
     private readonly DataFolder _folder = new();
 

@@ -30,6 +30,10 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v5", OldNetwork.Killed)]
     [InlineData("v5", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v5", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
+    [InlineData("v6", OldNetwork.Stopped)]
+    [InlineData("v6", OldNetwork.Killed)]
+    [InlineData("v6", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v6", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
     public async Task Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);

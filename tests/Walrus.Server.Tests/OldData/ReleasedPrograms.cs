@@ -29,6 +29,6 @@ internal sealed class ReleasedPrograms(string server)
     /// <summary>Runs <c>walrus</c>, which must succeed, and returns its output.</summary>
     public Task<string> RunAsync(params string[] arguments) => ServerProcess.RunAsync("dotnet", [Command, .. arguments]);
 
-    public Task BackUpAsync(OldNetwork network) =>
-        ServerProcess.RunAsync("dotnet", server, "backup", network.Backup, "--data", network.Data);
+    public Task BackUpAsync(OldNetwork network, params string[] options) =>
+        ServerProcess.RunAsync("dotnet", [server, "backup", network.Backup, "--data", network.Data, .. options]);
 }

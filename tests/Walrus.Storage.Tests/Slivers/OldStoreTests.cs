@@ -26,6 +26,8 @@ public sealed class OldStoreTests : IDisposable
     [InlineData("v4", "killed")]
     [InlineData("v5", "stopped")]
     [InlineData("v5", "killed")]
+    [InlineData("v6", "stopped")]
+    [InlineData("v6", "killed")]
     public async Task An_old_store_needs_no_new_index_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");

@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
+using Walrus.Server.Tests.Disks;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>The same promise for <c>--disks</c>: the labels, <c>disks.json</c> and the indexes in the data folder.</summary>
+[LinuxOnly]
+public sealed class OldDiskTests
+{
+    private const int Shards = 10;
+
+    // There is one more disk than there are nodes, so one node has two stores.
+    private static readonly string[] DiskNames = ["disk-a", "disk-b", "disk-c", "disk-d", "disk-e"];
+
+    [Theory]
+    [InlineData("v6")]
+    public async Task The_disks_of_an_earlier_version_keep_their_nodes_indexes_and_blobs(string version)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Disks);
+        JsonArray recorded = await RelocateDisksAsync(network);
+        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data, DiskOptions(network));
+
+        NetworkStatusBody status = await server.Gateway.WaitForAsync("the nodes have settled", static status => status.IsSettled());
+        foreach (JsonNode? known in recorded)
+        {
+            DiskBody disk = status.Disk((string)known!["folder"]!);
+            Assert.Equal(($"disk-{known["number"]}", "ok", 0), (disk.Name, disk.State, disk.DamagedRecords));
+            Assert.Equal(known["nodes"]!.AsArray().Select(static node => (string)node!), disk.Nodes);
+        }
+
+        LocalNode[] nodes = [.. server.Services.GetRequiredService<LocalNodes>().All];
+        Assert.All(nodes, static node => Assert.Equal(0, node.Store.GetStatistics().IndexRebuilds));
+        foreach (BlobId blob in Directory.GetFiles(network.Stored).Select(static file => BlobId.Parse(Path.GetFileName(file))))
+            Assert.Equal(2 * Shards, nodes.Sum(node => node.Store.ListSlivers(blob).Count));
+
+        await OldBlobs.KeepAsync(network, server.Gateway, [.. "stored by a later version"u8]);
+        await OldBlobs.AssertReadsAsync(network, server.Gateway);
+        await server.StopAsync();
+    }
+
+    internal static async Task RecordAsync(ReleasedPrograms release, string output)
+    {
+        using OldNetwork network = OldNetwork.Create(OldNetwork.Disks);
+        foreach (string name in DiskNames)
+            Directory.CreateDirectory(Path.Combine(network.Root, name));
+        await using ServerProcessHandle server = await release.StartAsync(network, [.. OldNetwork.Founding, .. DiskOptions(network)]);
+        await OldBlobs.FillAsync(network, server.Gateway);
+
+        // A node chooses a disk for each blob, so both of its disks get some of these.
+        for (int seed = 10; seed < 18; seed++)
+            await OldBlobs.KeepAsync(network, server.Gateway, OldBlobs.Repeated(seed, 100));
+        await server.Gateway.WaitForAsync("the nodes have settled", static status => status.IsSettled());
+        Assert.Equal(0, await server.TerminateAsync());
+        await network.PackAsync(output);
+    }
+
+    private static string[] DiskOptions(OldNetwork network) =>
+        ["--disks", string.Join(',', DiskNames.Select(name => Path.Combine(network.Root, name)))];
+
+    /// <summary>An upgrade finds the disks at their old paths, so this writes the unpacked paths into <c>disks.json</c>.</summary>
+    private static async Task<JsonArray> RelocateDisksAsync(OldNetwork network)
+    {
+        string file = Path.Combine(network.Data, "disks.json");
+        JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+        JsonArray disks = record["disks"]!.AsArray();
+        Assert.Equal(DiskNames.Length, disks.Count);
+        foreach (JsonNode? disk in disks)
+            disk!["folder"] = Path.Combine(network.Root, Path.GetFileName((string)disk["folder"]!));
+        await File.WriteAllTextAsync(file, record.ToJsonString());
+        return disks;
+    }
+}
