@@ -6,8 +6,8 @@ namespace Walrus.Pack;
 /// <summary>The NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
 internal sealed class Packages(Checkout checkout)
 {
-    /// <summary>Release 1.1.0. Programs that were written against it must keep working; it has the API of all earlier ones.</summary>
-    private const string BaselineCommit = "1116cca4";
+    /// <summary>Release 1.2.0. Programs that were written against it must keep working; it has the API of all earlier ones.</summary>
+    private const string BaselineCommit = "0a1f8fb8";
 
     /// <summary>The platforms that the server runs on: RocksDB comes for no others.</summary>
     public static readonly string[] Platforms = ["linux-x64", "linux-arm64", "osx-x64", "osx-arm64", "win-x64"];

@@ -16,7 +16,7 @@ internal sealed record Release(string[] Server, string Command)
     public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
 
     /// <summary>Release 1.0.0, which is built from the history the first time.</summary>
-    public static Task<Release> BuildFirstAsync() => BuildAsync("cdbf60f0");
+    public static Task<Release> BuildFirstAsync() => BuildAsync(ReleasedServer.Release10);
 
     public static async Task<Release> BuildAsync(string commit) =>
         new(["dotnet", await ReleasedServer.BuildAsync(commit)], await ReleasedServer.BuildCommandAsync(commit));

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Cluster.Tests.Operators;
+using static Walrus.Cluster.Tests.Upgrades.ReleasedServer;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
@@ -8,7 +9,6 @@ namespace Walrus.Cluster.Tests.Upgrades;
 [Needs(Tool.Hosts)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
-    private const string Release10 = "cdbf60f0", Release11 = "1116cca4";
     private const string Adopt = "walrus node adopt-rules --keys keys";
     private const string Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
 
@@ -24,6 +24,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release11)]
+    [InlineData(Release12)]
     public async Task The_features_wait_for_the_last_operator_and_old_clients_keep_working(string release)
     {
         _old = await Release.BuildAsync(release);
@@ -37,11 +38,12 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
             foreach (OperatorHost each in Operators.Take(3))
                 await UpgradeAsync(each);
             await AssertOldReleaseTakesPartAsync(Operators[3]);
-            foreach (string command in release == Release10 ? [Propose, Adopt] : new[] { Adopt })
+            foreach (string command in ListVotesFor(release))
                 Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
 
             await UpgradeAsync(Operators[3]);
-            await VoteAsync(opensNetwork: release == Release10);
+            if (ListVotesFor(release) is not [])
+                await VoteAsync(opensNetwork: release == Release10);
         }
         finally
         {
@@ -53,7 +55,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await load.ReadAllAsync(Operators[2]);
         await ReadWithOldClientAsync(Operators[0], early, "early");
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "late"), "late");
-        if (release == Release11)
+        if (release != Release10)
             await KeepWithOldClientAsync(Operators[0]);
         _network.Note($"{load}. {await Operators[1].RunAsync("walrus verify ledger $WALRUS_URL --genesis genesis.bin")}");
     }
@@ -61,6 +63,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release11)]
+    [InlineData(Release12)]
     public async Task Old_clients_work_on_a_new_network(string release)
     {
         _old = await Release.BuildAsync(release);
@@ -69,16 +72,25 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "new"), "new");
     }
 
+    /// <summary>The commands that adopt the rules which a network of this release lacks.</summary>
+    private static string[] ListVotesFor(string release) => release switch
+    {
+        Release10 => [Propose, Adopt],
+        Release11 => [Adopt],
+        _ => [],
+    };
+
     private async Task UpgradeAsync(OperatorHost each)
     {
         await each.Service!.StopAsync();
         each.Release = Release.Current;
         await each.StartAsync();
+        string current = typeof(FeatureVoteCampaign).Assembly.GetName().Version!.ToString(fieldCount: 2);
         await _network.UntilAsync($"{each.Name} has stated its release", async () =>
         {
             JsonElement nodes = JsonElement.Parse(await each.RunAsync("curl -s $WALRUS_URL/v1/ledger/nodes"));
             return nodes.TryGetProperty("nodes", out JsonElement all) && all.EnumerateArray().Any(node =>
-                node.GetProperty("name").GetString() == each.Name && node.GetProperty("release").GetString() == "1.2");
+                node.GetProperty("name").GetString() == each.Name && node.GetProperty("release").GetString() == current);
         });
     }
 

@@ -3,16 +3,18 @@ using Walrus.Cluster.Tests.Operators;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Nodes of release 1.1 and of this one hand shards to each other.</summary>
+/// <summary>Nodes of an earlier release and of this one hand shards to each other.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Hosts)]
 public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
 {
-    [Fact]
-    public async Task Shards_are_transferred_in_both_directions()
+    [Theory]
+    [InlineData(ReleasedServer.Release11)]
+    [InlineData(ReleasedServer.Release12)]
+    public async Task Shards_are_transferred_in_both_directions(string release)
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
-        await network.FoundAsync(operators: 4, epoch: "20s", await Release.BuildAsync("1116cca4"));
+        await network.FoundAsync(operators: 4, epoch: "20s", await Release.BuildAsync(release));
         IReadOnlyList<OperatorHost> operators = network.Operators;
         foreach (OperatorHost upgraded in operators.Skip(2))
         {

@@ -6,6 +6,9 @@ namespace Walrus.Cluster.Tests.Upgrades;
 /// <summary>The server of an earlier release, built from the repository's own history and kept under <c>artifacts/releases</c>.</summary>
 internal static class ReleasedServer
 {
+    /// <summary>The commits of releases 1.0.0, 1.1.0 and 1.2.0.</summary>
+    public const string Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8";
+
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
 
     /// <summary>The program of a commit. Building it takes a minute the first time.</summary>

@@ -14,12 +14,11 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
 {
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
-    /// <summary>The commits are releases 1.0.0 and 1.1.0.</summary>
     [Theory]
-    [InlineData("cdbf60f0", Membership.Postgres, false)]
-    [InlineData("cdbf60f0", Membership.Redis, true)]
-    [InlineData("1116cca4", Membership.Postgres, false)]
-    [InlineData("1116cca4", Membership.Redis, true)]
+    [InlineData(ReleasedServer.Release11, Membership.Postgres, false)]
+    [InlineData(ReleasedServer.Release11, Membership.Redis, true)]
+    [InlineData(ReleasedServer.Release12, Membership.Postgres, false)]
+    [InlineData(ReleasedServer.Release12, Membership.Redis, true)]
     public async Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst)
     {
         // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
@@ -32,8 +31,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     }
 
     [Theory]
-    [InlineData("cdbf60f0")]
-    [InlineData("1116cca4")]
+    [InlineData(ReleasedServer.Release11)]
+    [InlineData(ReleasedServer.Release12)]
     public async Task And_then_to_TLS(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);

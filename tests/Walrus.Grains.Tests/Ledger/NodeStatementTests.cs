@@ -93,9 +93,15 @@ public sealed class NodeStatementTests
         await Until("it is a candidate", () => network.Ledger.Read(machine => machine.StakeOf(node.Id) > 0));
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Equal(3, node.Weight);
-        // A network that has the feature from its genesis needs no statements.
-        Assert.Equal(0, CountProfileChanges(network));
         await network.AssertConservedAsync();
+    }
+
+    [Fact]
+    public async Task Nodes_of_a_new_network_state_a_release_that_its_rules_do_not_imply()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { WithoutNewRules = false, StatesReleases = true });
+        await Until("all count as current", () => network.Ledger.Read(static machine => machine.LaggingMembers(Release.Current) is []));
+        Assert.Equal(4, CountProfileChanges(network));
     }
 
     private static NodeProfile ProfileOf(WalrusNetwork network, int node) =>

@@ -4,6 +4,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
@@ -64,7 +65,7 @@ public sealed class LaterReleaseTests
         LedgerMachine machine = Make.Machine(Make.Genesis().With(Later));
         Assert.Equal(4, machine.CurrentCommittee.Members.Count);
         Assert.Equal(
-            "Release 1.2 cannot execute block 1: the network has switched on feature 900. Upgrade to a later release.",
+            $"Release {Release.Current} cannot execute block 1: the network has switched on feature 900. Upgrade to a later release.",
             Assert.Throws<UpgradeRequiredException>(() => machine.Prepare([], 1)).Message);
     }
 
