@@ -20,6 +20,9 @@ internal sealed partial class ChallengeOpener(
     LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, ChallengePace pace,
     NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
 {
+    // Timers refuse spans beyond 49 days, and a wrong clock can put a round further away than that.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
+
     private readonly RefusalBackoff<(Epoch, byte)> _backoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
     private ChallengeChain? _chain;
 
@@ -43,7 +46,7 @@ internal sealed partial class ChallengeOpener(
         {
             Task moved = replica.NextMove();
             if (await TryOpenAsync(stoppingToken) is var (wait, time))
-                await Task.WhenAny(moved, Task.Delay(wait, time, stoppingToken));
+                await Task.WhenAny(moved, Task.Delay(wait < MaxWait ? wait : MaxWait, time, stoppingToken));
             else
                 await moved.WaitAsync(stoppingToken);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
@@ -7,6 +8,7 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
+using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -27,14 +29,25 @@ public sealed partial class ChallengeMember(
     private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
+    // Timers refuse spans beyond 49 days, and a clock that is wrong or was just moved can put a duty further away than that.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
+
+    // The development clock stops waiting for a step that has taken this long, for example because a disk hangs.
+    private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(1);
+
     private readonly RefusalBackoff<(Epoch, byte?, ChallengeStep)> _backoff = new(clock, RetryPause, FailurePause);
     private int _state = State.Idle;
 
     // Up to where it knew the ledger, and with it the clock, when it began to wait for time; -1 while it does not.
     private long _waitingAt = -1;
 
+    // The timestamp at which the running step began; null between steps.
+    private volatile StrongBox<long>? _stepStart;
+
     /// <summary>Its answers in this epoch.</summary>
     public EpochAnswers Answers => answers;
+
+    private bool IsStuck => _stepStart is { } start && clock.Underlying.GetElapsedTime(start.Value) > StepPatience;
 
     /// <summary>Makes the node check what is due. Returns at once.</summary>
     public void Wake()
@@ -45,16 +58,20 @@ public sealed partial class ChallengeMember(
 
     /// <summary>
     /// Makes the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.
+    /// It also completes when a single step has taken more than a minute.
     /// </summary>
-    public async Task<bool> SettleAsync()
+    public Task<bool> SettleAsync() => SettleAsync(CancellationToken.None);
+
+    /// <inheritdoc cref="SettleAsync()"/>
+    internal async Task<bool> SettleAsync(CancellationToken cancellationToken)
     {
         long position = replica.Position;
         Wake();
-        while (Volatile.Read(ref _state) != State.Idle)
+        while (Volatile.Read(ref _state) != State.Idle && !IsStuck)
         {
             if (Volatile.Read(ref _waitingAt) >= position)
                 return true;
-            await Task.Delay(SettlePause, clock.Underlying);
+            await Task.Delay(SettlePause, clock.Underlying, cancellationToken);
         }
 
         return false;
@@ -65,7 +82,15 @@ public sealed partial class ChallengeMember(
         do
         {
             Interlocked.Exchange(ref _state, State.Busy);
-            await FollowAsync();
+            try
+            {
+                await FollowAsync();
+            }
+            catch (Exception failure)
+            {
+                // The loop must reach the idle state, because only then does the next wake start it again.
+                Log.Interrupted(logger, node.Name, failure);
+            }
         }
         while (Interlocked.CompareExchange(ref _state, State.Idle, State.Busy) != State.Busy);
     }
@@ -77,7 +102,7 @@ public sealed partial class ChallengeMember(
         {
             Task moved = replica.NextMove();
             long position = replica.Position;
-            if (await StepAsync() is not var (wait, time))
+            if (await TimeStepAsync() is not var (wait, time))
                 return;
             if (wait > TimeSpan.Zero)
                 await WaitAsync(moved, position, wait, time);
@@ -87,10 +112,24 @@ public sealed partial class ChallengeMember(
     private async Task WaitAsync(Task moved, long position, TimeSpan timeout, TimeProvider time)
     {
         using CancellationTokenSource awake = new();
+        Task elapsed = Task.Delay(timeout < MaxWait ? timeout : MaxWait, time, awake.Token);
         Volatile.Write(ref _waitingAt, position);
-        await Task.WhenAny(moved, Task.Delay(timeout, time, awake.Token));
+        await Task.WhenAny(moved, elapsed);
         Volatile.Write(ref _waitingAt, -1);
         await awake.CancelAsync();
+    }
+
+    private async Task<(TimeSpan Wait, TimeProvider Clock)?> TimeStepAsync()
+    {
+        _stepStart = new StrongBox<long>(clock.Underlying.GetTimestamp());
+        try
+        {
+            return await StepAsync();
+        }
+        finally
+        {
+            _stepStart = null;
+        }
     }
 
     /// <summary>Takes one step, and says when to look again; null: when the ledger moves.</summary>
@@ -99,12 +138,18 @@ public sealed partial class ChallengeMember(
         // The challenges that a catching-up process replays are over.
         if (replica.IsBehind)
             return (FailurePause, clock);
-        ulong now = (ulong)(clock.GetUtcNow() + node.ClockError).ToUnixTimeMilliseconds();
-        if (replica.Read(machine => ChallengeDuty.Of(machine, node.Name, now)) is not { } duty)
+        if (replica.Read(FindDuty) is not ({ } duty, ulong now))
             return null;
         if (_backoff.FindWait((duty.Epoch, duty.Round?.Number, duty.Step)) is { } pause)
             return (pause, clock.Underlying);
         return await TryDutyAsync(duty, now) is { } wait ? (wait, clock) : null;
+    }
+
+    /// <summary>Reads the clock under the ledger's lock. An earlier reading could be from before the clock was moved.</summary>
+    private (ChallengeDuty? Duty, ulong NowMs) FindDuty(LedgerMachine machine)
+    {
+        ulong now = (ulong)(clock.GetUtcNow() + node.ClockError).ToUnixTimeMilliseconds();
+        return (ChallengeDuty.Of(machine, node.Name, now), now);
     }
 
     private async Task<TimeSpan?> TryDutyAsync(ChallengeDuty duty, ulong now)
@@ -203,6 +248,10 @@ public sealed partial class ChallengeMember(
 
         [LoggerMessage(4, LogLevel.Warning, "Node {Node} disputes the answers of {Shards} shards in epoch {Epoch}.")]
         public static partial void Disputing(ILogger logger, string node, int shards, Epoch epoch);
+
+        [LoggerMessage(
+            5, LogLevel.Warning, "Node {Node} could not find its next step in the storage challenge, and tries again at the next block.")]
+        public static partial void Interrupted(ILogger logger, string node, Exception failure);
     }
 }
 

@@ -24,6 +24,9 @@ namespace Walrus.Grains.Nodes;
 [NodePinned, Immovable, KeepAlive]
 internal sealed class NodeGrain : Grain, INodeGrain
 {
+    // Orleans gives up on a call after this time, and a call that stayed open would hold up the silo's shutdown.
+    private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(30);
+
     private readonly LocalNode _node;
     private readonly LedgerReplica _replica;
     private readonly CommitteeDirectory _committees;
@@ -32,6 +35,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     private readonly NodeFollower _follower;
     private readonly ChallengeMember _challenge;
     private readonly NodeHealer _healer;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private IGrainTimer? _retry;
     private bool _following;
@@ -45,6 +49,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
         (_replica, _committees, _checkpoints, _logger) = (replica, committees, checkpoints, logger);
+        _time = clock.Underlying;
         _healer = healers.For(_node);
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
@@ -131,8 +136,9 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public async Task<bool> SettleChallengeAsync(long position)
     {
-        await _replica.WaitForPositionAsync(position);
-        return await _challenge.SettleAsync();
+        using CancellationTokenSource limit = new(SettleLimit, _time);
+        await _replica.WaitForPositionAsync(position, limit.Token);
+        return await _challenge.SettleAsync(limit.Token);
     }
 
     public Task<NodeReport> ReportAsync()

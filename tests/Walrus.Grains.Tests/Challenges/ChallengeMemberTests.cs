@@ -1,0 +1,100 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Challenges;
+using Walrus.Testing;
+
+namespace Walrus.Grains.Tests.Challenges;
+
+/// <summary>A node keeps taking part in storage challenges, and the development clock never waits for it forever.</summary>
+public sealed class ChallengeMemberTests : IAsyncLifetime
+{
+    private WalrusNetwork _network = null!;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    private LocalNode Node => _network.Services(0).GetRequiredService<LocalNodes>().All[0];
+
+    private ChallengeSchedule Schedule => _network.Ledger.Read(static machine => machine.ChallengeSchedule)!;
+
+    /// <summary>The first round has begun, and its nonces are not due yet.</summary>
+    public async ValueTask InitializeAsync()
+    {
+        _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(730) });
+        await NodeWatch.StoreAsync(_network, 300);
+        await _network.Clock.AdvanceAsync(ToDate(Schedule.PauseMs(0)) - _network.Clock.Read().Now, Test);
+        await Until("the round has begun", () => _network.Ledger.Read(static machine => machine.RunningRound is not null));
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    /// <summary>
+    /// A node sees the first error if it reads the clock just before that is moved to the round. The second makes the reading throw.
+    /// </summary>
+    [Theory]
+    [InlineData(-100, true)]
+    [InlineData(-1_000_000, false)]
+    public async Task A_node_proves_its_shards_after_one_wrong_reading_of_the_clock(int errorDays, bool waitsForTime)
+    {
+        ChallengeMember member = _network.Services(0).GetRequiredService<ChallengeMembers>().For(Node);
+        Node.ClockError = TimeSpan.FromDays(errorDays);
+        await _network.Holder.PayAsync(_network.Holder.Address, 1);
+        Assert.Equal(waitsForTime, await member.SettleAsync().WaitAsync(TimeSpan.FromMinutes(1), Test));
+
+        Node.ClockError = TimeSpan.Zero;
+        await _network.Clock.AdvanceEpochsAsync(1, Test);
+
+        Settlements.AssertAllProven(_network, "after the wrong reading");
+    }
+
+    [Fact]
+    public async Task The_wait_for_a_step_that_hangs_ends_after_a_minute_or_when_it_is_cancelled()
+    {
+        FakeTimeProvider time = new();
+        NetworkClock clock = new(time, frozenAt: ToDate(Schedule.RevealMs(0)));
+        SilentOrderer orderer = new();
+        AccountSubmitters submitters = new(new ProcessAccount(Node.Account), orderer, _network.Ledger, clock);
+        ChallengeMember member = new(
+            Node, _network.Ledger, submitters, answers: null!, comparison: null!, clock, NullLogger<ChallengeMember>.Instance);
+        using CancellationTokenSource limit = new();
+        Task<bool> limited = member.SettleAsync(limit.Token), patient = member.SettleAsync();
+        await orderer.Called.Task.WaitAsync(Test);
+
+        await limit.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => limited);
+        Assert.False(patient.IsCompleted);
+
+        await Until("the wait has ended", () =>
+        {
+            time.Advance(TimeSpan.FromSeconds(61));
+            return patient.IsCompleted;
+        });
+        Assert.False(await patient);
+
+        // The same step does not hold up the clock again.
+        Assert.True(member.SettleAsync().IsCompletedSuccessfully);
+    }
+
+    private static DateTimeOffset ToDate(ulong unixMs) => DateTimeOffset.FromUnixTimeMilliseconds((long)unixMs);
+
+    private sealed class SilentOrderer : ILedgerOrderer
+    {
+        public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+        public Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+        {
+            Called.TrySetResult();
+            return new TaskCompletionSource<SubmissionReply>().Task;
+        }
+
+        public Task<long> AdvanceClockAsync(TimeSpan by) => throw new NotSupportedException();
+    }
+}
