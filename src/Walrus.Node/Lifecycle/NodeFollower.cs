@@ -70,13 +70,20 @@ internal sealed partial class NodeFollower(
             await upkeep.ExpireAsync(CancellationToken.None);
         await FollowRetentionAsync();
         await _repair.FollowAsync();
-        if (IsHere() && (_standing.HaveMetadata() || _standing.Recover()))
-            await _cursors.SaveAsync();
-        if (IsHere() && !_epoch.Plan.Owned.IsEmpty)
-            await _attester.AttestAsync(_epoch.Epoch, memory.State.StoreId);
+        if (IsHere())
+            await AnnounceCompletionAsync();
         if (_cursors.IsSaveDue)
             await _cursors.SaveAsync();
         await ledger.KeepAsync();
+    }
+
+    /// <summary>The status changes first, so a node that has attested never reports that it is still recovering.</summary>
+    private async Task AnnounceCompletionAsync()
+    {
+        if (_standing.HaveMetadata() || _standing.Recover())
+            await _cursors.SaveAsync();
+        if (IsHere() && !_epoch.Plan.Owned.IsEmpty)
+            await _attester.AttestAsync(_epoch.Epoch, memory.State.StoreId);
     }
 
     private async Task EnterAsync()

@@ -18,8 +18,17 @@ internal static class NodeWatch
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>Stores blobs of these lengths.</summary>
+    /// <summary>Stores blobs of these lengths, and waits until every member holds them.</summary>
     public static async Task<IReadOnlyList<StoredBlob>> StoreAsync(WalrusNetwork network, params int[] lengths)
+    {
+        IReadOnlyList<StoredBlob> stored = await StoreAtQuorumAsync(network, lengths);
+        foreach (StoredBlob blob in stored)
+            await EventuallyAllHoldAsync(network, blob.BlobId);
+        return stored;
+    }
+
+    /// <summary>Stores blobs of these lengths. A store needs only a quorum, so a slow or faulty member may lack them.</summary>
+    public static async Task<IReadOnlyList<StoredBlob>> StoreAtQuorumAsync(WalrusNetwork network, params int[] lengths)
     {
         List<StoredBlob> stored = [];
         foreach (int length in lengths)
@@ -42,6 +51,22 @@ internal static class NodeWatch
         $"node {index} holds what it owes of blob {blob}",
         () => network.Nodes[index].Store.ContainsMetadata(blob)
             && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)));
+
+    /// <summary>Waits until every member holds its part of a blob.</summary>
+    public static async Task EventuallyAllHoldAsync(WalrusNetwork network, BlobId blob)
+    {
+        foreach (WalrusTestNode node in network.Nodes.Where(node => Committee(network).Members.Any(member => member.Name == node.Name)))
+            await EventuallyHoldsAsync(network, node.Index, blob);
+    }
+
+    /// <summary>
+    /// Waits until every member has entered the current epoch, received its shards and become active. A start of the network and an
+    /// advance of the clock wait only for a quorum.
+    /// </summary>
+    public static Task EventuallyAllAttestAsync(WalrusNetwork network) => Until(
+        "every member has attested",
+        () => network.Ledger.Read(static machine =>
+            machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)!.LastSyncDone >= machine.Epoch)));
 
     /// <summary>What the node answers verifies, sliver by sliver.</summary>
     public static async Task AssertServesAsync(WalrusNetwork network, int index, BlobId blob)

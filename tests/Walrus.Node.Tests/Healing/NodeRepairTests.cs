@@ -9,6 +9,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Queries;
 using Walrus.Node.Healing;
 using Walrus.Node.Lifecycle;
 using Walrus.Storage.Slivers;
@@ -110,8 +111,6 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public async Task After_a_restore_a_blob_that_no_node_has_is_named_and_holds_up_no_attestation()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
-        await Until("all have attested", () => _network.Ledger.Read(machine => machine.Nodes().All(node => node.LastSyncDone.Value == 1)));
-        await Until("all have the blob", () => _network.Nodes.All(static node => node.Store.GetStatistics().Slivers == 3 * 2 * 3));
         foreach (WalrusTestNode node in _network.Nodes)
             await node.Store.DeleteBlobAsync(blobs[1], Test);
         Healer.Repair.Restored = new Epoch(1);
@@ -129,8 +128,6 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public async Task After_a_restore_the_nodes_of_a_process_report_their_lost_blobs_once()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
-        await Until("all have attested", () => _network.Ledger.Read(machine => machine.Nodes().All(node => node.LastSyncDone.Value == 1)));
-        await Until("all have the blob", () => _network.Nodes.All(static node => node.Store.GetStatistics().Slivers == 3 * 2 * 3));
         foreach (WalrusTestNode node in _network.Nodes)
         {
             await node.Store.DeleteBlobAsync(blobs[0], Test);
@@ -155,8 +152,6 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public async Task A_blob_is_lost_only_after_a_restore_and_if_a_quorum_says_so(int running, bool isLost)
     {
         BlobId blob = (await StartAsync(FourNodes, 1))[0];
-        await Until("all have attested", () => _network.Ledger.Read(machine => machine.Nodes().All(node => node.LastSyncDone.Value == 1)));
-        await Until("all have the blob", () => _network.Nodes.All(static node => node.Store.GetStatistics().Slivers == 2 * 3));
         foreach (WalrusTestNode node in _network.Nodes.SkipLast(running))
             await node.StopAsync();
         foreach (WalrusTestNode node in _network.Nodes.TakeLast(running))
@@ -209,7 +204,6 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public async Task Without_a_cursor_a_node_attests_unless_it_lacks_most_blobs(int erased, bool attests)
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
-        await Until("the node has attested", () => Record.LastSyncDone.Value == 1);
         await Node.StopAsync();
         foreach (BlobId blob in blobs[..erased])
             await Node.Store.DeleteBlobAsync(blob, Test);
@@ -292,9 +286,12 @@ public sealed class NodeRepairTests : IAsyncDisposable
     private async Task<BlobId[]> StartAsync(WalrusNetworkOptions options, int count)
     {
         _network = await WalrusNetwork.StartAsync(options);
+        await NodeWatch.EventuallyAllAttestAsync(_network);
         ParallelOptions eight = new() { MaxDegreeOfParallelism = 8, CancellationToken = Test };
         await Parallel.ForAsync(0, count, eight, async (i, _) => await _network.Client.StoreAsync(Content.Of(i, 100), epochs: 20));
         var blobs = _network.Ledger.ListCertified(0, ulong.MaxValue).ToArray();
+        foreach (CertifiedBlob blob in blobs)
+            await NodeWatch.EventuallyAllHoldAsync(_network, blob.BlobId);
         await Until("the node has every blob", () => Healer.Repair.Cursor.Followed > blobs[^1].Position && Healer.Backlog == 0);
         return [.. blobs.Select(static blob => blob.BlobId)];
     }

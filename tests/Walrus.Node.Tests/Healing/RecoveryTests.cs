@@ -110,7 +110,7 @@ public sealed class RecoveryTests
         await using WalrusNetwork network = await StartAsync(seed: 44);
         StoredBlob old = Assert.Single(await NodeWatch.StoreAsync(network, 20_000));
         await network.Nodes[2].InjectAsync(new NodeFault(NodeFaultKind.RefuseWrites));
-        StoredBlob fresh = Assert.Single(await NodeWatch.StoreAsync(network, 20_001));
+        StoredBlob fresh = Assert.Single(await NodeWatch.StoreAtQuorumAsync(network, 20_001));
         Assert.Equal(Content.Of(20_001, 20_001), await network.Client.ReadAsync(fresh.BlobId));
         await NodeWatch.AssertServesAsync(network, 2, old.BlobId);
         await network.Nodes[2].InjectAsync(new NodeFault(NodeFaultKind.None));

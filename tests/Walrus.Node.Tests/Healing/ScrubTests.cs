@@ -54,6 +54,7 @@ public sealed class ScrubTests
     private static async Task AssertHealsAsync(WalrusNetwork network, Func<Task> askForScrub)
     {
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(51, 100_000), epochs: 3);
+        await NodeWatch.EventuallyHoldsAsync(network, Node, blob.BlobId);
         ISliverStore store = network.Nodes[Node].Store;
         IReadOnlyList<SliverKey> held = store.ListSlivers(blob.BlobId);
         Assert.NotEmpty(held);

@@ -8,6 +8,7 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
+using Walrus.Node.Tests.Healing;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
@@ -28,14 +29,14 @@ public sealed class ShardMovesTests
         await using WalrusNetwork network = await StartAsync(seed: 91);
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 1, 900, 60_000, 300_000);
         Assert.Equal("Standby", (await network.Nodes[Newcomer].ReportAsync()).Status);
+        RecoveryTally tally = network.Services(0).GetRequiredService<RecoveryTally>();
+        long recoveredBefore = tally.Slivers;
         await JoinAsync(network);
+        await NodeWatch.EventuallyAllAttestAsync(network);
 
         int owed = 2 * network.Nodes[Newcomer].Weight * blobs.Count;
-        foreach (StoredBlob blob in blobs)
-            await NodeWatch.EventuallyHoldsAsync(network, Newcomer, blob.BlobId);
-        RecoveryTally tally = network.Services(0).GetRequiredService<RecoveryTally>();
         Tell(tally);
-        Assert.Equal(0, tally.Slivers);
+        Assert.Equal(recoveredBefore, tally.Slivers);
         Assert.InRange(tally.TransferSlivers, owed, owed + 2 * 31 * blobs.Count);
         // A sliver's own bytes, and what names it.
         Assert.InRange(tally.TransferBytesRead, tally.TransferSliverBytes, tally.TransferSliverBytes + 48 * tally.TransferSlivers);
@@ -52,6 +53,7 @@ public sealed class ShardMovesTests
         await using WalrusNetwork network = await StartAsync(seed: 92);
         StoredBlob blob = Assert.Single(await NodeWatch.StoreAsync(network, 40_000));
         await JoinAsync(network);
+        await NodeWatch.EventuallyAllAttestAsync(network);
         ShardIndex[][] locked =
             [.. (await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()))).Select(static report => report.ReadOnly)];
         Assert.NotEmpty(locked.SelectMany(static shards => shards));
@@ -60,17 +62,38 @@ public sealed class ShardMovesTests
         for (int node = 0; node < locked.Length; node++)
             Assert.All(locked[node], shard => Assert.True(network.Nodes[node].Store.HoldsPair(blob.BlobId, shard)));
 
-        // The epoch goes on when a quorum has attested; whose shards are wanted may be among the others.
-        await Until(
-            "every member has attested",
-            () => network.Ledger.Read(static machine =>
-                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)));
+        // A node deletes its old shards before it attests.
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await Until(
-            "old shards are gone",
-            () => locked.Index().All(node => node.Item.All(shard => !network.Nodes[node.Index].Store.HoldsPair(blob.BlobId, shard))));
+        await NodeWatch.EventuallyAllAttestAsync(network);
+        for (int node = 0; node < locked.Length; node++)
+            Assert.All(locked[node], shard => Assert.False(network.Nodes[node].Store.HoldsPair(blob.BlobId, shard)));
         Assert.All(
             await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync())), static report => Assert.Empty(report.ReadOnly));
+    }
+
+    [Fact]
+    public async Task The_epoch_goes_on_without_a_slow_newcomer_which_is_active_once_it_has_attested()
+    {
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Newcomers = 1, Shards = 20, CreateStore = GatedStore.CreateStore });
+        await NodeWatch.StoreAsync(network, 100);
+        WalrusTestNode newcomer = network.Nodes[^1];
+        TaskCompletionSource disk = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        ((GatedStore)newcomer.Store).Gate = _ => disk.Task;
+        try
+        {
+            await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
+            await network.Holder.StakeAsync(newcomer, Share);
+            await network.Clock.AdvanceEpochsAsync(1, Test);
+            await Until("the newcomer is receiving its shards", async () => (await newcomer.ReportAsync()).Status == "RecoverMetadata");
+        }
+        finally
+        {
+            disk.SetResult();
+        }
+
+        await NodeWatch.EventuallyAllAttestAsync(network);
+        Assert.Equal("Active", (await newcomer.ReportAsync()).Status);
     }
 
     [Fact]
@@ -117,8 +140,9 @@ public sealed class ShardMovesTests
     public async Task A_node_that_was_away_for_epochs_repairs_blob_by_blob()
     {
         await using WalrusNetwork network = await StartAsync(seed: 95);
+        await NodeWatch.EventuallyAllAttestAsync(network);
         await network.Nodes[2].StopAsync();
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 30_000, 30_001);
+        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAtQuorumAsync(network, 30_000, 30_001);
         await network.Clock.AdvanceEpochsAsync(2, Test);
         await network.Nodes[2].StartAsync();
         foreach (StoredBlob blob in blobs)

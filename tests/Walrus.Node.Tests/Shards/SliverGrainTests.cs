@@ -28,12 +28,9 @@ public sealed class SliverGrainTests : IAsyncLifetime
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Seed = 62 });
         _node = _network.Services(0).GetRequiredService<LocalNodes>().Get("node-0");
-        // The network starts with a quorum of attestations, which need not include every node.
-        await Until(
-            "every member has attested",
-            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)));
+        await NodeWatch.EventuallyAllAttestAsync(_network);
         BlobId blob = (await _network.Client.StoreAsync(new byte[3000], epochs: 5, permanent: true)).BlobId;
-        await NodeWatch.EventuallyHoldsAsync(_network, 0, blob);
+        await NodeWatch.EventuallyAllHoldAsync(_network, blob);
         _sliver = new SliverKey(blob, NodeWatch.Member(_network, 0).Shards[0], Axis.Primary);
     }
 
