@@ -32,7 +32,7 @@ public static partial class DurableFile
                 stream.Flush(flushToDisk: true);
             }
 
-            PortableFile.Move(unfinished, path, overwrite: false);
+            Publish(unfinished, path);
         }
         catch
         {
@@ -77,6 +77,22 @@ public static partial class DurableFile
         }
     }
 
+    /// <summary>
+    /// Gives a finished file its name, unless the name is taken. On Unix, a move first looks for the name and then renames, so two
+    /// processes could both succeed, and the second would replace the file of the first. A hard link does both in one step.
+    /// </summary>
+    private static void Publish(string unfinished, string path)
+    {
+        if (!OperatingSystem.IsWindows() && Link(unfinished, path) == 0)
+        {
+            File.Delete(unfinished);
+            return;
+        }
+
+        // If the name is taken, this reports it. It also works on file systems without hard links.
+        PortableFile.Move(unfinished, path, overwrite: false);
+    }
+
     private static FileStream CreateNew(string path, UnixFileMode? mode)
     {
         FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
@@ -95,6 +111,9 @@ public static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenFolder(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Link(string existing, string added);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SyncDescriptor(int descriptor);

@@ -49,8 +49,7 @@ public sealed class KeyRing
         if (ReadAccount(name) is { } known)
             return known;
         byte[] seed = Draw(name, AccountPurpose);
-        Keep(AccountFile(name), AccountKeyFile.Format(seed));
-        return Ed25519Account.FromSeed(seed);
+        return TryKeep(AccountFile(name), AccountKeyFile.Format(seed)) ? Ed25519Account.FromSeed(seed) : Account(name);
     }
 
     /// <summary>The account of this name, whose key was made before.</summary>
@@ -91,8 +90,7 @@ public sealed class KeyRing
         if (ReadProtocol(node) is { } known)
             return known;
         BlsSecretKey key = BlsSecretKey.FromSeed(Draw(node, ProtocolPurpose));
-        Keep(FileOf(node, ProtocolPurpose), key.ToKeyText());
-        return key;
+        return TryKeep(FileOf(node, ProtocolPurpose), key.ToKeyText()) ? key : Protocol(node);
     }
 
     /// <summary>The protocol key of a node, made before.</summary>
@@ -139,8 +137,7 @@ public sealed class KeyRing
         if (Find($"{node}.{NetworkPurpose}.key") is not (string file, string pem))
         {
             NetworkKey key = NetworkKey.FromSeed(Draw(node, NetworkPurpose));
-            Keep(FileOf(node, NetworkPurpose), key.ToPem());
-            return key;
+            return TryKeep(FileOf(node, NetworkPurpose), key.ToPem()) ? key : Network(node);
         }
 
         try
@@ -164,16 +161,7 @@ public sealed class KeyRing
             return DecodeSeed(file, text);
 
         byte[] seed = Draw(BucketsName, BucketsName);
-        try
-        {
-            Keep(BucketsFile, AccountKeyFile.Format(seed));
-            return seed;
-        }
-        catch (IOException) when (File.Exists(BucketsFile))
-        {
-            // Another process that shares the folder was first.
-            return Buckets();
-        }
+        return TryKeep(BucketsFile, AccountKeyFile.Format(seed)) ? seed : Buckets();
     }
 
     private Ed25519Account? ReadAccount(string name) =>
@@ -226,10 +214,22 @@ public sealed class KeyRing
     private static byte[] DecodeSeed(string file, string text) => AccountKeyFile.Parse(text) ?? throw new InvalidDataException(
         $"'{file}' is not an account's key file: {AccountKeyFile.Expected}. Restore it from a backup of the keys.");
 
-    private static void Keep(string? file, string text)
+    /// <summary>Saves a new key. Returns false if another process that shares the folder was first: the caller reads that key.</summary>
+    private static bool TryKeep(string? file, string text)
     {
-        if (file is not null)
+        if (file is null)
+            return true;
+        try
+        {
             DurableFile.Create(file, Encoding.ASCII.GetBytes(text + "\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            return true;
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            // The other process may not have synced the name yet, and this one is about to use the key.
+            DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
+            return false;
+        }
     }
 }
 

@@ -20,6 +20,31 @@ public sealed class KeyRingTests : IDisposable
             new KeyRing(_folder, seed: null).ExistingProtocol("node-0", static _ => false).PublicKey);
     }
 
+    [Theory]
+    [InlineData("account")]
+    [InlineData("protocol")]
+    [InlineData("network")]
+    [InlineData("buckets")]
+    public async Task Processes_that_start_together_get_the_same_new_key(string kind)
+    {
+        const int Processes = 4;
+        for (int round = 0; round < 5; round++)
+        {
+            string folder = Path.Combine(_folder, $"{round}");
+            using Barrier start = new(Processes);
+            string[] keys = await Task.WhenAll(Enumerable.Range(0, Processes).Select(_ => Task.Factory.StartNew(
+                () =>
+                {
+                    start.SignalAndWait();
+                    return OpenKey(folder, kind);
+                },
+                CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+
+            Assert.Equal(OpenKey(folder, kind), Assert.Single(keys.Distinct()));
+            Assert.Single(Directory.GetFiles(folder));
+        }
+    }
+
     [Fact]
     public void A_missing_key_of_a_member_is_named_and_not_made()
     {
@@ -53,5 +78,17 @@ public sealed class KeyRingTests : IDisposable
         Assert.Contains(account, Assert.Throws<InvalidDataException>(() => keys.Account("gateway")).Message, StringComparison.Ordinal);
         Assert.Contains(protocol, Assert.Throws<InvalidDataException>(() => keys.Protocol("node-0")).Message, StringComparison.Ordinal);
         Assert.Equal(text, File.ReadAllText(account));
+    }
+
+    private static string OpenKey(string folder, string kind)
+    {
+        KeyRing keys = new(folder, seed: null);
+        return kind switch
+        {
+            "account" => $"{keys.Account("development").Address}",
+            "protocol" => $"{keys.Protocol("node-0").PublicKey}",
+            "network" => Convert.ToHexString(keys.Network("node-0").PublicKey.Span),
+            _ => Convert.ToHexString(keys.Buckets()),
+        };
     }
 }
