@@ -35,6 +35,9 @@ public static class WalrusServer
     // A store that fails again this soon needs the operator.
     private static readonly TimeSpan RestartInterval = TimeSpan.FromHours(1);
 
+    // A new process compiles the database client during its first query. With little CPU, that can take longer than the query may.
+    private const int MaxStartAttempts = 6;
+
     // Writes to files and to the state of actors block their threads for a moment. With these beside those of the processors, the pool has
     // others at once; with many more, threads that compute are taken from each other's processors all the time.
     private const int ThreadsToSpare = 4;
@@ -68,7 +71,9 @@ public static class WalrusServer
         ThreadPool.GetMinThreads(out int threads, out int completions);
         ThreadPool.SetMinThreads(threads + ThreadsToSpare, completions);
         TimeProvider time = TimeProvider.System;
-        for (long? restarted = null; ; restarted = time.GetTimestamp())
+        long? restarted = null;
+        int attempts = 1;
+        while (true)
         {
             ConsoleLog log = new();
             try
@@ -84,6 +89,12 @@ public static class WalrusServer
             {
                 // Nothing may read the ledger while its store is rebuilt, and a start ensures that.
                 await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} The server is restarting.");
+                (restarted, attempts) = (time.GetTimestamp(), 1);
+            }
+            catch (Exception failure) when (!log.IsServing && attempts < MaxStartAttempts && ServerFailure.IsDatabaseTimeout(failure))
+            {
+                attempts++;
+                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} Starting again ({attempts} of {MaxStartAttempts}).");
             }
             catch (Exception failure)
             {

@@ -58,9 +58,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     public IReadOnlyCollection<string> Errors => _errors;
 
     /// <summary>Starts a server and waits for nothing.</summary>
-    public static ServerProcessHandle Begin(IEnumerable<string> arguments)
+    public static ServerProcessHandle Begin(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
-        ServerProcessHandle server = new(arguments);
+        ServerProcessHandle server = new(arguments, environment);
         _ = server._ready.Task.ContinueWith(static task => task.Exception, TaskScheduler.Default);
         return server;
     }

@@ -48,6 +48,18 @@ internal static class ServerFailure
         return isLasting;
     }
 
+    /// <summary>Whether PostgreSQL did not answer in time. The cause may also be that this process had too little CPU to ask.</summary>
+    public static bool IsDatabaseTimeout(Exception failure)
+    {
+        for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
+        {
+            if (cause is NpgsqlException { InnerException: TimeoutException })
+                return true;
+        }
+
+        return false;
+    }
+
     private static bool IsOfServer(Exception cause) => cause
         is NpgsqlException or RequestFailedException or AuthenticationFailedException
             or HttpRequestException or SocketException or TimeoutException or StateStoreException
