@@ -30,7 +30,7 @@ public sealed class ConnectionTests(Browser browser, Network network)
             Window window = await browser.OpenAsync(network.Dashboard, scheme, width, forgivesNetwork: true);
             windows.Add(window);
             await window.GoAsync("/");
-            await Expect(window.Page.Locator("h1")).ToHaveTextAsync("Your data is safe", new() { Timeout = Soon });
+            await Expect(window.Page.Locator("h1")).ToContainTextAsync("Your data is intact", new() { Timeout = Soon });
             Assert.NotEqual(0, await window.CountGreenAsync());
         }
 
@@ -50,7 +50,7 @@ public sealed class ConnectionTests(Browser browser, Network network)
         foreach (Window window in windows)
         {
             await Expect(window.Page.Locator(Window.Live)).ToBeVisibleAsync(new() { Timeout = Soon });
-            await Expect(window.Page.Locator("h1")).ToHaveTextAsync("Your data is safe", new() { Timeout = Soon });
+            await Expect(window.Page.Locator("h1")).ToContainTextAsync("Your data is intact", new() { Timeout = Soon });
             await window.DisposeAsync();
         }
     }

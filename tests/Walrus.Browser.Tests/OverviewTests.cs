@@ -18,17 +18,17 @@ public sealed class OverviewTests(Browser browser, Network network)
         ILocator headline = window.Page.Locator("h1"), sentence = window.Page.Locator(".sentence"),
             epoch = window.Page.Locator(".ring .big");
         await Expect(sentence).ToHaveTextAsync("All 10 nodes are up. Reads and writes work.", Soon);
-        await Expect(headline).ToHaveTextAsync("Your data is safe", Soon);
+        await Expect(headline).ToHaveTextAsync("Your data is intact, but a disk failure can lose it", Soon);
 
         for (int node = 0; node < 3; node++)
             await network.StopNodeAsync(node);
         await Expect(sentence).ToHaveTextAsync("3 of 10 nodes are down. Reads and writes work.", Soon);
         await Expect(window.Page.GetByText("node-2 is down")).ToBeVisibleAsync();
         await network.StopNodeAsync(3);
-        await Expect(headline).ToHaveTextAsync("Your data is safe, but writes are unavailable", Soon);
+        await Expect(headline).ToHaveTextAsync("Writes are unavailable", Soon);
         for (int node = 0; node < 4; node++)
             await network.StartNodeAsync(node);
-        await Expect(headline).ToHaveTextAsync("Your data is safe", Soon);
+        await Expect(headline).ToHaveTextAsync("Your data is intact, but a disk failure can lose it", Soon);
 
         int before = int.Parse(await epoch.TextContentAsync() ?? "", System.Globalization.CultureInfo.InvariantCulture);
         await network.AdvanceEpochAsync();

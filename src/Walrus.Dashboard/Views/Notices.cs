@@ -85,6 +85,8 @@ public static class Notices
             yield return new(Level.Alarm, trouble, "epochs");
         foreach (string threat in OutlookView.ListThreats(moment))
             yield return Warn($"{threat} See the server log for the cause.", "status");
+        foreach (string problem in OutlookView.ListOtherProblems(moment))
+            yield return Warn($"The status reports the problem {problem}. See the server log for the cause.", "status");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)

@@ -11,16 +11,26 @@ internal static class OutlookView
     // The problems of /health with which data cannot be called safe.
     private static readonly Dictionary<string, string> Threats = new()
     {
+        ["blobs_unreadable"] = "Some blobs cannot be read.",
         ["s3_objects_lost"] = "S3 has lost objects.",
+        ["s3_blobs_overdue"] = "S3's blobs were not renewed in time.",
         ["s3_funds_low"] = "S3's account is running low.",
         ["s3_off"] = "S3 is off, so nothing renews its objects.",
-        ["s3_database_down"] = "S3 cannot read its database, so nothing renews its objects.",
+        ["s3_database_down"] = "S3 cannot read its database.",
+        ["s3_database_outdated"] = "S3's database is lost or outdated.",
         ["s3_maintenance_failing"] = "S3's maintenance is failing.",
         ["renewals_failing"] = "Renewals of kept blobs are failing.",
         ["keeper_failing"] = "The keeper is failing.",
         ["keeper_events_behind"] = "The keeper may not know all its endowments.",
         ["outlook_failing"] = "The outlook cannot be updated.",
     };
+
+    // The overview judges these from newer probes, from the outlook or from the ledger.
+    private static readonly string[] JudgedElsewhere =
+    [
+        "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
+        "running_out",
+    ];
 
     public static Level LevelOf(OutlookBody entry) => entry.Level switch
     {
@@ -43,6 +53,10 @@ internal static class OutlookView
     public static IEnumerable<string> ListThreats(NetworkMoment moment) =>
         from threat in Threats where moment.Problems.Contains(threat.Key) select threat.Value;
 
+    /// <summary>The names of the remaining problems that make the status Degraded.</summary>
+    public static IEnumerable<string> ListOtherProblems(NetworkMoment moment) =>
+        moment.Problems.Except(Threats.Keys).Except(JudgedElsewhere);
+
     /// <summary>The headline of a network whose nodes hold their data.</summary>
     public static (Level Level, string Headline) Judge(NetworkMoment moment, bool canWrite)
     {
@@ -58,14 +72,21 @@ internal static class OutlookView
         // The server cannot know whether the viewer owns the content that expires.
         OutlookBody? expiring = outlook.FirstOrDefault(static entry => entry.IsContent() && entry.NeedsAction());
         bool isIncomplete = outlook.Any(static entry => entry.MayHideRisk());
+        bool survivesDiskFailure = moment.DiskTolerance is not { Reads: <= 0 };
+        bool hasProblems = ListOtherProblems(moment).Any();
+        bool isSafe = expiring is null && !isIncomplete && !hasProblems && survivesDiskFailure;
         if (!canWrite)
-            return (level, expiring is null && !isIncomplete ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
+            return (level, isSafe ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
         if (urgent is [var first, ..])
             return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
+        if (hasProblems)
+            return (Level.Warning, "The server needs attention");
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
+
+        // A single disk is a layout and not a fault, so the level stays good.
         if (expiring is null)
-            return (Level.Good, "Your data is safe");
+            return (Level.Good, isSafe ? "Your data is safe" : "Your data is intact, but a disk failure can lose it");
 
         string subject = expiring.Kind == "endowment" ? "An endowment" : $"A {expiring.Kind}";
         return (Level.Notice, $"{subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");

@@ -48,6 +48,9 @@ public sealed record NetworkMoment
     /// <summary>The problems of the cluster's processes, named as in <c>/health</c>.</summary>
     internal string[] Problems { get; init; } = [];
 
+    /// <summary>How many more disks with slivers may fail; null if the disks are unknown.</summary>
+    internal ToleranceBody? DiskTolerance { get; init; }
+
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
 

@@ -180,6 +180,7 @@ public sealed partial class NetworkWatch(
             AccountNames = Names?.Read(_ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
             Outlook = Status is null ? [] : status?.Outlook,
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],
+            DiskTolerance = status?.DiskTolerance,
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),

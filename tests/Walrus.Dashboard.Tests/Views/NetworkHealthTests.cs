@@ -72,6 +72,29 @@ public sealed class NetworkHealthTests
         Assert.Equal("Your data is at risk", NetworkHealth.Of(Ledger.Take() with { Problems = ["s3_off"] }).Headline);
     }
 
+    [Theory]
+    [InlineData(0, "Your data is intact, but a disk failure can lose it")]
+    [InlineData(1, "Your data is safe")]
+    public void Data_is_called_safe_only_if_reads_survive_a_disk_failure(int disks, string headline)
+    {
+        NetworkHealth health = NetworkHealth.Of(Ledger.Take() with { DiskTolerance = new(Writes: 0, Reads: disks) });
+        Assert.Equal((Level.Good, headline), (health.Level, health.Headline));
+    }
+
+    [Fact]
+    public void A_single_disk_is_not_called_safe_while_writes_fail() =>
+        Assert.Equal("Writes are unavailable", NetworkHealth.Of(Ledger.Take(0, 1, 2, 3) with { DiskTolerance = new(-1, 0) }).Headline);
+
+    [Theory]
+    [InlineData("disk_failed", "The server needs attention")]
+    [InlineData("s3_database_outdated", "Your data is at risk")]
+    public void A_problem_in_the_status_changes_the_headline_and_adds_a_notice(string problem, string headline)
+    {
+        NetworkMoment moment = Ledger.Take() with { Problems = [problem] };
+        Assert.Equal(headline, NetworkHealth.Of(moment).Headline);
+        Assert.Single(Notices.Of(moment), static notice => notice.Link == "status");
+    }
+
     [Fact]
     public void Nothing_is_claimed_before_the_nodes_were_asked()
     {
