@@ -1,3 +1,5 @@
+using Walrus.Core.Identifiers;
+
 namespace Walrus.Grains.Outlook;
 
 /// <summary>A part of the process that has something which can run out. Register it as a singleton of this interface.</summary>
@@ -34,6 +36,9 @@ internal sealed record OutlookEntry(OutlookKind Kind, string Name, string Title,
 
     /// <summary>The bytes, FROST or gas left. The outlook keeps its history and forecasts a date. The earlier date counts.</summary>
     public double? Left { get; init; }
+
+    /// <summary>The account whose balance is <see cref="Left"/>. Only its payments for storage and fees then enter the history.</summary>
+    public Address? Account { get; init; }
 
     /// <summary>Whether it is too early for a forecast.</summary>
     public bool LacksHistory { get; init; }

@@ -25,6 +25,13 @@ internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistor
         return _series[name];
     }
 
+    /// <summary>Returns the amount in the latest reading of a series, or null if there is none.</summary>
+    public double? FindLast(string name)
+    {
+        _series ??= Load();
+        return _series.GetValueOrDefault(name) is [.., var last] ? last.Left : null;
+    }
+
     /// <summary>The file is not synced, because losing it only delays the forecasts.</summary>
     public void Save()
     {

@@ -8,16 +8,22 @@ namespace Walrus.Grains.Outlook;
 
 /// <summary>Reads every source, adds forecasts from the history, and publishes the result.</summary>
 internal sealed class OutlookJob(
-    IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookBoard board, LedgerReplica replica, NetworkClock clock) : IJob
+    IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookBoard board, SpendingMeter spending, LedgerReplica replica,
+    NetworkClock clock) : IJob
 {
     private static readonly Problem Failing = new("outlook_failing") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<IOutlookSource, OutlookEntry[]> _entries = [];
 
+    // For each account's series, the balance that it would have if it had paid only for storage and fees.
+    private readonly Dictionary<string, double> _balances = [];
+
     public JobOptions Options { get; } = new("outlook") { Problem = Failing, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
-    public TimeSpan Period => TimeSpan.FromSeconds(_entries.Count == 0 ? 0.5 : 10);
+    public TimeSpan Period => TimeSpan.FromSeconds(_entries.Count == 0 ? 0.5 : Math.Clamp(EpochSeconds, 1, 10));
+
+    private double EpochSeconds => replica.Read(static machine => machine.Genesis.EpochDurationMs) / 1000.0;
 
     public bool IsOutage(Exception failure) => failure is AggregateException;
 
@@ -50,18 +56,28 @@ internal sealed class OutlookJob(
     {
         using CancellationTokenSource timeout = new(SourceTimeout, clock.Underlying);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        IReadOnlyList<OutlookEntry> entries = await source.ReadOutlookAsync(either.Token);
-        return [.. entries.Select(AddForecast)];
+        List<OutlookEntry> entries = [];
+        foreach (OutlookEntry entry in await source.ReadOutlookAsync(either.Token))
+            entries.Add(await AddForecastAsync(entry, either.Token));
+        return [.. entries];
     }
 
-    private OutlookEntry AddForecast(OutlookEntry entry)
+    private async Task<OutlookEntry> AddForecastAsync(OutlookEntry entry, CancellationToken cancellationToken)
     {
         if (entry.Left is not { } left)
             return entry;
 
+        string series = $"{entry.Kind}/{entry.Name}";
+        double amount = left;
+        if (entry.Account is { } account)
+        {
+            double before = _balances.TryGetValue(series, out double known) ? known : history.FindLast(series) ?? left;
+            amount = _balances[series] = before - await spending.MeasureAsync(account, cancellationToken);
+        }
+
         // Other programs fill a disk in real time, however fast a development clock runs.
         TimeProvider time = entry.Kind == OutlookKind.Disk ? clock.Underlying : clock;
-        IReadOnlyList<Reading> readings = history.Add($"{entry.Kind}/{entry.Name}", new Reading(time.GetUtcNow(), left));
+        IReadOnlyList<Reading> readings = history.Add(series, new Reading(time.GetUtcNow(), amount));
         bool isBalance = entry.Kind is OutlookKind.Account or OutlookKind.Gas;
         double? rate = isBalance ? Forecast.DailySpending(readings) : Forecast.DailyUse(readings);
         if (rate is not { } perDay)

@@ -68,6 +68,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
         return new(OutlookKind.Account, "gateway", "The gateway's account", $"{RoundText.Wal(balance)} left.")
         {
             Left = balance,
+            Account = account,
             RunsOut = isEmpty ? machine.StartOf(machine.Epoch.Value) : null,
             Consequence = "Without WAL, the gateway refuses uploads.",
             Remedy = "Send WAL to the account.",

@@ -15,6 +15,7 @@ internal static class OutlookServices
     {
         services.TryAddHistory(file: null);
         services.AddSingleton<OutlookBoard>();
+        services.AddSingleton<SpendingMeter>();
         services.AddSingleton<IOutlookSource, LedgerOutlook>();
         services.AddSingleton<IOutlookSource, RenewalOutlook>();
         if (parts.Gateway is not null || parts.Dashboard is not null)

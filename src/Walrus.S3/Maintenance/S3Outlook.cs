@@ -25,6 +25,7 @@ internal sealed class S3Outlook(BlobAccount account, AccountRefill refill) : IOu
         {
             RunsOut = refill.RunsOut(balance + account.SponsorBalance, perDay),
             Left = isRefilled ? null : balance,
+            Account = account.Address,
             Consequence = $"Stores stop {StoreBudget.Reserve.Days} days earlier, and objects are no longer renewed.",
             Remedy = "Send WAL to the account.",
             Command = account.FundingCommand,

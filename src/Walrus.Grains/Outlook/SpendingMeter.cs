@@ -1,0 +1,70 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Events;
+
+namespace Walrus.Grains.Outlook;
+
+/// <summary>
+/// Measures what accounts pay for storage and fees. That is the fall of a balance, less the WAL that the ledger's events show as
+/// transferred, staked, deposited or burned. It is not thread-safe.
+/// </summary>
+internal sealed class SpendingMeter(LedgerReplica replica, LedgerHistory history)
+{
+    private const int PageSize = 1000;
+
+    // Only a process that catches up sees more events between two measurements.
+    private const ulong MaxEvents = 1_000_000;
+
+    private readonly Dictionary<Address, Sample> _samples = [];
+
+    private sealed record Sample(ulong Balance, ulong NextEvent);
+
+    /// <summary>Returns the FROST that the account has spent since the previous call, or 0 if that is unknown.</summary>
+    public async Task<double> MeasureAsync(Address account, CancellationToken cancellationToken)
+    {
+        Sample now = replica.Read(machine => new Sample(machine.FindAccount(account)?.Balance ?? 0, machine.NextEventPosition));
+        Sample before = _samples.GetValueOrDefault(account, now);
+        _samples[account] = now;
+        if (now.Balance >= before.Balance || now.NextEvent - before.NextEvent > MaxEvents)
+            return 0;
+
+        try
+        {
+            Int128 moved = await SumMovedOutAsync(account, before.NextEvent, now.NextEvent, cancellationToken);
+            return (double)Int128.Max(0, before.Balance - now.Balance - moved);
+        }
+        catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
+        {
+            // Without the events, a transfer cannot be told from a payment. The health board reports a damaged event log.
+            return 0;
+        }
+    }
+
+    private async Task<Int128> SumMovedOutAsync(Address account, ulong from, ulong end, CancellationToken cancellationToken)
+    {
+        Int128 moved = 0;
+        while (from < end && await history.ReadAsync(from, PageSize, cancellationToken) is [.., var last] page)
+        {
+            foreach (LedgerEvent item in page.TakeWhile(item => item.Position < end))
+                moved += MovedOut(account, item.Body);
+            from = last.Position + 1;
+        }
+
+        return moved;
+    }
+
+    /// <summary>The amount is negative for a transfer to the account. Funding a shared blob pays for storage, so it is spending.</summary>
+    private Int128 MovedOut(Address account, EventBody body) => body switch
+    {
+        WalTransferred transfer when transfer.Sender == transfer.Recipient => 0,
+        WalTransferred transfer when transfer.Sender == account => transfer.Amount,
+        WalTransferred transfer when transfer.Recipient == account => -(Int128)transfer.Amount,
+        WalBurned burn when burn.Holder == account => burn.Amount,
+        WalStaked stake when replica.Read(machine => machine.FindObject(stake.ObjectId)?.Owner) == account => stake.Amount,
+        CommissionAdded gift when gift.Sender == account => gift.Amount,
+        ReadsDeposited deposit when deposit.Reader == account => deposit.Amount,
+        SubsidyPoolFunded gift when gift.Sender == account => gift.Amount,
+        SubsidyAdded gift when gift.Sender == account => gift.Amounts.Aggregate(Int128.Zero, static (sum, amount) => sum + amount),
+        _ => 0,
+    };
+}
