@@ -126,7 +126,7 @@ public static class StorageNodeReasons
         [StorageNodeReason.Other] = ("UNKNOWN", ErrorStatus.Internal),
     };
 
-    private const string CauseKey = "cause";
+    private const string CauseKey = "cause", DiskFullKey = "diskFull";
     private const string UnwritableCause = "STORE_UNWRITABLE";
 
     private static readonly Dictionary<string, StorageNodeReason> ByName = Rows.ToDictionary(row => row.Value.Name, row => row.Key);
@@ -139,6 +139,11 @@ public static class StorageNodeReasons
         {
             Metadata = ImmutableSortedDictionary<string, string>.Empty.Add(CauseKey, UnwritableCause),
         };
+
+    /// <summary>The response of a node whose store takes no writes because its disk is full.</summary>
+    internal static ErrorEnvelope DiskFull { get; } = Unwritable with { Metadata = Unwritable.Metadata.Add(DiskFullKey, "true") };
+
+    internal static bool SaysDiskFull(ErrorEnvelope envelope) => envelope.Metadata.GetValueOrDefault(DiskFullKey) == "true";
 
     internal static bool SaysUnwritable(ErrorEnvelope envelope) => envelope.Metadata.GetValueOrDefault(CauseKey) == UnwritableCause;
 

@@ -56,9 +56,9 @@ internal sealed partial class RefusalGuard(ILogger logger)
                 return refusal;
             case BadHttpRequestException refusal:
                 return new(refusal.StatusCode, refusal.Message);
-            case StoreUnwritableException:
+            case StoreUnwritableException unwritable:
                 // Readers are still served; writers find other nodes, or this one later. The health board logs the cause.
-                return new(StorageNodeReasons.Unwritable);
+                return new(unwritable.IsDiskFull ? StorageNodeReasons.DiskFull : StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
                 if (_outages.IsDue())
                     LogSilence(logger, context.Request.Method, context.Request.Path, silent.Message);

@@ -103,7 +103,10 @@ internal sealed class BlobPlacement(DiskSet disks)
         }
     }
 
-    private StoreUnwritableException NoDisk() => new(disks.All[0].Folder, disks.FindObstacle() ?? "no other disk has room");
+    private StoreUnwritableException NoDisk() => new(disks.All[0].Folder, disks.FindObstacle() ?? "no other disk has room")
+    {
+        IsDiskFull = disks.InService.Any(static disk => disk is { IsFull: true, IsLeaving: false, WriteError: null }),
+    };
 
     /// <summary>Draws a disk in proportion to its room, so that all of them share the writes and fill up together.</summary>
     private static DiskStore? Choose(BlobId blob, List<DiskStore> candidates)

@@ -1,3 +1,5 @@
+using Walrus.Storage.Journals;
+
 namespace Walrus.Storage.Slivers;
 
 /// <summary>The store takes no writes: its disk is full, read-only or failing. What it holds can still be read.</summary>
@@ -9,4 +11,8 @@ public sealed class StoreUnwritableException(string location, string reason, Exc
 {
     /// <summary>Which store.</summary>
     public string Location { get; } = location;
+
+    /// <summary>Whether the cause is a lack of space, which deleting blobs can cure.</summary>
+    internal bool IsDiskFull { get; init; } =
+        inner is StoreUnwritableException { IsDiskFull: true } || (inner is not null && DiskFull.Is(inner));
 }
