@@ -30,7 +30,7 @@ internal sealed class RestoreCommand(CommandConsole console)
     }.Accept(static text => ParseTime(text) is not null, "a time such as 2030-01-31T12:00:00Z");
 
     private readonly Option<string> _discard = Flag.Create(
-        "--discard-snapshot", "Discard the snapshot, and all objects that are only in it.");
+        "--discard-snapshot", "Discard the snapshot, and all objects that are only in it. Without --locked, it must have expired.");
 
     public Command Create()
     {
@@ -39,14 +39,13 @@ internal sealed class RestoreCommand(CommandConsole console)
         command.Validators.Add(result =>
         {
             if (result.GetResult(_locked) is null
-                && Array.Find([_oldKey, _before, _discard], other => result.GetResult(other) is not null) is { } given)
+                && Array.Find([_oldKey, _before], other => result.GetResult(other) is not null) is { } given)
                 result.AddError($"{given.Name} needs --locked.");
         });
-        return command.Calls(console, async (s3, parsed, cancellationToken) => parsed.Has(_locked)
-            ? await RestoreLockedAsync(s3, parsed, cancellationToken)
-            : S3Command.Describe(await WatchAsync(
-                s3.RestoreAsync(cancellationToken), () => s3.GetRestoreProgressAsync(ofLocked: false, cancellationToken),
-                static rows => rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot")));
+        return command.Calls(console, (s3, parsed, cancellationToken) =>
+            parsed.Has(_locked) ? RestoreLockedAsync(s3, parsed, cancellationToken)
+            : parsed.Has(_discard) ? DiscardAsync(s3, cancellationToken)
+            : RestoreAsync(s3, cancellationToken));
     }
 
     private static DateTimeOffset? ParseTime(string? text) =>
@@ -60,6 +59,24 @@ internal sealed class RestoreCommand(CommandConsole console)
         new FieldReport()
             .Add("buckets", result.Buckets).Add("versions", result.Versions).Add("not yet paid for", result.Unpaid)
             .Add("failed", result.Failed).Add("forged records", result.Forgeries).WriteText(output);
+    }
+
+    private static async Task<IReport> DiscardAsync(S3Client s3, CancellationToken cancellationToken) =>
+        S3Command.Describe(await s3.DiscardSnapshotAsync(cancellationToken));
+
+    private async Task<IReport> RestoreAsync(S3Client s3, CancellationToken cancellationToken)
+    {
+        S3SnapshotBody snapshot = await WatchAsync(
+            s3.RestoreAsync(cancellationToken), () => s3.GetRestoreProgressAsync(ofLocked: false, cancellationToken),
+            static rows => rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot");
+        if (snapshot.LostBlobs is { } lost)
+        {
+            await console.Error.WriteLineAsync(
+                $"Warning: some restored objects cannot be read, because the network lacks {RoundText.Count(lost, "blob")}. "
+                + "They expired, or were deleted after this snapshot to make room. `walrus s3 verify` lists their keys.");
+        }
+
+        return S3Command.Describe(snapshot);
     }
 
     private async Task<IReport> RestoreLockedAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)

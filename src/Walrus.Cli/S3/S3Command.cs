@@ -204,6 +204,7 @@ internal static class S3Command
         "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "AccessDenied" =>
             "The root key is in the server's data folder: name it with --data.",
         "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
+        "SnapshotIsUsable" => "Run `walrus s3 restore` without --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",

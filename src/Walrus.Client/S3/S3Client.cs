@@ -92,6 +92,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
+    public Task<S3SnapshotBody> DiscardSnapshotAsync(CancellationToken cancellationToken) =>
+        RunLongAsync("/_walrus/discard-snapshot", cancellationToken);
+
     public async Task<S3LockedRestoreBody> RestoreLockedAsync(S3LockedRestoreOrder order, CancellationToken cancellationToken)
     {
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3LockedRestoreOrder);

@@ -53,7 +53,11 @@ internal sealed record S3SizeBody(long Objects, long Bytes, long OldVersions, lo
 internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
 
 /// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
-internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects);
+internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects)
+{
+    /// <summary>The number of blobs that the restored objects need but the network lacks, or null if there are none.</summary>
+    public long? LostBlobs { get; init; }
+}
 
 /// <summary>The answer of <c>GET /_walrus/restore</c>: the rows that a restore has loaded so far.</summary>
 internal sealed record S3RestoreBody(long Rows);

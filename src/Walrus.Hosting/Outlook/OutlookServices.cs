@@ -3,8 +3,10 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Outlook;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.S3.Protocol.Endpoints;
 
 namespace Walrus.Hosting.Outlook;
 
@@ -20,6 +22,11 @@ internal static class OutlookServices
         services.AddSingleton<IOutlookSource, RenewalOutlook>();
         if (parts.Gateway is not null || parts.Dashboard is not null)
             services.AddSingleton<IOutlookSource, ContentOutlook>();
+
+        // The nodes of a cluster would only repeat what its gateways report.
+        bool isOnlyNode = parts is { Gateway: null, Dashboard: null };
+        if (parts is { S3: null, Actors.Keys: { } keys } && !(isOnlyNode && keys.Derives))
+            services.AddSingleton<IOutlookSource>(provider => ActivatorUtilities.CreateInstance<IdleS3Outlook>(provider, keys));
         services.AddJob<OutlookJob>();
     }
 
@@ -42,6 +49,15 @@ internal static class OutlookServices
         ];
         services.AddSingleton<IOutlookSource>(new DiskOutlook(users));
         services.TryAddHistory(Path.Combine(data, OutlookHistory.FileName));
+        services.AddEmergencySpace([new("data", data), new("ledger", StorageFactory.JournalFolder(options))]);
+    }
+
+    private static void AddEmergencySpace(this IServiceCollection services, DiskUser[] users)
+    {
+        string[] folders = [.. DiskOutlook.GroupByDisk(users).Select(static disk => disk[0].Folder)];
+        services.AddSingleton(provider => new EmergencySpace(folders, provider.GetRequiredService<ILogger<EmergencySpace>>()));
+        services.AddSingleton<IEmergencySpace>(static provider => provider.GetRequiredService<EmergencySpace>());
+        services.AddJob<EmergencySpace>();
     }
 
     private static void TryAddHistory(this IServiceCollection services, string? file) =>

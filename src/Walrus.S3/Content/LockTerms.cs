@@ -11,7 +11,11 @@ namespace Walrus.S3.Content;
 internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
 {
     /// <summary>The epochs that a permanent blob always has left, while the server runs and has funds.</summary>
-    public uint Margin => (uint)Math.Min(Math.Max(EpochsIn(StoreBudget.Reserve), 2), Math.Max(account.MaxEpochs / 2, 1));
+    public uint Margin => MarginFor(account.EpochDuration, account.MaxEpochs);
+
+    /// <summary>The <see cref="Margin"/> on a network with these epochs.</summary>
+    public static uint MarginFor(TimeSpan epochDuration, uint maxEpochs) =>
+        (uint)Math.Min(Math.Max(Math.Ceiling(StoreBudget.Reserve / epochDuration), 2), Math.Max(maxEpochs / 2, 1));
 
     /// <summary>The first epoch in which a lock with this date has certainly ended. The current epoch may end at any moment.</summary>
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;

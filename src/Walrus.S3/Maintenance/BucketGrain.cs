@@ -26,8 +26,8 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
-    BackupHolds holds, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
-    : Grain, IBucketGrain
+    BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
+    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
@@ -45,6 +45,7 @@ internal sealed class BucketGrain(
         if (bucket == BlobTable.NoBucket)
         {
             done += await RunAsync("hold", () => holds.EndDueAsync(stopping), TimeSpan.Zero);
+            done += await RunAsync("relieve", () => relief.RelieveAsync(stopping), RetryPause);
             done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
@@ -61,6 +62,8 @@ internal sealed class BucketGrain(
     {
         foreach (string task in _failures.Keys)
             health.NoteTask(task, Bucket, failure: null);
+        if (Bucket == BlobTable.NoBucket)
+            relief.HandOver();
         return Task.CompletedTask;
     }
 

@@ -29,6 +29,9 @@ internal sealed partial class CatalogSnapshots(
     // Versions that were locked after a snapshot can come back under their old ids, so new rows skip this many.
     private const long IdsSinceSnapshot = 1L << 32;
 
+    private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
+        + "back. To give up its objects and start with empty buckets, run 'walrus s3 restore --discard-snapshot'.";
+
     // Half the grace period, so that the death of a blob is saved by the time it is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
@@ -108,10 +111,34 @@ internal sealed partial class CatalogSnapshots(
         return IsCurrent(await catalog.QueryAsync(SnapshotState.ReadAsync), newest) ? null : newest!.Label;
     }
 
+    /// <summary>Whether the database is empty although the account had snapshots, all of which have expired.</summary>
+    public async Task<bool> HasMissedRestoreAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        return HasMissedRestore(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
+    }
+
+    /// <summary>Lets the database serve as it is, because the newest snapshot can no longer be restored.</summary>
+    public async Task DiscardAsync(CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        if (!HasMissedRestore(state, newest))
+            RequireOutdated(state, newest);
+        if (newest is not null && index.ChainOf(newest.Blob.Id) is [_, ..])
+            throw new S3Exception(409, "SnapshotIsUsable", "The newest snapshot has not expired, so its objects can be restored.");
+
+        await catalog.WriteAsync(SnapshotState.RecordRestored, cancellationToken);
+        await CheckAsync(newest);
+    }
+
     /// <summary>Replaces an outdated database with the newest snapshot, in one transaction.</summary>
     public async Task RestoreAsync(CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        if (await HasMissedRestoreAsync(cancellationToken))
+            throw new S3Exception(404, "NoSuchSnapshot", SnapshotExpired);
         SnapshotLink newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault() ?? throw new S3Exception(
             404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
         RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
@@ -145,13 +172,17 @@ internal sealed partial class CatalogSnapshots(
     {
         long failures = catalog.Failures;
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        string? refusal = IsCurrent(state, newest) ? null
+        string? refusal = HasMissedRestore(state, newest) ? SnapshotExpired
+            : IsCurrent(state, newest) ? null
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
         health.Report(Outdated, refusal);
         _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
         return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
     }
+
+    private bool HasMissedRestore(SnapshotState state, SnapshotLink? newest) =>
+        newest is null && state is { Number: 0, IsRestored: false } && index.HasExpiredSnapshot();
 
     private bool IsCurrent(SnapshotState state, SnapshotLink? newest)
     {
@@ -166,7 +197,7 @@ internal sealed partial class CatalogSnapshots(
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
 
-    private void RequireOutdated(SnapshotState state, SnapshotLink newest)
+    private void RequireOutdated(SnapshotState state, SnapshotLink? newest)
     {
         if (IsCurrent(state, newest))
         {
@@ -313,7 +344,11 @@ internal sealed partial class CatalogSnapshots(
     private async Task DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
     {
         if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
-            throw new S3Exception(404, "NoSuchSnapshot", "A part of the newest snapshot has expired or was deleted.");
+        {
+            throw new S3Exception(
+                404, "NoSuchSnapshot",
+                "A part of the newest snapshot has expired or was deleted. --discard-snapshot gives up its objects.");
+        }
 
         await AppendAsync(chain, file, cancellationToken);
         file.Position = 0;

@@ -48,7 +48,7 @@ internal sealed class LockedRestore(
         await account.CatchUpAsync(cancellationToken);
         RecordSearch search = new(network, permanent, terms, history, key, Now);
         List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
-        if (newer is not null && found.Count > 0)
+        if (found.Count > 0 && (newer is not null || await snapshots.HasMissedRestoreAsync(cancellationToken)))
             await catalog.WriteAsync(SnapshotState.RecordRestored, cancellationToken);
 
         List<(FoundVersion Found, ObjectSummary Version)> restored = await AddAllAsync(found, key, search.Problems, cancellationToken);

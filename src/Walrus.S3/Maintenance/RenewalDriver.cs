@@ -9,7 +9,8 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>Starts renewals when blobs are due. It shares neither its loop nor its grain, so no other task can delay them.</summary>
 internal sealed class RenewalDriver(
-    IServiceProvider services, BlobAccount account, LockTerms terms, RenewalService renewals, IGrainFactory grains) : IJob
+    IServiceProvider services, BlobAccount account, LockTerms terms, RenewalService renewals, RescueRenewals rescue,
+    BlobExpiryOutlook outlook, IGrainFactory grains) : IJob
 {
     public JobOptions Options { get; } =
         new("s3_renewals") { RunsAfterClockStep = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
@@ -26,6 +27,38 @@ internal sealed class RenewalDriver(
         if (!account.WasUsed)
             return StepResult.Done;
 
+        try
+        {
+            await services.GetRequiredService<CatalogSnapshots>().RequireCurrentAsync(cancellationToken);
+            StepResult result = await RenewFromCatalogAsync(cancellationToken);
+            await ReportFirstEndAsync();
+            rescue.Stop();
+            return result;
+        }
+        catch (S3Exception)
+        {
+            // The database reports its own failure.
+            await RescueAsync(cancellationToken);
+            throw;
+        }
+    }
+
+    private async Task RescueAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await rescue.StepAsync(cancellationToken);
+            NoteResult(failure: null);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            NoteResult(failure.Message);
+            throw;
+        }
+    }
+
+    private async Task<StepResult> RenewFromCatalogAsync(CancellationToken cancellationToken)
+    {
         long due = await ReportBacklogAsync();
         string? failure = due > 0 ? await RenewAsync(cancellationToken) : null;
         NoteResult(failure);
@@ -53,6 +86,15 @@ internal sealed class RenewalDriver(
         services.GetRequiredService<S3Health>().NoteTask(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
         if (failure is not null)
             services.GetRequiredService<S3Metrics>().CountTask(BlobRenewals.TaskName, "failed", 1);
+    }
+
+    private async Task ReportFirstEndAsync()
+    {
+        Epoch latest = account.Epoch.Plus(account.MaxEpochs);
+        Renewal all = new(latest, latest, latest);
+        CatalogDatabase catalog = services.GetRequiredService<CatalogDatabase>();
+        List<EndingBlob> first = await catalog.QueryAsync(db => db.FindEndingBlobsAsync(all, after: null, limit: 1));
+        outlook.ReportFirstEnd(first is [var blob] ? new Epoch((uint)blob.EndEpoch) : null);
     }
 
     private async Task<long> ReportBacklogAsync()

@@ -84,7 +84,11 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
         return ListKnownHeads().LastOrDefault();
     }
 
-    public SnapshotLink? Find(ObjectId? id) => id is { } known ? Read(account.Find(known)) : null;
+    public SnapshotLink? Find(ObjectId? id) => id is { } known ? Read(account.FindHeld(known)) : null;
+
+    /// <summary>Whether the account has the blob of a snapshot that has expired. Its label stays on the ledger.</summary>
+    public bool HasExpiredSnapshot() =>
+        account.ListSnapshotBlobs().Select(account.Find).Any(blob => blob?.End <= account.Epoch && Read(blob) is not null);
 
     /// <summary>The links up to a head, oldest first; none if one is missing.</summary>
     public List<SnapshotLink> ChainOf(ObjectId? head)
@@ -115,7 +119,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
 
     private SnapshotLink? Read(BlobObject? blob)
     {
-        if (blob?.Attributes?.Find(LabelAttribute) is not { } value || !account.Holds(blob.Id))
+        if (blob?.Attributes?.Find(LabelAttribute) is not { } value)
             return null;
 
         try

@@ -116,6 +116,8 @@ internal sealed class S3Routes(
         ("GET", ["blobs", string id]) => Route("ReadBlob", S3Action.Administer, request => management.ReadBlobAsync(request, id)),
         ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore"]) => Route("Restore", S3Action.Administer, management.RestoreAsync) with { NeedsCatalog = false },
+        ("POST", ["discard-snapshot"]) =>
+            Route("DiscardSnapshot", S3Action.Administer, management.DiscardSnapshotAsync) with { NeedsCatalog = false },
         ("GET", ["restore-locked"]) => Route("RestoreProgress", S3Action.Administer, locks.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore-locked"]) => Route("RestoreLocked", S3Action.Administer, locks.RestoreAsync) with { NeedsCatalog = false },
         _ => null,

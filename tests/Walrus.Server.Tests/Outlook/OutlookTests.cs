@@ -8,8 +8,11 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Outlook;
@@ -55,6 +58,68 @@ public sealed class OutlookTests
         (ulong used, ulong total) = (status.Capacity.UsedBytes, status.Capacity.TotalBytes);
         double hoursLeft = (total - used) / (used / 8.0);
         Assert.Equal(hoursLeft, status.Outlook!.Single(static entry => entry.Kind == "capacity").SecondsLeft!.Value / 3600.0, tolerance: 1);
+    }
+
+    [Theory, InlineData("transfer"), InlineData("burn"), InlineData("stake")]
+    public async Task Only_storage_and_fees_count_as_spending(string withdrawal)
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(90) });
+        AccountSubmitter gateway = network.Services(0).GetRequiredService<AccountSubmitters>().Operator;
+        await RefreshAsync(network.Services(0));
+        TransactionEffects payment = await gateway.SubmitAsync(new TransactionBuilder().Add(new ReserveSpace(100 << 20, 50)));
+
+        // The rest pays for ten more of these purchases, at one in 30 days.
+        ulong amount = network.Ledger.Read(machine => machine.FindAccount(gateway.Address)!.Balance) - 10 * payment.Cost.Storage;
+        await gateway.SubmitAsync(new TransactionBuilder().Add(withdrawal switch
+        {
+            "transfer" => new TransferWal(network.Holder.Address, amount),
+            "burn" => new BurnWal(amount),
+            _ => (Command)new StakeWal(network.Nodes[0].Id, amount),
+        }));
+        for (int step = 0; step < 6; step++)
+        {
+            await network.Clock.AdvanceAsync(TimeSpan.FromDays(5));
+            await RefreshAsync(network.Services(0));
+        }
+
+        OutlookBody entry = await FindAsync(network, "gateway");
+        Assert.Equal("ok", entry.Level);
+        Assert.Equal(300, entry.SecondsLeft!.Value / 86_400.0, tolerance: 1);
+    }
+
+    [Fact]
+    public async Task A_server_without_the_S3_role_warns_before_and_after_the_blobs_of_S3_expire()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        string[] options = [.. Small, "--epoch", "1d", "--s3-port", $"{FreePorts.Take()}"];
+        await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, options))
+        {
+            S3Probe s3 = new(data.Path);
+            await s3.CallAsync("PUT /photos");
+            await s3.CallAsync("PUT /photos/photo", new string('a', 100_000));
+            await first.StopAsync();
+        }
+
+        await using HostedServer server = await HostedServer.StartAsync(ports, data.Path, [.. options, "--roles", "node,gateway"]);
+        Assert.Equal("ok", (await ReadAfterAsync(epochs: 38)).Level);
+        await ReadAfterAsync(epochs: 2);
+
+        OutlookBody before = await ReadAfterAsync(epochs: 1);
+        Assert.Equal(("warning", true), (before.Level, before.LosesData));
+        Assert.InRange(before.SecondsLeft!.Value / 86_400.0, 11, 12);
+        Assert.Contains("--roles", before.Remedy, StringComparison.Ordinal);
+        OutlookBody after = await ReadAfterAsync(epochs: 13);
+        Assert.Equal(("critical", "Renewals of S3's blobs are behind: blobs have expired"), (after.Level, after.Headline()));
+        string health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative));
+        Assert.Contains("\ns3_blobs_overdue: ", health, StringComparison.Ordinal);
+
+        async Task<OutlookBody> ReadAfterAsync(uint epochs)
+        {
+            await server.Services.GetRequiredService<ClockDriver>().AdvanceEpochsAsync(epochs);
+            await RefreshAsync(server.Services);
+            return Parse(await server.Gateway.GetStringAsync(Route)).Outlook!.Single(static entry => entry.Name == "s3_blobs");
+        }
     }
 
     [Fact]

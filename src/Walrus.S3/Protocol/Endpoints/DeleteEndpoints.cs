@@ -7,13 +7,21 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
+/// <summary>Space that the host has set aside, so that a deletion can be recorded on a full disk.</summary>
+internal interface IEmergencySpace
+{
+    /// <summary>Releases the space on the disks that are full. It does not wait for the others.</summary>
+    void ReleaseForDeletion();
+}
+
 /// <summary>Deletes keys and versions, one at a time or in bulk.</summary>
-internal sealed class DeleteEndpoints(CatalogDatabase catalog)
+internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? emergencySpace = null)
 {
     public async Task DeleteAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         Deletion entry = new(request.Key, request.Version, request.Header("If-Match")) { Permit = request.Permit };
+        emergencySpace?.ReleaseForDeletion();
         ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
         request.Response.Headers[S3Request.VersionHeader] = request.Version ?? marker?.VersionName;
@@ -26,7 +34,11 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog)
         (Deletion[] entries, bool isQuiet) = request.Deletions;
         XElement?[] results = Array.ConvertAll(entries, static entry => entry.Refusal is { } refusal ? Describe(entry, refusal) : null);
         if (results.Contains(null))
+        {
+            emergencySpace?.ReleaseForDeletion();
             await catalog.WriteAsync(DeleteAllAsync, request.Aborted);
+        }
+
         await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));
 
         async Task DeleteAllAsync(SqlSession db)

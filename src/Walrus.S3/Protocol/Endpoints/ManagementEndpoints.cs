@@ -18,7 +18,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>The calls behind <c>walrus s3</c> and the dashboard. They are signed like any other, and answer JSON.</summary>
 internal sealed class ManagementEndpoints(
     CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, ContentReader reader,
-    BackupHolds holds, NetworkClock clock)
+    BackupHolds holds, RestoreCheck restoreCheck, NetworkClock clock)
 {
     /// <summary>The first segment of their paths. No bucket can have this name.</summary>
     public const string Prefix = "_walrus";
@@ -131,6 +131,13 @@ internal sealed class ManagementEndpoints(
     public async Task RestoreAsync(S3Request request)
     {
         await snapshots.RestoreAsync(request.Aborted);
+        long lost = await restoreCheck.CountLostBlobsAsync(request.Aborted);
+        await DescribeSnapshotAsync(request, lost > 0 ? lost : null);
+    }
+
+    public async Task DiscardSnapshotAsync(S3Request request)
+    {
+        await snapshots.DiscardAsync(request.Aborted);
         await DescribeSnapshotAsync(request);
     }
 
@@ -186,11 +193,11 @@ internal sealed class ManagementEndpoints(
         }
     }
 
-    private async Task DescribeSnapshotAsync(S3Request request)
+    private async Task DescribeSnapshotAsync(S3Request request, long? lostBlobs = null)
     {
         S3SnapshotBody snapshot = await catalog.ReadAsync(static async db => new S3SnapshotBody(
             (await SnapshotState.ReadAsync(db)).Taken ?? db.Now, (await db.ListBucketsAsync()).Count, await db.CountObjectsAsync()));
-        await request.Response.WriteAsJsonAsync(snapshot, S3Json.Default.S3SnapshotBody);
+        await request.Response.WriteAsJsonAsync(snapshot with { LostBlobs = lostBlobs }, S3Json.Default.S3SnapshotBody);
     }
 }
 

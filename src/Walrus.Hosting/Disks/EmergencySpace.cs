@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
+using Walrus.Grains.Jobs;
+using Walrus.S3.Protocol.Endpoints;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>
+/// Sets some space aside on the disks of the ledger and of S3's database, and releases it when another program has filled them.
+/// A deletion must be written to both before it frees anything.
+/// </summary>
+/// <remarks>
+/// One half is released once a disk stays full, so that the ledger continues. The other program may take that too, so the second half
+/// waits for a deletion. The files end with the process, so a server that restarts on a full disk has their space.
+/// </remarks>
+internal sealed partial class EmergencySpace(string[] folders, ILogger<EmergencySpace> logger) : IJob, IEmergencySpace, IDisposable
+{
+    private const long MaxHalfBytes = 32 << 20, NearlyFullBytes = 2 << 20;
+    private const int HalvesPerDisk = 50;
+
+    // A program that fails on the full disk has stopped writing by then.
+    private const int FullChecksBeforeRelease = 3;
+
+    private readonly Reserve[] _reserves = Array.ConvertAll(folders, static folder => new Reserve(folder));
+
+    public JobOptions Options { get; } = new("emergency_space") { NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    /// <summary>Measures the disk of a folder.</summary>
+    public Func<string, DiskSpace> Measure { get; init; } = DiskSpace.Of;
+
+    public string? Progress => $"{_reserves.Sum(static reserve => reserve.Halves.Count)} of {2 * _reserves.Length} files held";
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        foreach (Reserve reserve in _reserves)
+        {
+            DiskSpace space = Measure(reserve.Folder);
+            long halfBytes = Math.Min(MaxHalfBytes, space.Total / HalvesPerDisk);
+            reserve.FullChecks = space.Free < NearlyFullBytes ? reserve.FullChecks + 1 : 0;
+            if (reserve is { FullChecks: >= FullChecksBeforeRelease, Halves.Count: 2 })
+                ReleaseHalf(reserve);
+            else if (reserve.Halves.Count < 2 && space.Room > 4 * halfBytes)
+                SetAside(reserve, halfBytes);
+        }
+
+        return Task.FromResult(StepResult.Done);
+    }
+
+    public void ReleaseForDeletion()
+    {
+        foreach (Reserve reserve in _reserves.Where(static reserve => reserve.FullChecks > 0))
+        {
+            while (!reserve.Halves.IsEmpty)
+                ReleaseHalf(reserve);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (SafeFileHandle file in _reserves.SelectMany(static reserve => reserve.Halves))
+            file.Dispose();
+    }
+
+    private static void SetAside(Reserve reserve, long bytes)
+    {
+        string path = Path.Combine(reserve.Folder, $"emergency-{Path.GetRandomFileName()}");
+        reserve.Halves.Push(File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, FileOptions.None, bytes));
+
+        // The file keeps its space until the handle is closed.
+        File.Delete(path);
+    }
+
+    private void ReleaseHalf(Reserve reserve)
+    {
+        if (!reserve.Halves.TryPop(out SafeFileHandle? file))
+            return;
+        file.Dispose();
+        LogReleased(reserve.Folder);
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "The disk of {Folder} is full, so the server has released space that it had set aside.")]
+    private partial void LogReleased(string folder);
+
+    private sealed record Reserve(string Folder)
+    {
+        public ConcurrentStack<SafeFileHandle> Halves { get; } = [];
+
+        /// <summary>The number of consecutive checks that have found the disk full.</summary>
+        public int FullChecks { get; set; }
+    }
+}

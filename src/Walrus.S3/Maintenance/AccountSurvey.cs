@@ -1,0 +1,160 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Renewing;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>What the ledger says about the certified blobs of S3's account.</summary>
+internal sealed record AccountBlobs
+{
+    /// <summary>The earliest end among the blobs that are still stored.</summary>
+    public Epoch? FirstEnd { get; init; }
+
+    /// <summary>The first epoch in which one of the stored blobs is overdue.</summary>
+    public long FirstOverdue { get; init; } = long.MaxValue;
+
+    /// <summary>The storage units of the stored blobs.</summary>
+    public long Units { get; init; }
+
+    public long Expired { get; init; }
+
+    /// <summary>The blob that is overdue first, whether it is stored or has expired.</summary>
+    public BlobObject? MostUrgent { get; init; }
+}
+
+/// <summary>
+/// Finds out from the ledger alone whether anything renews the blobs of S3's account. A process uses it while it has no database that
+/// would know. It is not thread-safe.
+/// </summary>
+/// <remarks>
+/// A blob is overdue once half of the margin at which S3 renews it has passed. A working database renews or deletes such a blob within
+/// the hour, even a stranger's gift. If one stays as it is for longer, the account is neglected.
+/// The ledger has no index by owner and end, so this is a paced audit. It repeats only when its result may have changed.
+/// </remarks>
+internal sealed class AccountSurvey(Address account, LedgerReplica replica, NetworkClock clock)
+{
+    private const int PageSize = 1000, PagesPerStep = 10;
+
+    private static readonly TimeSpan MaxPatience = TimeSpan.FromHours(1);
+
+    private Pass? _pass;
+    private long _validUntil;
+    private (ObjectId Blob, DateTimeOffset Since)? _suspect;
+
+    /// <summary>The result of the last complete pass, or null before that.</summary>
+    public AccountBlobs? Result { get; private set; }
+
+    /// <summary>Whether a blob has been overdue for so long that no database can be renewing it.</summary>
+    public bool IsNeglected { get; private set; }
+
+    /// <summary>Whether a pass is under way, so that <see cref="Result"/> may be outdated.</summary>
+    public bool IsRunning => _pass is not null;
+
+    /// <summary>Continues the current pass, or starts one if it is needed.</summary>
+    public void Step()
+    {
+        _pass ??= replica.Read(machine => IsResultValid(machine) ? null : new Pass(machine.Epoch));
+        for (int pages = 0; pages < PagesPerStep && _pass is { } pass; pages++)
+        {
+            if (replica.Read(machine => ReadPage(machine, pass)))
+                continue;
+
+            // A blob that is stored after the pass has started cannot be overdue within this margin.
+            _validUntil = pass.Started.Value + (long)replica.Read(PermanentMargin);
+            (Result, _pass) = (pass.Found, null);
+        }
+
+        if (_pass is null)
+            IsNeglected = replica.Read(HasLastingOverdueBlob);
+    }
+
+    /// <summary>Makes the next step start a new pass.</summary>
+    public void Invalidate() => (_pass, _validUntil) = (null, 0);
+
+    private static TimeSpan EpochDuration(LedgerMachine machine) => TimeSpan.FromMilliseconds(machine.Genesis.EpochDurationMs);
+
+    private static uint PermanentMargin(LedgerMachine machine) =>
+        LockTerms.MarginFor(EpochDuration(machine), machine.Genesis.MaxEpochsAhead);
+
+    private static long OverdueEpoch(LedgerMachine machine, BlobObject blob)
+    {
+        uint margin = blob.Deletable ? machine.Genesis.MaxEpochsAhead / 2 : PermanentMargin(machine);
+        return (long)blob.End.Value - Math.Max(margin / 2, 1);
+    }
+
+    private static AccountBlobs Add(LedgerMachine machine, AccountBlobs found, BlobObject blob)
+    {
+        long overdue = OverdueEpoch(machine, blob);
+        if (found.MostUrgent is null || overdue < OverdueEpoch(machine, found.MostUrgent))
+            found = found with { MostUrgent = blob };
+        if (blob.End <= machine.Epoch)
+            return found with { Expired = found.Expired + 1 };
+
+        return found with
+        {
+            FirstEnd = found.FirstEnd < blob.End ? found.FirstEnd : blob.End,
+            FirstOverdue = Math.Min(found.FirstOverdue, overdue),
+            Units = found.Units + RedStuffParameters.StorageUnits((long)blob.Storage.Size),
+        };
+    }
+
+    /// <summary>Renewals only postpone ends, so a change matters only to a blob that would be overdue without it.</summary>
+    private bool IsResultValid(LedgerMachine machine)
+    {
+        if (Result is null || machine.Epoch.Value >= _validUntil || Result.FirstEnd <= machine.Epoch)
+            return false;
+        return Result.MostUrgent is not { } blob || machine.Epoch.Value < OverdueEpoch(machine, blob) || IsUnchanged(machine, blob);
+    }
+
+    private bool IsUnchanged(LedgerMachine machine, BlobObject blob) =>
+        machine.FindObject(blob.Id) is BlobObject current && current.Owner == account && current.End == blob.End;
+
+    private bool HasLastingOverdueBlob(LedgerMachine machine)
+    {
+        if (Result?.MostUrgent is not { } blob || !IsOverdue(machine, blob))
+        {
+            _suspect = null;
+            return false;
+        }
+
+        // A more urgent blob does not restart the wait for one that is still overdue.
+        DateTimeOffset now = clock.GetUtcNow();
+        bool isStillSuspect = _suspect is { } known && machine.FindObject(known.Blob) is BlobObject former && IsOverdue(machine, former);
+        _suspect = isStillSuspect ? _suspect : (blob.Id, now);
+        TimeSpan patience = EpochDuration(machine) < MaxPatience ? EpochDuration(machine) : MaxPatience;
+        return now - _suspect!.Value.Since >= patience;
+    }
+
+    /// <summary>During a price spike, a working database postpones renewals on purpose.</summary>
+    private bool IsOverdue(LedgerMachine machine, BlobObject blob)
+    {
+        bool waitsForPrice = machine.IsPriceSpike && blob.End > PriceSpikes.UrgentUntil(machine.State);
+        return !waitsForPrice && machine.Epoch.Value >= OverdueEpoch(machine, blob) && IsUnchanged(machine, blob);
+    }
+
+    /// <summary>Returns false if the pass is complete.</summary>
+    private bool ReadPage(LedgerMachine machine, Pass pass)
+    {
+        ObjectId[] page = [.. machine.OwnedObjects(account, pass.After).Take(PageSize)];
+        foreach (ObjectId id in page)
+        {
+            pass.After = id;
+            if (machine.FindObject(id) is BlobObject { CertifiedEpoch: not null } blob)
+                pass.Found = Add(machine, pass.Found, blob);
+        }
+
+        return page.Length == PageSize;
+    }
+
+    private sealed record Pass(Epoch Started)
+    {
+        public ObjectId? After { get; set; }
+
+        public AccountBlobs Found { get; set; } = new();
+    }
+}

@@ -1,0 +1,112 @@
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Writing;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Committees;
+using Walrus.S3.Catalog;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Frees the space of deleted objects at once while full disks stop stores. A blob is normally deleted only after a snapshot that no
+/// longer names it. If that snapshot does not fit, the blobs go first, and <see cref="RestoreCheck"/> tells a later restore.
+/// </summary>
+/// <remarks>Disks that are broken and nodes that are down do not count: deleting would only make the last snapshot less complete.</remarks>
+internal sealed class DiskRelief(
+    CatalogDatabase catalog, CatalogSnapshots snapshots, BlobMaintenance maintenance, SpoolSpace spool, CommitteeProbe probe,
+    LedgerReplica replica, HealthBoard health, NetworkClock clock)
+{
+    private static readonly Problem Full = new("s3_disks_full");
+
+    // Each attempt at a snapshot pays for a registration, even if it fails.
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+
+    private DateTimeOffset _nextAttempt;
+
+    // Whether the last snapshot names blobs that were deleted.
+    private bool _owesSnapshot;
+
+    /// <summary>Returns the number of blobs that it deleted.</summary>
+    public async Task<int> RelieveAsync(CancellationToken cancellationToken)
+    {
+        if (clock.GetUtcNow() < _nextAttempt || !(_owesSnapshot || MayLackSpace()))
+            return 0;
+        bool hasDeleted = await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [_];
+        if (!hasDeleted && !_owesSnapshot)
+            return 0;
+
+        _nextAttempt = clock.GetUtcNow() + Pause;
+        bool areNodesBlocked = await AreNodesBlockedAsync(cancellationToken);
+        bool needsRoom = hasDeleted && (areNodesBlocked || spool.IsDiskFull);
+        bool canCatchUp = _owesSnapshot && !areNodesBlocked;
+        if (!needsRoom && !canCatchUp)
+            return 0;
+
+        _owesSnapshot = !await TrySnapshotAsync(cancellationToken);
+        health.Report(Full, !_owesSnapshot ? null
+            : "Full disks leave no room for a snapshot of the S3 database, so the space of deleted objects is freed without one. "
+            + "A restore would list those objects as lost, and would miss newer ones. Delete more, or free some space.");
+        return needsRoom ? await DeleteAsync(evenInSnapshot: _owesSnapshot, cancellationToken) : 0;
+    }
+
+    /// <summary>Ends the problem in this process, because another one takes the work over.</summary>
+    public void HandOver() => health.Report(Full, null);
+
+    private static bool IsDiskFull(NodeUploadResult node) =>
+        node.Failure is StorageNodeRefusedException { Envelope: { } envelope } && StorageNodeReasons.SaysDiskFull(envelope);
+
+    private static bool IsForLackOfSpace(Exception failure)
+    {
+        if (failure is not InsufficientConfirmationsException upload)
+            return failure is SpoolFullException { IsDiskFull: true } || DiskFull.Is(failure);
+
+        // Room on the full nodes must be enough to complete a quorum.
+        int usable = upload.Nodes.Where(static node => node.Failure is null || IsDiskFull(node)).Sum(static node => node.Member.Weight);
+        return upload.Nodes.Any(IsDiskFull) && ShardWeights.IsQuorum(usable, upload.Nodes.Sum(static node => node.Member.Weight));
+    }
+
+    private bool MayLackSpace() =>
+        spool.IsDiskFull || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
+
+    /// <summary>Whether too few nodes take uploads, and the disk of at least one is the reason.</summary>
+    private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
+    {
+        (Committee committee, int shards) = replica.Read(static machine => (machine.CurrentCommittee, (int)machine.Genesis.Shards));
+        ProbeResult[] nodes = await probe.AskAsync(_ => committee.Members.Select(static member => member.Node), cancellationToken);
+        ProbeResult[] responding = Array.FindAll(nodes, static node => node.Health is not null);
+        ProbeResult[] writable = Array.FindAll(responding, static node => !node.Health!.Problems.Contains(NodeHandicaps.Disk));
+        int weight = writable.Sum(node => committee.Find(node.Node.Id)!.Weight);
+        return writable.Length < responding.Length && !ShardWeights.IsQuorum(weight, shards);
+    }
+
+    /// <summary>Returns false if there is no room for it.</summary>
+    private async Task<bool> TrySnapshotAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await snapshots.TakeIfChangedAsync(cancellationToken);
+            return true;
+        }
+        catch (Exception failure) when (IsForLackOfSpace(failure))
+        {
+            return false;
+        }
+    }
+
+    private async Task<int> DeleteAsync(bool evenInSnapshot, CancellationToken cancellationToken)
+    {
+        int deleted = 0;
+        long started = clock.Underlying.GetTimestamp();
+        while (clock.Underlying.GetElapsedTime(started) < Pause
+            && await maintenance.DeleteReleasedAsync(evenInSnapshot, cancellationToken) is > 0 and var batch)
+        {
+            deleted += batch;
+        }
+
+        return deleted;
+    }
+}

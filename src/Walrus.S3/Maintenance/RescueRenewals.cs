@@ -1,0 +1,104 @@
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Blobs.Renewing;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Keeps S3's blobs alive while its database is lost, outdated or unreachable. Only the database knows which blobs are needed, so this
+/// renews all that the account owns. It waits until the account is neglected, because another database may be doing the work.
+/// </summary>
+internal sealed class RescueRenewals(
+    BlobAccount account, LockTerms terms, RenewalService renewals, BlobExpiryOutlook outlook, LedgerReplica replica, NetworkClock clock)
+{
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(30), MaxRetryPause = TimeSpan.FromHours(1);
+
+    private AccountSurvey? _survey;
+    private Pass? _pass;
+    private DateTimeOffset _nextPass;
+
+    /// <summary>Forgets what it has found, because the database renews the blobs again.</summary>
+    public void Stop() => (_survey, _pass, _nextPass) = (null, null, default);
+
+    /// <summary>Does a bounded amount of work.</summary>
+    public async Task StepAsync(CancellationToken cancellationToken)
+    {
+        if (replica.IsBehind)
+            return;
+        if (_survey is null)
+        {
+            _survey = new AccountSurvey(account.Address, replica, clock);
+            renewals.ReportBacklog(account.Payer.Name, due: 0, earliestEnd: null);
+        }
+
+        AccountSurvey survey = _survey;
+        if (_pass is null)
+            Survey(survey);
+        if (_pass is null && IsPassDue(survey))
+            _pass = new Pass(survey.Result!.Units);
+        if (_pass is not { } pass || !await RenewForAWhileAsync(pass, cancellationToken))
+            return;
+
+        renewals.ReportBacklog(account.Payer.Name, pass.Result.StillDue, pass.Result.EarliestEnd);
+        TimeSpan pause = account.EpochDuration < MaxRetryPause ? account.EpochDuration : MaxRetryPause;
+        (_pass, _nextPass) = (null, clock.GetUtcNow() + pause);
+        survey.Invalidate();
+        Survey(survey);
+    }
+
+    private void Survey(AccountSurvey survey)
+    {
+        survey.Step();
+        outlook.ReportRescue(survey);
+    }
+
+    private bool IsPassDue(AccountSurvey survey) => survey is { IsNeglected: true, IsRunning: false, Result: { } found }
+        && found.FirstOverdue <= account.Epoch.Value && clock.GetUtcNow() >= _nextPass;
+
+    /// <summary>Returns true if the pass is complete.</summary>
+    private async Task<bool> RenewForAWhileAsync(Pass pass, CancellationToken cancellationToken)
+    {
+        await account.TopUpAsync(account.CostPerEpoch(pass.Units * 2 * terms.Margin));
+
+        // When money is short, all blobs get a few epochs instead of a few blobs getting all.
+        pass.Affordable ??= (uint)Math.Clamp(account.EpochsCovered(pass.Units) / 2 ?? ulong.MaxValue, 1, account.MaxEpochs);
+        long started = clock.Underlying.GetTimestamp();
+        while (clock.Underlying.GetElapsedTime(started) < RoundTime)
+        {
+            LedgerObject[] page = account.ListObjects(pass.After, RenewalService.PageSize);
+            if (page is [])
+                return true;
+
+            DueBlob[] due = [.. FindDue(page, pass.Affordable.Value)];
+            pass.Result = pass.Result.Plus(await renewals.RenewAsync(account.Payer, due, cancellationToken));
+            pass.After = page[^1].Id;
+        }
+
+        return false;
+    }
+
+    /// <summary>The dates of locks are in the database, so a permanent blob gets only its margins.</summary>
+    private IEnumerable<DueBlob> FindDue(LedgerObject[] page, uint affordable)
+    {
+        (Renewal renewal, Epoch now) = (terms.FindRenewal(), account.Epoch);
+        return
+            from blob in page.OfType<BlobObject>()
+            where blob.CertifiedEpoch is not null && blob.End > now && blob.End <= (blob.Deletable ? renewal.Deletable : renewal.Permanent)
+            let wanted = blob.Deletable ? now.Plus(account.MaxEpochs) : terms.EndFor(lockedEpoch: 0)
+            select new DueBlob(blob.Id, new Epoch(Math.Min(wanted.Value, blob.End.Value + affordable)));
+    }
+
+    private sealed record Pass(long Units)
+    {
+        public ObjectId? After { get; set; }
+
+        /// <summary>The epochs that the balance buys for every blob.</summary>
+        public uint? Affordable { get; set; }
+
+        public RenewalResult Result { get; set; } = RenewalResult.None;
+    }
+}

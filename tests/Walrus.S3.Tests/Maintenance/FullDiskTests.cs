@@ -1,0 +1,97 @@
+using System.Reflection;
+using Walrus.Client.S3;
+using Walrus.Grains.Health;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+/// <summary>Deleting makes room although no snapshot can be stored.</summary>
+public sealed class FullDiskTests
+{
+    private const int NoSpaceLeft = 28, InputOutputError = 5;
+
+    private static readonly byte[] Content = TestBucket.Bytes(70_000);
+
+    [Fact]
+    public async Task Deleting_frees_space_on_full_disks_and_a_restore_names_what_it_lacks()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await DeleteWhileDisksFailAsync(network, NoSpaceLeft);
+
+        Assert.Single(bucket.OwnedBlobs(), static blob => blob.CertifiedEpoch is not null);
+        Assert.Contains("s3_disks_full", bucket.Problems());
+
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        Assert.Equal(1, (await bucket.SendAsync("POST /_walrus/restore")).Is("200").Json(S3Json.Default.S3SnapshotBody).LostBlobs);
+        Assert.Equal(["deleted lost"], await bucket.VerifyAsync());
+        await bucket.AssertHoldsAsync("kept", Content);
+    }
+
+    [Fact]
+    public async Task The_missing_snapshot_follows_as_soon_as_there_is_room()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await DeleteWhileDisksFailAsync(network, NoSpaceLeft);
+
+        SetError(network, error: null);
+        await bucket.WaitAsync(minutes: 1);
+
+        Assert.Empty(bucket.Problems());
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        Assert.Equal(["kept"], await bucket.ListAsync());
+    }
+
+    [Fact]
+    public async Task Broken_disks_do_not_make_it_delete_what_the_last_snapshot_names()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await DeleteWhileDisksFailAsync(network, InputOutputError);
+
+        await bucket.WaitAsync(minutes: 45);
+
+        Assert.Equal(2, bucket.OwnedBlobs().Count(static blob => blob.CertifiedEpoch is not null));
+        Assert.DoesNotContain("s3_disks_full", bucket.Problems());
+    }
+
+    private static Task<WalrusNetwork> StartAsync() => WalrusNetwork.StartAsync(
+        new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), CreateStore = DispatchProxy.Create<ISliverStore, RefusingStore> });
+
+    private static async Task<TestBucket> DeleteWhileDisksFailAsync(WalrusNetwork network, int error)
+    {
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("kept", Content);
+        await bucket.PutAsync("deleted", Content);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+
+        SetError(network, new IOException("The disk takes no writes.", error));
+        bucket.Service<HealthBoard>().Check();
+        await bucket.DeleteAsync("deleted");
+        await bucket.WaitAsync(minutes: 1);
+        return bucket;
+    }
+
+    private static void SetError(WalrusNetwork network, IOException? error)
+    {
+        foreach (WalrusTestNode node in network.Nodes)
+            ((RefusingStore)node.Store).Error = error;
+    }
+
+    /// <summary>A store in memory that refuses puts while it has an error.</summary>
+    public class RefusingStore : DispatchProxy
+    {
+        private readonly ISliverStore _inner = new MemorySliverStore();
+
+        public IOException? Error { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            ArgumentNullException.ThrowIfNull(targetMethod);
+            if (Error is { } error && targetMethod.Name.StartsWith("Put", StringComparison.Ordinal))
+                throw new StoreUnwritableException("memory", error.Message, error);
+            object? result = targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+            return result is SliverStoreStatistics statistics ? statistics with { Unwritable = Error?.Message } : result;
+        }
+    }
+}

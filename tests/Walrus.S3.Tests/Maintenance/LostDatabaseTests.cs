@@ -1,0 +1,97 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger.Commands;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+/// <summary>S3 keeps its blobs alive without its database, and says when it cannot.</summary>
+public sealed class LostDatabaseTests
+{
+    private static readonly byte[] Content = TestBucket.Bytes(70_000);
+
+    [Fact]
+    public async Task Plain_and_locked_objects_can_be_restored_after_the_longest_lifetime()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("plain", Content);
+        await bucket.PutAsync("locked", Content, Locks.Header(days: 2));
+        await bucket.WaitAsync(minutes: 20);
+        Assert.Contains("at epoch 29, on 2026-01-29", (await ReadOutlookAsync(bucket)).State, StringComparison.Ordinal);
+
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        await network.Clock.AdvanceEpochsAsync(55);
+
+        OutlookEntry entry = await ReadOutlookAsync(bucket);
+        Epoch deadline = bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Min(static blob => blob.End);
+        Assert.Contains($"at epoch {deadline},", entry.State, StringComparison.Ordinal);
+        Assert.False(entry.IsAtRisk);
+        Assert.Equal(["s3_database_outdated"], bucket.Problems());
+        (await bucket.SendAsync("POST /_walrus/discard-snapshot")).Is("409 SnapshotIsUsable");
+        Assert.Null((await bucket.SendAsync("POST /_walrus/restore")).Is("200").Json(S3Json.Default.S3SnapshotBody).LostBlobs);
+        await bucket.AssertHoldsAsync("plain", Content);
+        await bucket.AssertHoldsAsync("locked", Content);
+    }
+
+    [Fact]
+    public async Task A_process_without_the_database_pays_for_nothing_while_another_has_it()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", Content);
+        BlobExpiryOutlook outlook = new(network.Ledger, bucket.Service<HealthBoard>());
+        RescueRenewals other = ActivatorUtilities.CreateInstance<RescueRenewals>(network.Services(0), outlook);
+
+        // Each gift is overdue until the sweep of the working database removes it.
+        for (int step = 0; step < 6; step++)
+        {
+            await network.Client.StoreAsync(new[] { (byte)step }, epochs: 2, owner: bucket.Service<BlobAccount>().Address);
+            await other.StepAsync(CancellationToken.None);
+            Assert.False(Assert.Single(await outlook.ReadOutlookAsync(CancellationToken.None)).IsAtRisk);
+            Assert.All(bucket.OwnedBlobs().Where(static blob => blob.Size == 1), static gift => Assert.Equal(3u, gift.End.Value));
+            await bucket.WaitAsync(minutes: 25);
+        }
+    }
+
+    [Fact]
+    public async Task The_alarm_outlives_the_snapshot_until_the_operator_discards_it()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", Content);
+        await bucket.WaitAsync(minutes: 20);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        BlobAccount account = bucket.Service<BlobAccount>();
+        await network.Holder.SubmitAsync(new BurnWal(network.Holder.Balance));
+        await account.SubmitAsync([new BurnWal(account.Balance - 1)], CancellationToken.None);
+
+        await network.Clock.AdvanceEpochsAsync(45);
+        Assert.True((await ReadOutlookAsync(bucket)).IsAtRisk);
+        await network.Clock.AdvanceEpochsAsync(10);
+
+        Assert.True((await ReadOutlookAsync(bucket)).IsAtRisk);
+        Assert.Contains("s3_database_outdated", bucket.Problems());
+        Reply refusal = (await bucket.SendAsync("GET /")).Is("503 ServiceUnavailable");
+        Assert.Contains("--discard-snapshot", refusal.Text, StringComparison.Ordinal);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("404 NoSuchSnapshot");
+
+        (await bucket.SendAsync("POST /_walrus/discard-snapshot")).Is("200");
+        (await bucket.SendAsync("GET /")).Is("200");
+        Assert.DoesNotContain("s3_database_outdated", bucket.Problems());
+    }
+
+    private static Task<WalrusNetwork> StartAsync() => WalrusNetwork.StartAsync(new() { Nodes = 4, Epoch = TimeSpan.FromDays(1) });
+
+    private static async Task<OutlookEntry> ReadOutlookAsync(TestBucket bucket)
+    {
+        await bucket.Service<JobBoard>().RunnerOf<RenewalDriver>().SettleAsync(CancellationToken.None);
+        return Assert.Single(await bucket.Service<BlobExpiryOutlook>().ReadOutlookAsync(CancellationToken.None));
+    }
+}
