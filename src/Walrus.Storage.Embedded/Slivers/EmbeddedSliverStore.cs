@@ -58,7 +58,11 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     string? ILocalStore.Failure => _writer.Failure;
 
-    string? ILocalStore.IndexWriteError => Index.WriteError;
+    string? ILocalStore.IndexProblem => Index.WriteError is { } error
+        ? $"The index of {_location} is in memory: {error.TrimEnd('.')}. Free some space or repair its disk, and restart."
+        : _writer.Log.Snapshot().Any(static segment => segment.ContradictsIndex)
+            ? $"The index of {_location} does not match its segments, and has not been rebuilt yet. Check the disk."
+            : null;
 
     /// <summary>Keys that were read from the present index.</summary>
     internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);
@@ -311,12 +315,12 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);
 
-    async ValueTask<bool> ILocalStore.ConfirmEmptyAsync(CancellationToken cancellationToken)
+    async ValueTask<bool> ILocalStore.VerifyIndexAsync(CancellationToken cancellationToken)
     {
-        if (GetStatistics().Blobs > 0)
-            return false;
+        SliverStoreStatistics before = GetStatistics();
         await Writer.RebuildIndexAsync(cancellationToken);
-        return GetStatistics().Blobs == 0;
+        SliverStoreStatistics after = GetStatistics();
+        return after.Blobs <= before.Blobs && after.Slivers <= before.Slivers;
     }
 
     /// <summary>Runs a pass of the rewriter now.</summary>

@@ -13,6 +13,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
 {
     // The deletions of one sweep come in many flushes.
     private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan PauseCheck = TimeSpan.FromSeconds(1);
 
     // A record to look up is work too, however short it is.
@@ -78,13 +79,16 @@ internal sealed class StoreRewriter : IAsyncDisposable
     {
         // Also check what an earlier process left behind, or a release that did not rewrite.
         _erased.Writer.TryWrite(true);
+        TimeSpan never = Timeout.InfiniteTimeSpan;
+        await using ITimer retry = _options.Time.CreateTimer(_ => _erased.Writer.TryWrite(true), state: null, never, never);
         try
         {
             while (await _erased.Reader.WaitToReadAsync(_closing.Token))
             {
                 await Task.Delay(RewritePause, _options.Time, _closing.Token);
                 _erased.Reader.TryRead(out _);
-                await TryRewriteAsync();
+                bool isDone = await TryRewriteAsync() && !_writer.Log.Snapshot().Any(static segment => segment.IsPostponed);
+                retry.Change(isDone ? never : RetryPause, never);
             }
         }
         catch (OperationCanceledException)
@@ -93,15 +97,17 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
     }
 
-    private async Task TryRewriteAsync()
+    private async Task<bool> TryRewriteAsync()
     {
         try
         {
             await RewriteAsync(_closing.Token);
+            return true;
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            // Writers report a full or failing disk, and a wiped store has other segments. The next erasure tries again.
+            // Writers report a full or failing disk, and a wiped store has other segments.
+            return false;
         }
     }
 
@@ -191,25 +197,28 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after
-    /// a power failure.
+    /// Frees what flushes have left, including segments that are only kept for their deletions. These may go once nothing that they
+    /// delete can be read, not even after a power failure.
     /// </summary>
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         SliverLog log = _writer.Log;
         List<LogSegment> blocking = [];
+        await ReclaimAsync();
         await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.AskInTurnAsync(FindBlocking), cancellationToken);
         foreach (LogSegment segment in blocking.Where(static segment => segment.HasUnsyncedHoles))
         {
             await WaitWhilePausedAsync(cancellationToken);
             await segment.SyncHolesAsync();
         }
-        await _writer.Queue.RunAsync(
-            () => _writer.Index.ReclaimAsync(reclaim => reclaim.RemoveDeadAsync(_writer.Log.DurablePoint)), cancellationToken);
+        if (blocking.Count > 0)
+            await ReclaimAsync();
+
+        ValueTask ReclaimAsync() => _writer.Queue.RunAsync(
+            () => _writer.Index.ReclaimAsync(reclaim => reclaim.RunAgainAsync(_writer.Log.DurablePoint)), cancellationToken);
 
         List<LogSegment> FindBlocking(SliverBooks books)
         {
-            Array.ForEach(log.Snapshot(), static segment => segment.IsPostponed = false);
             List<LogSegment> found = new LogReclaim(log, books).FindBlocking(log.DurablePoint);
             // Earlier releases may have left deleted records behind. Only a walk over the log can confirm that these are dead.
             foreach (LogSegment segment in found)
@@ -225,8 +234,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
         if (causes is [])
             return false;
         await WaitWhilePausedAsync(cancellationToken);
-        Array.ForEach(causes, static segment => segment.HasCausedRebuild = true);
         await _writer.RebuildIndexAsync(cancellationToken);
+        Array.ForEach(causes, static segment => segment.HasCausedRebuild = true);
         return true;
     }
 }

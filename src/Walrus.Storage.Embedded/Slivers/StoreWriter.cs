@@ -153,12 +153,10 @@ internal sealed class StoreWriter : IAsyncDisposable
         MaintenanceDue?.Invoke();
     }
 
-    /// <summary>Rebuilds the index from the log, and frees the space of the deleted records that it finds.</summary>
+    /// <summary>Rebuilds the index from the log. Writes wait meanwhile.</summary>
     public ValueTask RebuildIndexAsync(CancellationToken cancellationToken) => Queue.RunAsync(async () =>
     {
-        if (_log.Broken is { } reason)
-            throw new StoreUnwritableException(_device.Location, reason);
-        await Index.RebuildAsync();
+        await Index.RebuildAsync(cancellationToken);
         foreach (LogSegment segment in _log.Snapshot())
             segment.ContradictsIndex = false;
         await Index.ChangeAsync(books =>
@@ -166,7 +164,7 @@ internal sealed class StoreWriter : IAsyncDisposable
             Hidden.RemoveStale(books.Find);
             books.Persist();
         });
-        await Index.ReclaimAsync(async reclaim => await reclaim.RunAsync(_log.DurablePoint));
+        MaintenanceDue?.Invoke();
     }, cancellationToken);
 
     /// <summary>Removes all files and starts again under a new identity.</summary>

@@ -55,11 +55,11 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
     /// <summary>The operator will wipe an emptied disk, so its index is not trusted. A read-only disk keeps its originals.</summary>
     private static async ValueTask<bool> IsEmptiedAsync(DiskStore source, CancellationToken cancellationToken)
     {
-        if (source.Store is not ILocalStore local || source.Store.GetStatistics() is { Blobs: > 0 } or { Unwritable: not null })
-            return true;
+        if (source.Store.GetStatistics() is { Blobs: > 0, Unwritable: null })
+            return false;
         try
         {
-            return await local.ConfirmEmptyAsync(cancellationToken);
+            return source.Store is not ILocalStore local || await local.VerifyIndexAsync(cancellationToken);
         }
         catch (IOException error)
         {

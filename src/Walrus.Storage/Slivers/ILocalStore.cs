@@ -11,14 +11,13 @@ internal interface ILocalStore
     /// <summary>Why the disk cannot be read; null if it can. A store that has failed takes no writes until it is opened again.</summary>
     string? Failure { get; }
 
-    /// <summary>Why the index has moved from its folder into memory; null if it has not.</summary>
-    string? IndexWriteError { get; }
+    /// <summary>What is wrong with the index, with a remedy; null if nothing is. The store works all the same.</summary>
+    string? IndexProblem { get; }
 
     /// <summary>The entries of a blob that count as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 
-    /// <summary>Checks in the log that the store holds no blob. An index that has lost blobs is corrected.</summary>
+    /// <summary>Rebuilds the index from the log. Returns false if the old index lacked entries.</summary>
     /// <exception cref="IOException">The log cannot be read.</exception>
-    /// <exception cref="StoreUnwritableException">The store takes no writes.</exception>
-    ValueTask<bool> ConfirmEmptyAsync(CancellationToken cancellationToken);
+    ValueTask<bool> VerifyIndexAsync(CancellationToken cancellationToken);
 }

@@ -43,30 +43,32 @@ public sealed class EmbeddedStoreReclaimTests
     }
 
     [Fact]
-    public async Task A_deletion_outlives_its_segment_while_what_it_deletes_may_be_there()
+    public async Task A_segment_of_deletions_is_kept_until_the_erasure_is_durable()
     {
-        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(_disk, null, Small, Cancel))
+        bool failsSync = false;
+        DeviceOperation syncOfFirst = new(DeviceOperationKind.Sync, LogFormat.SegmentName(1));
+        FaultyDevice disk = new(_disk, call => failsSync && call == syncOfFirst ? new(DeviceFaultKind.Error) : default);
+        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel))
         {
             await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 500), Cancel);
             await store.PutSliverAsync(Bytes.Key(2), Bytes.Random(2, 500), Cancel);
             await store.PutSliverAsync(Bytes.Key(3), Bytes.Random(3, 1500), Cancel);
-            // The deletion lands in the second segment, which is then dead but for it.
+            await store.FlushAsync(Cancel);
+            // This deletion lands in the second segment, whose only entry is deleted next.
             await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
             await store.PutSliverAsync(Bytes.Key(4), Bytes.Random(4, 1500), Cancel);
             await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
+            failsSync = true;
             await store.FlushAsync(Cancel);
             Assert.Equal(3, store.GetStatistics().Segments);
+
+            failsSync = false;
+            await store.RewriteAsync(Cancel);
+            Assert.Equal((2, 0), (store.GetStatistics().Segments, store.GetStatistics().RewrittenBytes));
         }
-        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(_disk, null, Small, Cancel))
-        {
-            Assert.Equal([Bytes.Blob(2), Bytes.Blob(4)], store.ListBlobs(null, 10));
-            await store.DeleteBlobAsync(Bytes.Blob(2), Cancel);
-            await store.FlushAsync(Cancel);
-            Assert.Equal(1, store.GetStatistics().Segments);
-        }
-        await using EmbeddedSliverStore last = await EmbeddedSliverStore.OpenAsync(_disk, null, Small, Cancel);
-        Assert.Equal([Bytes.Blob(4)], last.ListBlobs(null, 10));
-        Assert.Equal((0, 0), (last.GetStatistics().DamagedRecords, last.GetStatistics().CutBytes));
+        await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(_disk, null, Small, Cancel);
+        Assert.Equal([Bytes.Blob(2), Bytes.Blob(4)], reopened.ListBlobs(null, 10));
+        Assert.Equal((0, 0), (reopened.GetStatistics().DamagedRecords, reopened.GetStatistics().CutBytes));
     }
 
     [Fact]

@@ -111,29 +111,6 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task Segments_that_hold_only_deletions_go_once_nothing_can_come_back()
-    {
-        var disk = new MemoryDevice();
-        var options = new EmbeddedStoreOptions { SegmentBytes = 2000 };
-        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, options, Cancel))
-        {
-            await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 500), Cancel);
-            await store.PutSliverAsync(Bytes.Key(2), Bytes.Random(2, 500), Cancel);
-            await store.PutSliverAsync(Bytes.Key(3), Bytes.Random(3, 1500), Cancel);
-            await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
-            await store.PutSliverAsync(Bytes.Key(4), Bytes.Random(4, 1500), Cancel);
-            await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
-            await store.FlushAsync(Cancel);
-            Assert.Equal(3, store.GetStatistics().Segments);
-            await store.RewriteAsync(Cancel);
-            Assert.Equal((2, 0), (store.GetStatistics().Segments, store.GetStatistics().RewrittenBytes));
-        }
-        await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, options, Cancel);
-        Assert.Equal([Bytes.Blob(2), Bytes.Blob(4)], reopened.ListBlobs(null, 10));
-        Assert.Equal(0, reopened.GetStatistics().DamagedRecords);
-    }
-
-    [Fact]
     public async Task A_power_cut_at_any_moment_of_the_rewriting_loses_nothing_and_brings_nothing_back()
     {
         var device = new RecordingDevice();

@@ -53,7 +53,7 @@ public sealed class FullIndexDiskTests : IDisposable
 
         File.Delete(Filler);
         await using EmbeddedSliverStore restarted = await OpenAsync();
-        Assert.Null(((ILocalStore)restarted).IndexWriteError);
+        Assert.Null(((ILocalStore)restarted).IndexProblem);
         Assert.Equal((19, 0), (restarted.GetStatistics().Blobs, restarted.GetStatistics().IndexRebuilds));
     }
 
@@ -69,7 +69,7 @@ public sealed class FullIndexDiskTests : IDisposable
     private static void AssertIndexWasCopied(EmbeddedSliverStore store)
     {
         Assert.Equal((19, 0), (store.GetStatistics().Blobs, store.GetStatistics().IndexRebuilds));
-        Assert.NotNull(((ILocalStore)store).IndexWriteError);
+        Assert.NotNull(((ILocalStore)store).IndexProblem);
     }
 
     private static void Run(string program, params string[] arguments)

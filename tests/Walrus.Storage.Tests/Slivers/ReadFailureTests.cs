@@ -91,8 +91,7 @@ public sealed class ReadFailureTests : IDisposable
         await using (EmbeddedSliverStore store = await FillAsync())
         {
             int bad = _disk.Read(First).AsSpan().IndexOf(Bytes.For(key));
-            _fault = operation => operation.Kind == DeviceOperationKind.Read && operation.File == First
-                && operation.Offset <= bad && bad < operation.Offset + operation.Length ? DeviceFaultKind.Error : default;
+            _fault = operation => IsBadRead(operation, bad) ? DeviceFaultKind.Error : default;
             SliverCorruptedException damage =
                 await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(key, Cancel));
             Assert.Equal((key, 1, null), (damage.Key, store.GetStatistics().DamagedRecords, store.GetStatistics().Unwritable));
@@ -106,6 +105,57 @@ public sealed class ReadFailureTests : IDisposable
         _fault = static _ => DeviceFaultKind.None;
         await AssertIntactAfterRestartAsync();
     }
+
+    [Fact]
+    public async Task A_rebuild_of_the_index_skips_a_bad_sector()
+    {
+        await using (EmbeddedSliverStore filled = await EmbeddedSliverStore.OpenAsync(_disk, null, null, Cancel))
+        {
+            for (byte blob = 0; blob < 5; blob++)
+                await filled.PutSliverAsync(Bytes.Key(blob), Bytes.Random(blob, 10_000), Cancel);
+        }
+
+        _fault = operation => IsBadRead(operation, bad: 20_220) ? DeviceFaultKind.Error : default;
+        await using EmbeddedSliverStore store = await OpenAsync();
+        Assert.Equal([Bytes.Blob(0), Bytes.Blob(1), Bytes.Blob(3), Bytes.Blob(4)], store.ListBlobs(null, 10));
+    }
+
+    [Fact]
+    public async Task A_tail_that_cannot_be_read_is_not_cut()
+    {
+        MemoryDevice killed;
+        await using (EmbeddedSliverStore filled = await EmbeddedSliverStore.OpenAsync(_disk, null, null, Cancel))
+        {
+            await filled.PutSliverAsync(Bytes.Key(0), new byte[10_000], Cancel);
+            await filled.FlushAsync(Cancel);
+            await filled.PutSliverAsync(Bytes.Key(1), new byte[100], Cancel);
+            await filled.FlushAsync(Cancel);
+            killed = _disk.Copy();
+        }
+
+        byte[] before = killed.Read(First);
+        FaultyDevice device = new(killed, operation => new(IsBadRead(operation, bad: 10_220) ? DeviceFaultKind.Error : default));
+        await Assert.ThrowsAsync<IOException>(async () => await EmbeddedSliverStore.OpenAsync(device, null, null, Cancel));
+        Assert.Equal(before, killed.Read(First));
+    }
+
+    [Fact]
+    public async Task An_erasure_that_an_error_has_prevented_is_repeated()
+    {
+        await using EmbeddedSliverStore store = await FillAsync();
+        await store.DeleteBlobAsync(Bytes.Blob(0), Cancel);
+        _fault = static operation => operation.Kind == DeviceOperationKind.Read ? DeviceFaultKind.Error : default;
+        await store.FlushAsync(Cancel);
+        Assert.NotEqual(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(Bytes.Key(0))));
+
+        _fault = static _ => DeviceFaultKind.None;
+        await store.RewriteAsync(Cancel);
+        Assert.Equal(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(Bytes.Key(0))));
+    }
+
+    private static bool IsBadRead(DeviceOperation operation, long bad) =>
+        operation.Kind == DeviceOperationKind.Read && operation.File == First
+        && operation.Offset <= bad && bad < operation.Offset + operation.Length;
 
     private async Task AssertIntactAfterRestartAsync()
     {

@@ -76,20 +76,86 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
+    public async Task Reading_through_a_wrong_row_deletes_nothing()
+    {
+        await FillAsync(_disk, 0..2);
+        IndexEdits.Edit(_index.Path, static index =>
+        {
+            using IndexValue rows = index.Get(IndexLayout.Rows(Bytes.Blob(0), new byte[IndexLayout.KeyLengthMax]));
+            index.Put(IndexLayout.Rows(Bytes.Blob(1), new byte[IndexLayout.KeyLengthMax]), rows.Bytes);
+        });
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        Assert.All(await store.ReadTogetherAsync(Bytes.Keys(1, Slivers)), Assert.Null);
+        await store.FlushAsync(Cancel);
+        await ((ILocalStore)store).VerifyIndexAsync(Cancel);
+
+        await AssertHoldsAsync(store, 0..2, rebuilds: 1);
+    }
+
+    [Fact]
+    public async Task A_deletion_does_not_confirm_records_that_were_stored_after_it()
+    {
+        LogPoint deletion;
+        await using (EmbeddedSliverStore filled = await OpenAsync(_disk))
+        {
+            await filled.PutSliverAsync(Bytes.Key(0), Bytes.Of("first"), Cancel);
+            deletion = new LogPoint(1, (uint)_disk.Read(First).Length);
+            await filled.DeleteBlobAsync(Bytes.Blob(0), Cancel);
+            await PutAsync(filled, 0..1);
+        }
+
+        NominateAsGarbage(deletion, static rows => IndexRow.ToGarbage(Bytes.Blob(0), rows, default)[0].Range);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        await AssertHoldsAsync(store, 0..1, rebuilds: 0);
+    }
+
+    [Fact]
+    public async Task The_header_of_a_bundle_with_live_parts_is_not_erased()
+    {
+        await FillAsync(_disk, 0..1);
+        byte[] before = _disk.Read(First);
+        NominateAsGarbage(new LogPoint(1, (uint)before.Length - LogRecordHeader.Length), static rows => rows[0].Location.BundleHeader);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk);
+        Assert.Equal(before, _disk.Read(First));
+    }
+
+    [Fact]
+    public async Task A_segment_that_reads_as_zeros_is_not_removed()
+    {
+        await FillAsync(_disk, 0..20, SmallSegments);
+        IndexEdits.Empty(_index.Path);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
+        using (IStorageFile segment = _disk.Open(First, FileAccess.ReadWrite))
+            segment.TryPunch(0, segment.Length);
+        await store.RewriteAsync(Cancel);
+
+        Assert.Contains(First, _disk.List());
+    }
+
+    [Fact]
+    public async Task The_index_is_rebuilt_for_an_older_copy_of_a_closed_segment()
+    {
+        await FillAsync(_disk, 0..1, SmallSegments);
+        byte[] older = _disk.Read(First);
+        await FillAsync(_disk, 1..6, SmallSegments);
+        _disk.Replace(First, older);
+
+        await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
+        Assert.False(store.ContainsSliver(Bytes.Key(1)));
+    }
+
+    [Fact]
     public async Task A_range_is_not_erased_if_the_log_has_no_deletion_for_it()
     {
         await FillAsync(_disk, 0..5);
         byte[] before = _disk.Read(First);
-        IndexEdits.Edit(_index.Path, index =>
-        {
-            LogPoint lastRecord = new(1, (uint)before.Length - LogRecordHeader.Length);
-            LogRange everything = new(new LogPoint(1, LogFormat.HeaderLength), (int)lastRecord.Offset - LogFormat.HeaderLength);
-            byte[] value = new byte[IndexValues.GarbageLength], use = new byte[IndexValues.UseLength];
-            IndexValues.Write(new Garbage(lastRecord, everything), value);
-            index.Put(IndexLayout.Garbage(lastRecord, everything, new byte[IndexLayout.KeyLengthMax]), value);
-            IndexValues.Write(new SliverCatalog(index).ReadUses()[1] with { PendingGarbage = 1 }, use);
-            index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
-        });
+        LogPoint lastRecord = new(1, (uint)before.Length - LogRecordHeader.Length);
+        LogRange everything = new(new LogPoint(1, LogFormat.HeaderLength), (int)lastRecord.Offset - LogFormat.HeaderLength);
+        NominateAsGarbage(lastRecord, _ => everything);
 
         await using EmbeddedSliverStore store = await OpenAsync(_disk);
         await store.RewriteAsync(Cancel);
@@ -161,6 +227,13 @@ public sealed class WrongIndexTests : IDisposable
     {
         await FillAsync(_disk, 0..4, SmallSegments);
         byte[] unerased = _disk.Read(First);
+        IndexEdits.Edit(_index.Path, static index =>
+        {
+            byte[] use = new byte[IndexValues.UseLength];
+            IndexValues.Write(new SliverCatalog(index).ReadUses()[1] with { HasUnerased = true }, use);
+            index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
+        });
+
         await using (EmbeddedSliverStore earlier = await OpenAsync(_disk, SmallSegments))
         {
             await earlier.PutSliverAsync(Bytes.Key(50), new byte[1500], Cancel);
@@ -171,13 +244,6 @@ public sealed class WrongIndexTests : IDisposable
         }
 
         _disk.Replace(First, unerased);
-        IndexEdits.Edit(_index.Path, static index =>
-        {
-            byte[] use = new byte[IndexValues.UseLength];
-            IndexValues.Write(new SliverCatalog(index).ReadUses()[1] with { HasUnerased = true }, use);
-            index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
-        });
-
         await using EmbeddedSliverStore store = await OpenAsync(_disk, SmallSegments);
         await store.RewriteAsync(Cancel);
 
@@ -206,6 +272,18 @@ public sealed class WrongIndexTests : IDisposable
             await store.FlushAsync(Cancel);
         }
     }
+
+    /// <summary>Adds garbage to the index. The function gets the rows of blob 0, and chooses a range in the first segment.</summary>
+    private void NominateAsGarbage(LogPoint deletion, Func<List<IndexRow>, LogRange> choose) => IndexEdits.Edit(_index.Path, index =>
+    {
+        SliverCatalog catalog = new(index);
+        LogRange range = choose(catalog.EntriesOf(Bytes.Blob(0)));
+        byte[] garbage = new byte[IndexValues.GarbageLength], use = new byte[IndexValues.UseLength];
+        IndexValues.Write(new Garbage(deletion, range) { Blob = Bytes.Blob(0) }, garbage);
+        index.Put(IndexLayout.Garbage(deletion, range, new byte[IndexLayout.KeyLengthMax]), garbage);
+        IndexValues.Write(catalog.ReadUses()[1] with { PendingGarbage = 1 }, use);
+        index.Put(IndexLayout.Segment(1, new byte[IndexLayout.KeyLengthMax]), use);
+    });
 
     private async Task FillAsync(MemoryDevice disk, Range blobs, EmbeddedStoreOptions? options = null)
     {

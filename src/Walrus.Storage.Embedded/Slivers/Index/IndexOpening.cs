@@ -12,6 +12,9 @@ internal sealed class IndexOpening(
     /// <summary>Gets the number of the first segment that is about to be walked.</summary>
     public Func<uint, ValueTask> BeforeWalk { get; init; } = static _ => ValueTask.CompletedTask;
 
+    /// <inheritdoc cref="LogRecovery.IsRunning"/>
+    public bool IsRunning { get; init; }
+
     /// <summary>The findings of the walk.</summary>
     public LogRecovery Recovery { get; private set; } = null!;
 
@@ -55,7 +58,7 @@ internal sealed class IndexOpening(
         {
             books = open();
             await BeforeWalk(books.State.Durable.Segment);
-            Recovery = new LogRecovery(books, _seed, headless);
+            Recovery = new LogRecovery(books, _seed, headless) { IsRunning = IsRunning };
             if (await Recovery.RunAsync(segments, cancellationToken))
             {
                 files.Accept();

@@ -153,7 +153,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Notes that an entry was lost when the log ended at this point.</summary>
     public void NoteLoss(LogPoint end) => _history = _history with { LastLoss = end };
 
-    /// <summary>The next page of ranges whose deletion is durable. Each range is returned once while the index is open.</summary>
+    /// <summary>The next page of ranges whose deletion is durable. Each range is returned once.</summary>
     public List<Garbage> NextGarbage(LogPoint durable, int limit)
     {
         List<Garbage> page = _pendingGarbage > 0 ? Catalog.ListGarbage(_lastGarbage, durable, limit) : [];
@@ -161,6 +161,9 @@ internal sealed class SliverBooks : IDisposable
             _lastGarbage = page[^1];
         return page;
     }
+
+    /// <summary>Makes <see cref="NextGarbage"/> return the ranges again that have not been settled.</summary>
+    public void RewindGarbage() => _lastGarbage = default;
 
     /// <summary>Notes the disk space of a closed segment.</summary>
     public void NoteSize(uint segment, long bytes) => Change(segment, UseOf(segment) with { AllocatedBytes = bytes });

@@ -88,7 +88,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     }
 
     /// <summary>In the writer's turn: replaces the index with one that is made from the log. Readers use the old one meanwhile.</summary>
-    public ValueTask RebuildAsync() => RebuildAsync(_books, failure: null);
+    public ValueTask RebuildAsync(CancellationToken cancellationToken) => RebuildAsync(_books, failure: null, cancellationToken);
 
     /// <summary>In the writer's turn: starts an empty index for a new identity.</summary>
     public void Reset(Guid storeId)
@@ -124,16 +124,15 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     private void WaitForRebuild(SliverBooks failed, IndexFailedException failure) =>
         queue.RunAsync(() => RebuildAsync(failed, failure)).AsTask().GetAwaiter().GetResult();
 
-    private async ValueTask RebuildAsync(SliverBooks failed, IndexFailedException? failure)
+    private async ValueTask RebuildAsync(SliverBooks failed, IndexFailedException? failure, CancellationToken cancellationToken = default)
     {
         if (!ReferenceEquals(_books, failed))
             return;
         SliverLog log = currentLog();
-        var opening = new IndexOpening(_files, log.Snapshot(), [], log.StoreId);
-        Replace(await opening.ReplaceAsync(failure, CancellationToken.None));
+        var opening = new IndexOpening(_files, log.Snapshot(), [], log.StoreId) { IsRunning = true };
+        Replace(await opening.ReplaceAsync(failure, cancellationToken));
         Interlocked.Add(ref _rebuilds, opening.WasRebuilt ? 1 : 0);
         Interlocked.Add(ref _damaged, opening.Recovery.Damaged);
-        await log.EraseAsync(opening.Recovery.Torn);
     }
 
     private void Replace(SliverBooks? next)

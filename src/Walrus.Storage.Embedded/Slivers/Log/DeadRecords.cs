@@ -18,8 +18,10 @@ internal readonly record struct Garbage(LogPoint Deletion, LogRange Range)
 }
 
 /// <summary>The log's verdict on a <see cref="Garbage"/> range.</summary>
-internal sealed class Confirmation
+internal sealed class Confirmation(Garbage garbage)
 {
+    public Garbage Garbage => garbage;
+
     /// <summary>The records that may be erased.</summary>
     public List<LogRange> Dead { get; } = [];
 
@@ -53,29 +55,26 @@ internal sealed class DeadRecords(SliverLog log)
     /// <summary>Compares each record in the range with a deletion.</summary>
     public async ValueTask<Confirmation> ConfirmAsync(Garbage garbage, LogRecordHeader? deletion)
     {
-        Confirmation found = new();
+        Confirmation found = new(garbage);
         LogRange range = garbage.Range;
         if (log.Find(range.Segment) is not { } segment)
             return found;
-        using LogWalk walk = new(segment, log.Seed, range.Start.Offset, range.End.Offset);
+        SalvageWindow window = new(segment);
+        using LogWalk walk = new(segment, log.Seed, range.Start.Offset, range.End.Offset, window);
         walk.EnterBundle(garbage.Blob, garbage.Bundle);
-        try
+        while (await walk.NextAsync(CancellationToken.None))
         {
-            while (await walk.NextAsync(CancellationToken.None))
-            {
-                if (deletion is { } deleting && Deletes(deleting, walk.Header))
-                    found.Dead.Add(walk.Location.Range);
-                else if (walk.Header.Kind == LogRecordKind.Bundle)
-                    found.BundleHeaders.Add(walk.Location.Range);
-                else
-                    found.ContradictsIndex = true;
-            }
+            if (deletion is { } deleting && Deletes(deleting, walk.Header))
+                found.Dead.Add(walk.Location.Range);
+            else if (walk.Header.Kind == LogRecordKind.Bundle)
+                found.BundleHeaders.Add(walk.Location.Range);
+            else
+                found.ContradictsIndex = true;
         }
-        catch (IOException) when (!found.ContradictsIndex && deletion is { Kind: LogRecordKind.Put } copy && copy.Key.Blob == garbage.Blob)
-        {
-            // The log has a healed copy of an entry in a bad sector. The sector must go, or it would stop the next rebuild of the index.
-            found.Dead.Add(range);
-        }
+
+        // A bad sector confirms nothing, but would keep its segment forever. A lone header stays, because live parts may need it.
+        if (deletion is not null && !found.ContradictsIndex && garbage.Range.Length != LogRecordHeader.Length)
+            found.Dead.AddRange(window.BadBlocks.Select(range.Intersect).Where(static overlap => overlap.Length > 0));
         return found;
     }
 
@@ -94,9 +93,9 @@ internal sealed class DeadRecords(SliverLog log)
         }
     }
 
-    /// <summary>Whether a segment has an entry or a blob's end that has not been erased.</summary>
+    /// <summary>Whether a segment has an entry or a blob's end that is neither erased nor among the confirmed ranges.</summary>
     /// <exception cref="IOException">The segment cannot be read.</exception>
-    public async ValueTask<bool> HasRecordsAsync(LogSegment segment)
+    public async ValueTask<bool> HasRecordsAsync(LogSegment segment, IReadOnlySet<LogRange> confirmed)
     {
         // A failing disk may return zeros, which would look like erased records.
         if (!await segment.HasHeaderAsync(CancellationToken.None))
@@ -104,7 +103,7 @@ internal sealed class DeadRecords(SliverLog log)
         using LogWalk walk = new(segment, log.Seed, start: 0);
         while (await walk.NextAsync(CancellationToken.None))
         {
-            if (walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End)
+            if (walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End && !confirmed.Contains(walk.Location.Range))
                 return true;
         }
         return false;

@@ -50,9 +50,11 @@ internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segm
 
     /// <summary>
     /// Release 1.2 dropped intact entries from its index after I/O errors. It also kept its index for an older copy of the log, and
-    /// then appended beyond the end of the file, which left a hole where the index has live records.
+    /// then appended beyond the end of the file, which left a hole where the index has live records. Its pending garbage lacks the hints
+    /// that the log needs to confirm it.
     /// </summary>
     private bool MayBeWrongSinceEarlierRelease() =>
         books.History.LastLoss != default
+        || books.KnownSegments.Any(segment => books.UseOf(segment).PendingGarbage > 0)
         || segments.Any(segment => books.UseOf(segment.Number).LiveBytes is > 0 and long live && segment.File.AllocatedBytes < live);
 }

@@ -119,7 +119,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
     }
 
     /// <summary>Cuts the torn tail, erases what was not written whole, and makes the rest durable.</summary>
-    private async ValueTask SettleAsync(SliverLog log, SliverBooks books, List<LogLocation> torn)
+    private async ValueTask SettleAsync(SliverLog log, SliverBooks books, List<LogRange> torn)
     {
         if (log.Snapshot() is [.., LogSegment last] && last.File.Length > last.End)
             TryWrite(() => last.File.Truncate(last.End));

@@ -11,6 +11,8 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
 {
     private const int PageSize = 16384;
 
+    private static readonly ILookup<uint, Confirmation> NoGarbage = Array.Empty<Confirmation>().ToLookup(SegmentOf);
+
     private readonly DeadRecords _dead = new(log);
 
     /// <summary>Erases deleted records, and removes the segments that have no live record.</summary>
@@ -21,42 +23,31 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         bool hasErased = false;
         while (books.NextGarbage(durable, PageSize) is { Count: > 0 } page)
         {
-            await EraseAsync(page);
+            await FreeAsync(await ConfirmAsync(page), durable);
             SaveSizes(durable);
             books.Commit(books.State.Applied, durable);
             hasErased = true;
         }
         if (hasErased || durable.Segment > log.DurablePoint.Segment)
-            await RemoveDeadAsync(durable);
+            await RemoveDeadAsync(NoGarbage, durable);
         SaveSizes(durable);
         return hasErased;
     }
 
-    /// <summary>Removes the segments that have no live record.</summary>
-    /// <param name="durable">Deletions before this point are durable.</param>
-    public async ValueTask RemoveDeadAsync(LogPoint durable)
+    /// <summary>Does the same, and also retries what errors have postponed.</summary>
+    public async ValueTask RunAgainAsync(LogPoint durable)
     {
-        List<LogSegment> dead = Classify(durable).Dead;
-        if (dead.Count == 0)
-            return;
-        // After a crash, an index that had forgotten the deletions could no longer find them in the log.
-        books.Commit(books.State.Applied, durable);
-        books.Persist();
-        // If a segment has to stay, so do the deletions after it.
-        foreach (LogSegment segment in dead)
-        {
-            if (!await TryRemoveAsync(segment))
-                break;
-            books.RemoveSegment(segment.Number);
-        }
-        books.Commit(books.State.Applied, durable);
+        books.RewindGarbage();
+        Array.ForEach(log.Snapshot(), static segment => segment.IsPostponed = false);
+        if (!await RunAsync(durable))
+            await RemoveDeadAsync(NoGarbage, durable);
     }
 
     /// <summary>
     /// Finds the segments that keep later segments of deletions from being removed, because their deleted records are still readable
     /// or could be after a power failure.
     /// </summary>
-    public List<LogSegment> FindBlocking(LogPoint durable) => Classify(durable).Blocking;
+    public List<LogSegment> FindBlocking(LogPoint durable) => Classify(NoGarbage, durable).Blocking;
 
     /// <summary>Erases the entries of a blob that is being deleted, when the disk has no room for the deletion record.</summary>
     /// <returns>The number of entries.</returns>
@@ -72,57 +63,103 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         rows.ForEach(row => books.RemoveErased(new EntryKey(blob, row.Slot), row.Location));
         books.Commit(books.State.Applied, books.State.Durable);
         books.Persist();
-        await EraseRangesAsync(dead);
+        await log.EraseAsync(dead);
         return rows.Count;
     }
 
-    /// <summary>The whole page is confirmed first, because a record that confirms one deletion may itself be garbage.</summary>
-    private async ValueTask EraseAsync(List<Garbage> page)
+    /// <summary>The whole page is confirmed before any of it is erased, because a deletion's record may itself be garbage.</summary>
+    private async ValueTask<ILookup<uint, Confirmation>> ConfirmAsync(List<Garbage> page)
     {
-        List<(Garbage Garbage, Confirmation Found)> confirmed = [];
-        foreach (Garbage garbage in page)
+        List<Confirmation> confirmed = [];
+        foreach (Garbage garbage in page.OrderBy(static garbage => garbage.Range.Start))
         {
-            if (await _dead.ConfirmAsync(garbage) is { } found)
-                confirmed.Add((garbage, found));
-        }
+            if (await _dead.ConfirmAsync(garbage) is not { } found)
+            {
+                log.Find(garbage.Range.Segment)?.IsPostponed = true;
+                continue;
+            }
 
-        HashSet<uint> refused = await EraseRangesAsync(confirmed.SelectMany(static entry => entry.Found.Dead));
-        List<LogRange> bundleHeaders = [];
-        foreach (LogRange header in confirmed.SelectMany(static entry => entry.Found.BundleHeaders))
-        {
-            if (await _dead.HasNoPartsAsync(header))
-                bundleHeaders.Add(header);
-        }
-        await EraseRangesAsync(bundleHeaders);
-
-        // Garbage that could not be read or erased stays in the index, and the next start tries again.
-        foreach ((Garbage garbage, Confirmation found) in confirmed.Where(entry => !refused.Contains(entry.Garbage.Range.Segment)))
-        {
-            books.SettleGarbage(garbage.Deletion, garbage.Range);
+            confirmed.Add(found);
             if (!found.ContradictsIndex)
                 continue;
             books.NoteUnerased(garbage.Range.Segment);
             log.Find(garbage.Range.Segment)!.ContradictsIndex = true;
         }
+        return confirmed.ToLookup(SegmentOf);
     }
 
-    /// <returns>The segments in which a range could not be erased.</returns>
-    private async ValueTask<HashSet<uint>> EraseRangesAsync(IEnumerable<LogRange> ranges)
+    /// <summary>A segment that this garbage leaves empty is removed without being erased first, if it may be removed already.</summary>
+    private async ValueTask FreeAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
-        HashSet<uint> refused = [];
-        foreach (LogRange range in LogRange.Merge(ranges))
-        {
-            if (!await log.TryEraseAsync(range))
-                refused.Add(range.Segment);
-        }
-        return refused;
+        HashSet<uint> emptied = [.. from segment in confirmed where books.UseOf(segment.Key).Live == 0 select segment.Key];
+        foreach (IGrouping<uint, Confirmation> segment in confirmed.Where(segment => !emptied.Contains(segment.Key)))
+            await EraseAsync(segment, durable);
+        if (emptied.Count == 0)
+            return;
+
+        ILookup<uint, Confirmation> unerased = emptied.SelectMany(segment => confirmed[segment]).ToLookup(SegmentOf);
+        HashSet<uint> removed = await RemoveDeadAsync(unerased, durable);
+        foreach (IGrouping<uint, Confirmation> segment in unerased.Where(segment => !removed.Contains(segment.Key)))
+            await EraseAsync(segment, durable);
     }
 
-    private async ValueTask<bool> TryRemoveAsync(LogSegment segment)
+    /// <summary>If the disk refuses, the garbage stays in the index.</summary>
+    private async ValueTask EraseAsync(IGrouping<uint, Confirmation> confirmed, LogPoint durable)
+    {
+        if (log.Find(confirmed.Key) is not { } segment)
+        {
+            Settle(confirmed);
+            return;
+        }
+
+        try
+        {
+            await log.EraseAsync(confirmed.SelectMany(static found => found.Dead));
+            foreach (LogRange header in confirmed.SelectMany(static found => found.BundleHeaders))
+            {
+                if (await _dead.HasNoPartsAsync(header))
+                    await log.EraseAsync([header]);
+            }
+
+            // Records that came back after a power failure would contradict the index. The next flush syncs the newest segments.
+            if (segment.Number < durable.Segment)
+                await segment.SyncHolesAsync();
+            Settle(confirmed);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
+        {
+            segment.IsPostponed = true;
+        }
+    }
+
+    /// <summary>Removes the segments that have nothing but erased records and this confirmed garbage, and returns their numbers.</summary>
+    private async ValueTask<HashSet<uint>> RemoveDeadAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
+    {
+        HashSet<uint> removed = [];
+        List<LogSegment> dead = Classify(confirmed, durable).Dead;
+        if (dead.Count == 0)
+            return removed;
+        // After a crash, an index that had forgotten the deletions could no longer find them in the log.
+        books.Commit(books.State.Applied, durable);
+        books.Persist();
+        // If a segment has to stay, so do the deletions after it.
+        foreach (LogSegment segment in dead)
+        {
+            if (!await TryRemoveAsync(segment, confirmed[segment.Number]))
+                break;
+            Settle(confirmed[segment.Number]);
+            books.RemoveSegment(segment.Number);
+            removed.Add(segment.Number);
+        }
+        books.Commit(books.State.Applied, durable);
+        return removed;
+    }
+
+    private async ValueTask<bool> TryRemoveAsync(LogSegment segment, IEnumerable<Confirmation> confirmed)
     {
         try
         {
-            if (await _dead.HasRecordsAsync(segment))
+            if (await _dead.HasRecordsAsync(segment, confirmed.SelectMany(static found => found.Dead).ToHashSet()))
             {
                 segment.ContradictsIndex = true;
                 return false;
@@ -139,6 +176,14 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         }
     }
 
+    private void Settle(IEnumerable<Confirmation> confirmed)
+    {
+        foreach (Confirmation found in confirmed)
+            books.SettleGarbage(found.Garbage.Deletion, found.Garbage.Range);
+    }
+
+    private static uint SegmentOf(Confirmation found) => found.Garbage.Range.Segment;
+
     /// <summary>Adds the sizes of closed segments to the open batch, so that the next start need not measure them.</summary>
     private void SaveSizes(LogPoint durable)
     {
@@ -147,7 +192,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     }
 
     /// <summary>Only segments before the durable point may be dead, because the next start expects all later ones.</summary>
-    private (List<LogSegment> Dead, List<LogSegment> Blocking) Classify(LogPoint durable)
+    private (List<LogSegment> Dead, List<LogSegment> Blocking) Classify(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         List<LogSegment> dead = [], unerased = [];
         int blocking = 0;
@@ -155,7 +200,8 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         {
             SegmentUse use = books.UseOf(segment.Number);
             bool isInDoubt = segment.ContradictsIndex || segment.IsPostponed;
-            bool isEmpty = use is { Live: 0, PendingGarbage: 0 } && segment.Number < durable.Segment && !isInDoubt;
+            bool hasGarbage = use.PendingGarbage > confirmed[segment.Number].Count();
+            bool isEmpty = use.Live == 0 && !hasGarbage && segment.Number < durable.Segment && !isInDoubt;
             // A deletion must stay for as long as an older segment could bring back the records that it deletes.
             if (isEmpty && !(use.HasDeletes && unerased.Count > 0))
             {

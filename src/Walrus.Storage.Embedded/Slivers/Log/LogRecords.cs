@@ -92,6 +92,13 @@ internal readonly record struct LogRange(LogPoint Start, int Length)
     /// <summary>The point behind the last byte.</summary>
     public LogPoint End => new(Segment, Start.Offset + (uint)Length);
 
+    /// <summary>The bytes that it shares with another range of the same segment. The length is not positive if there are none.</summary>
+    public LogRange Intersect(LogRange other)
+    {
+        uint start = Math.Max(Start.Offset, other.Start.Offset);
+        return new LogRange(new LogPoint(Segment, start), (int)(Math.Min(End.Offset, other.End.Offset) - (long)start));
+    }
+
     /// <summary>The same bytes in order, neighbours as one range.</summary>
     public static List<LogRange> Merge(IEnumerable<LogRange> ranges)
     {

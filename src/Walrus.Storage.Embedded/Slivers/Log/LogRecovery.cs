@@ -16,6 +16,10 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     private readonly LogPoint _applied = books.State.Applied;
     private readonly List<(EntryKey Key, LogLocation Location, LogLocation? Former)> _unproven = [];
     private readonly List<(LogPoint Start, long Length, bool IsErased)> _holes = [];
+    private readonly List<LogRange> _badBlocks = [];
+
+    /// <summary>Whether the store is open. Every record was then written whole, so nothing is cut, whatever the disk returns.</summary>
+    public bool IsRunning { get; init; }
 
     /// <summary>Up to where the log says that it was durable.</summary>
     public LogPoint Durable { get; private set; } = books.State.Durable;
@@ -30,7 +34,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     public long CutBytes { get; private set; }
 
     /// <summary>Records that were not written whole, but precede others that were: they have to be erased.</summary>
-    public List<LogLocation> Torn { get; } = [];
+    public List<LogRange> Torn { get; } = [];
 
     /// <summary>Walks the segments, in order; the last one's end is set to where the next record goes.</summary>
     /// <returns>False when the books do not fit the log: they have to be rebuilt.</returns>
@@ -40,16 +44,20 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         LacksSegments = match.LacksSegments;
         if (!await match.IsMatchAsync(cancellationToken))
             return false;
-        foreach (uint removed in books.KnownSegments.Except(segments.Select(static segment => segment.Number)).ToList())
-            books.RemoveSegment(removed);
+        IEnumerable<uint> removed = books.KnownSegments.Except(segments.Select(static segment => segment.Number));
+        foreach (uint segment in removed.Where(segment => books.UseOf(segment).PendingGarbage == 0).ToList())
+            books.RemoveSegment(segment);
         foreach (LogSegment segment in segments)
             await WalkAsync(segment, isLast: segment == segments[^1], cancellationToken);
+        // A tail that cannot be read must not be cut like a torn one: it may have been acknowledged.
+        if (_badBlocks is [.., LogRange bad] && bad.End > Durable)
+            throw new IOException($"{LogFormat.SegmentName(bad.Segment)} cannot be read at offset {bad.Start.Offset}.");
         LogPoint end = segments is [.., LogSegment last] ? new LogPoint(last.Number, (uint)last.End) : default;
         // Deletions were durable before what they delete was erased; anything else that the index knows has to be there.
         if (end < _applied || _holes.Any(hole => hole.Start < _applied && !(hole.IsErased && hole.Start < Durable)))
             return false;
         CountHoles(headless);
-        if (!await VerifyUnprovenAsync(segments, cancellationToken))
+        if (!IsRunning && !await VerifyUnprovenAsync(segments, cancellationToken))
             return false;
         end = segments.Count == 0 ? default : new LogPoint(segments[^1].Number, (uint)segments[^1].End);
         if (Damaged > 0)
@@ -62,7 +70,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     {
         if (segment.Number < _start.Segment)
             return;
-        using var walk = new LogWalk(segment, seed, segment.Number == _start.Segment ? _start.Offset : 0);
+        SalvageWindow window = new(segment);
+        using LogWalk walk = new(segment, seed, segment.Number == _start.Segment ? _start.Offset : 0, window: window);
         while (await walk.NextAsync(cancellationToken))
         {
             NoteHole(segment, walk.Hole, walk.IsHoleBlank);
@@ -70,7 +79,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
             books.CommitWhenLarge(walk.Next < _applied ? _applied : walk.Next, Durable);
         }
         NoteHole(segment, walk.Hole, walk.IsHoleBlank && !isLast);
-        if (isLast)
+        _badBlocks.AddRange(window.BadBlocks);
+        if (isLast && !IsRunning)
             segment.End = walk.Hole.From;
     }
 
@@ -134,7 +144,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
             if (segment == segments[^1] && segment.End == location.Offset + (long)location.Length)
                 segment.End = location.Record.Offset;
             else
-                Torn.Add(location);
+                Torn.Add(location.Range);
         }
         return true;
     }

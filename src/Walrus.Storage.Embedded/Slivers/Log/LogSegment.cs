@@ -37,7 +37,7 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
     /// <summary>Whether the index has been rebuilt because of this segment. That happens once between two starts.</summary>
     public bool HasCausedRebuild { get; set; }
 
-    /// <summary>Whether an error has prevented its removal. The rewriter's next pass tries again.</summary>
+    /// <summary>Whether an error has prevented an erasure or its removal. The rewriter tries again later.</summary>
     public bool IsPostponed { get; set; }
 
     /// <summary>Whether the file begins with an intact header.</summary>

@@ -16,6 +16,9 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     // Offset of the bundle that the walk is in, which lasts until the next record; 0 outside one.
     private uint _bundle;
 
+    /// <summary>Whether it asks the file system for the end of a hole, instead of reading the zeros.</summary>
+    public bool SkipsHoles { get; init; } = true;
+
     /// <summary>The record found last. Each part of a bundle appears as a put.</summary>
     public LogRecordHeader Header { get; private set; }
 
@@ -77,8 +80,8 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
             int blank = bytes.Span[..Math.Min(stride, bytes.Length)].IndexOfAnyExcept((byte)0);
             if (blank < 0)
             {
-                // The scrub's window reads every byte, so that the disk never seeks.
-                piece = _window is FileWindow ? Math.Max(piece, segment.File.FindData(piece + stride) - stride) : piece;
+                if (SkipsHoles)
+                    piece = Math.Max(piece, segment.File.FindData(piece + stride) - stride);
                 continue;
             }
             foreach (long candidate in Candidates(bytes.Span, piece))

@@ -201,38 +201,18 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         Publish(segment, length: 0);
     }
 
-    /// <summary>Zeroes records that were only partly written, as if they had never been written. Durable after a sync.</summary>
+    /// <summary>Zeroes dead or torn records, and frees their blocks where the file system can. Durable after a sync.</summary>
     /// <exception cref="StoreUnwritableException">The device refused.</exception>
-    public async ValueTask EraseAsync(List<LogLocation> records)
+    public async ValueTask EraseAsync(IEnumerable<LogRange> records)
     {
         try
         {
-            foreach (LogLocation record in records)
-            {
-                LogSegment segment = Find(record.Segment)!;
-                await ZeroAsync(segment, record.Range);
-                Publish(segment, length: 0);
-            }
+            foreach (LogRange range in LogRange.Merge(records))
+                await ZeroAsync(Find(range.Segment)!, range);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new StoreUnwritableException(device.Location, error.Message, error);
-        }
-    }
-
-    /// <summary>Zeroes dead records, and frees their blocks where the file system can. Returns false if the disk refuses.</summary>
-    public async ValueTask<bool> TryEraseAsync(LogRange range)
-    {
-        LogSegment segment = Find(range.Segment)!;
-        try
-        {
-            await ZeroAsync(segment, range);
-            segment.HasUnsyncedHoles = true;
-            return true;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false;
         }
     }
 
@@ -328,11 +308,13 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     private async ValueTask ZeroAsync(LogSegment segment, LogRange range)
     {
+        segment.HasUnsyncedHoles = true;
+        if (segment.Number >= DurablePoint.Segment)
+            Publish(segment, length: 0);
         if (segment.File.TryPunch(range.Start.Offset, range.Length))
             return;
         for (int done = 0; done < range.Length; done += Zeros.Length)
             await segment.File.WriteAsync(range.Start.Offset + done, [Zeros[..Math.Min(Zeros.Length, range.Length - done)]]);
-        Publish(segment, length: 0);
     }
 
     private void Publish(LogSegment segment, long length)

@@ -45,7 +45,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         log.Sizes.Invalidate(segment.Number, segment.File);
         double density = Math.Min(1, log.Sizes.Of(segment.Number) / (double)Math.Max(_end, 1));
         ScrubWindow window = new(segment.File, _end, (bytes, token) => callbacks.OnRead((long)(bytes * density), token));
-        using LogWalk walk = new(segment, log.Seed, start: 0, _end, window);
+        using LogWalk walk = new(segment, log.Seed, start: 0, _end, window) { SkipsHoles = false };
 
         await CheckHeaderAsync(window, cancellationToken);
         while (await walk.NextAsync(cancellationToken))
