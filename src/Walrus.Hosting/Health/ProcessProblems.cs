@@ -45,6 +45,8 @@ internal sealed class ProcessProblems(
         board.Report(new Problem("ledger_in_memory"), parts.Actors.StateObstacle is { } obstacle
             ? $"The ledger's state is kept in memory until the next start. {obstacle}"
             : null);
+        if (parts.Actors.State is StateFolder state)
+            board.Watch(new Problem("ledger_disk_full"), state.FindLackOfSpace);
         CatchUpProblems.Watch(board, replica);
         board.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
         board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);

@@ -69,6 +69,23 @@ internal sealed class StateFolder : IStateFolder, IDisposable
         }
     }
 
+    /// <summary>Describes a disk that has room for the store's changes, but not for merging its files; null if all is well.</summary>
+    public string? FindLackOfSpace()
+    {
+        try
+        {
+            return _store.IsBackgroundWorkFailing()
+                ? $"The disk of {_device.Location} is too full to merge the files of the ledger's store. "
+                    + "Free some space there, or the server will stop."
+                : null;
+        }
+        catch (StateStoreException)
+        {
+            // The store is closed, because it is being replaced or the server is stopping.
+            return null;
+        }
+    }
+
     public void Flush(bool wait)
     {
         _isNew = false;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Walrus.Ledger.Stores;
 using Walrus.Storage.Slivers.Index;
 
@@ -15,6 +16,8 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     /// </summary>
     public const long FlushBytes = 16 << 20;
 
+    private const string StallError = "Result incomplete";
+    private const int FailuresPerStall = 2;
     private const int EntryOverheadBytes = 32;
     private const int FirstPageEntries = 16, MaxPageEntries = 4096, MaxPageBytes = 1 << 20;
 
@@ -28,13 +31,25 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
         // A block that fills a buffer must reach the disk together with the small write that follows it.
         + "min_write_buffer_number_to_merge=2;"
+        // Writes are never slowed down, and stop only far behind the compactions. A nearly full disk can then be used up.
+        + "level0_slowdown_writes_trigger=256;level0_stop_writes_trigger=256;soft_pending_compaction_bytes_limit=0;"
         + "memtable_prefix_bloom_size_ratio=0.02;memtable_whole_key_filtering=true;"
         + "avoid_flush_during_shutdown=true;wal_recovery_mode=kTolerateCorruptedTailRecords;max_manifest_file_size=4M;"
         + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(10), MaxStall = TimeSpan.FromMinutes(5);
+
+    // RocksDB repeats a failed compaction every second.
+    private static readonly TimeSpan FailureMemory = TimeSpan.FromSeconds(30);
+
+    private static readonly string[] PassingErrors =
+        ["No space left", "Disk quota exceeded", StallError, "Compaction too large", "Shutdown in progress"];
+
     private readonly string _folder;
     private readonly nint _database, _readOptions, _writeOptions;
     private readonly HashSet<nint> _snapshots = [];
+    private readonly Lock _failuresLock = new();
+    private (ulong Count, long SeenAt) _failures;
     private int _calls;
     private int _isClosed;
 
@@ -53,10 +68,24 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         _readOptions = Rocks.CreateReadOptions();
         _writeOptions = Rocks.CreateWriteOptions();
         Rocks.DisableLog(_writeOptions, 1);
+        Rocks.SetNoSlowdown(_writeOptions, 1);
     }
 
     /// <summary>Roughly how much memory the writes since the last <see cref="Flush"/> take.</summary>
     public long UnflushedBytes { get; private set; }
+
+    /// <summary>Whether flushes or compactions have failed lately, as they do on a nearly full disk. Poll this regularly.</summary>
+    public bool IsBackgroundWorkFailing()
+    {
+        using Call call = new(this);
+        lock (_failuresLock)
+        {
+            ulong count = CountBackgroundFailures();
+            if (count != _failures.Count)
+                _failures = (count, Stopwatch.GetTimestamp());
+            return count > 0 && Stopwatch.GetElapsedTime(_failures.SeenAt) < FailureMemory;
+        }
+    }
 
     public byte[]? Find(ReadOnlySpan<byte> key) => Find(key, _readOptions);
 
@@ -65,7 +94,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     public void Write(IReadOnlyList<StateChange> batch)
     {
         using Call call = new(this);
-        nint error = 0, changes = Rocks.CreateBatch();
+        nint changes = Rocks.CreateBatch();
         foreach ((byte[] key, byte[]? value, byte[]? end) in batch)
         {
             if (end is not null)
@@ -77,9 +106,15 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
             UnflushedBytes += EntryOverheadBytes + key.Length + (value?.Length ?? 0);
         }
 
-        Rocks.Write(_database, _writeOptions, changes, ref error);
-        Rocks.DestroyBatch(changes);
-        Check(error);
+        try
+        {
+            if (!TryWrite(changes))
+                WriteAfterStall(changes);
+        }
+        finally
+        {
+            Rocks.DestroyBatch(changes);
+        }
     }
 
     /// <summary>Makes the present state durable. If that fails in the background, the next write throws.</summary>
@@ -88,6 +123,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         using Call call = new(this);
         nint error = 0, options = Rocks.CreateFlushOptions();
         Rocks.SetWait(options, wait ? (byte)1 : (byte)0);
+        Rocks.SetAllowWriteStall(options, 1);
         Rocks.Flush(_database, options, ref error);
         Rocks.DestroyFlushOptions(options);
         Check(error);
@@ -122,9 +158,51 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     }
 
     /// <summary>A full disk or a missing permission says nothing about the contents. A missing or unreadable file does.</summary>
-    private static bool IsDamage(string error) => !error.StartsWith("IO error", StringComparison.Ordinal)
-        || error.Contains("No such file", StringComparison.Ordinal)
-        || error.Contains("Input/output", StringComparison.Ordinal);
+    private static bool IsDamage(string error)
+    {
+        if (PassingErrors.Any(passing => error.Contains(passing, StringComparison.Ordinal)))
+            return false;
+        return !error.StartsWith("IO error", StringComparison.Ordinal)
+            || error.Contains("No such file", StringComparison.Ordinal)
+            || error.Contains("Input/output", StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns false if RocksDB accepts no writes until a flush or a compaction has finished.</summary>
+    private bool TryWrite(nint changes)
+    {
+        nint error = 0;
+        Rocks.Write(_database, _writeOptions, changes, ref error);
+        try
+        {
+            Rocks.Check(error);
+            return true;
+        }
+        catch (IndexFailedException failure)
+        {
+            return failure.Message.StartsWith(StallError, StringComparison.Ordinal)
+                ? false
+                : throw Failed(failure, IsDamage(failure.Message));
+        }
+    }
+
+    /// <summary>Waits for the background work, unless it keeps failing. RocksDB itself would wait forever.</summary>
+    private void WriteAfterStall(nint changes)
+    {
+        long started = Stopwatch.GetTimestamp();
+        ulong tolerated = CountBackgroundFailures() + FailuresPerStall;
+        while (CountBackgroundFailures() < tolerated && Stopwatch.GetElapsedTime(started) < MaxStall && Volatile.Read(ref _isClosed) == 0)
+        {
+            Thread.Sleep(RetryPause);
+            if (TryWrite(changes))
+                return;
+        }
+
+        throw new StateStoreException(
+            $"The ledger's store in {_folder} cannot merge its files, because its disk is nearly full or does not respond. "
+            + "Free some space on that disk.");
+    }
+
+    private ulong CountBackgroundFailures() => Rocks.GetProperty(_database, "rocksdb.background-errors", out ulong count) == 0 ? count : 0;
 
     private void PrepareFolder()
     {

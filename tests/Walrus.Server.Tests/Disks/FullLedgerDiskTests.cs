@@ -1,0 +1,71 @@
+using Walrus.Ledger.Stores;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
+using StateFolder = Walrus.Hosting.Process.StateFolder;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>The ledger's store on a tmpfs that has about 100 MB free: enough for flushes, but not for merging its files.</summary>
+[Needs(Tool.Root)]
+public sealed class FullLedgerDiskTests : IAsyncLifetime
+{
+    private const int LargeFiles = 4, ValuesPerFile = 32, ValueBytes = 1 << 20;
+
+    private readonly DataFolder _root = new();
+
+    private string Disk => Path.Combine(_root.Path, "disk");
+
+    private string Folder => Path.Combine(Disk, "state");
+
+    public async ValueTask InitializeAsync()
+    {
+        Directory.CreateDirectory(Disk);
+        await ServerProcess.RunAsync("mount", "-t", "tmpfs", "-o", "size=230m", "tmpfs", Disk);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ServerProcess.RunAsync("umount", "--lazy", Disk);
+        _root.Dispose();
+    }
+
+    [Fact]
+    public async Task The_store_reports_the_disk_and_then_fails_without_hanging_or_being_discarded()
+    {
+        int saves = await Task.Run(FillAsync).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.InRange(saves, 100, 1000);
+
+        await ServerProcess.RunAsync("mount", "-o", "remount,size=500m", Disk);
+        using StateFolder again = new(Folder, isExpected: true);
+        Assert.Null(again.Loss);
+        Assert.Equal(ValueBytes, again.Options.Store.Find([0, 0])!.Length);
+        Save(again, [new StateChange([0], [])]);
+        Assert.Null(again.FindLackOfSpace());
+    }
+
+    private static void Save(StateFolder state, StateChange[] changes)
+    {
+        state.Options.Store.Write(changes);
+        state.Flush(wait: true);
+    }
+
+    /// <summary>Returns the number of small saves that succeed after the merging has begun to fail.</summary>
+    private async Task<int> FillAsync()
+    {
+        using StateFolder state = new(Folder, isExpected: false);
+        byte[] value = Bytes.Random(1, ValueBytes);
+        for (int file = 0; file < LargeFiles; file++)
+            Save(state, [.. Enumerable.Range(0, ValuesPerFile).Select(i => new StateChange([(byte)i, (byte)file], value))]);
+        await Until("the store reports its disk", () => state.FindLackOfSpace() is not null);
+
+        int saves = 0;
+        StateStoreException failure = Assert.Throws<StateStoreException>(() =>
+        {
+            for (; saves <= 1000; saves++)
+                Save(state, [new StateChange([0], []), new StateChange([byte.MaxValue], [])]);
+        });
+        Assert.False(failure.NeedsRebuild, failure.Message);
+        state.Fail(failure);
+        return saves;
+    }
+}
