@@ -108,7 +108,10 @@ internal sealed class RelayStore(
         using NodeConnections nodes = new(console, network.Info, NodeTimeout);
         BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info))
             .AskAsync(network.Info.Members, blob, cancellationToken);
-        return status is BlobStatus.Permanent { IsCertified: true } copy && copy.EndEpoch >= EndOf(order) ? copy : null;
+        if (status is not BlobStatus.Permanent { IsCertified: true } copy || copy.EndEpoch < EndOf(order))
+            return null;
+        BlobPersistence permanent = new(DeletableObject: null);
+        return await new HolderProbe(nodes.Clients).IsReadableAsync(blob, permanent, network.Info, cancellationToken) ? copy : null;
     }
 
     /// <summary>An object of the account that was registered by an earlier try, and lasts as long.</summary>

@@ -2,6 +2,7 @@ using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.Http;
+using Walrus.Client.StorageNodes;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -27,7 +28,7 @@ namespace Walrus.Gateway.Publishing;
 internal sealed partial class Publisher(
     Ed25519Account payer, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
     ILedgerOrderer ledger, CommitteeDirectory committees,
-    AccountSubmitters submitters, BlobUploader uploader, ConcurrencyLimiter limiter,
+    AccountSubmitters submitters, BlobUploader uploader, HolderProbe holders, ConcurrencyLimiter limiter,
     TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
 {
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
@@ -139,6 +140,8 @@ internal sealed partial class Publisher(
             Task nextBlock = replica.NextMove();
             PaymentFence fence = new(store.Blob, replica.Position);
             StoreStep? step = replica.Read(machine => new StorePlanner(machine, store).Plan());
+            if (step is StoreStep.Extend or StoreStep.Done(PublishOutcome.AlreadyCertified))
+                await EnsureReadableAsync(store, send, cancellationToken);
             if (step is StoreStep.Extend extension)
                 step = await ExtendAsync(store, extension, fence);
             if (step is StoreStep.Register registration)
@@ -162,6 +165,22 @@ internal sealed partial class Publisher(
         throw new RefusalException(
             ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE",
             $"other stores of blob {store.Blob} keep overtaking this one; please try again");
+    }
+
+    /// <summary>Uploads a certified blob again if the nodes have lost it.</summary>
+    private async Task EnsureReadableAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        await _committeeWork.RunAsync(AttemptAsync, ended => Log.EpochChanged(logger, store.Blob, ended), cancellationToken);
+
+        async Task<UploadResult?> AttemptAsync(CommitteeSnapshot committee, CancellationToken stop)
+        {
+            // A retry of a store whose blob has ended since then only learns its result.
+            if (replica.Read(machine => new StorePlanner(machine, store).FindConfirmable()) is not { } persistence
+                || await holders.IsReadableAsync(store.Blob, persistence, committee, stop))
+                return null;
+            return await send(committee, persistence, uploader.Deadline - time.GetElapsedTime(start), stop);
+        }
     }
 
     private async Task<StoreStep?> ExtendAsync(StoreTicket store, StoreStep.Extend step, PaymentFence fence)

@@ -1,5 +1,6 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Events;
@@ -14,7 +15,7 @@ internal abstract record StoreStep
     /// <summary>None: the ledger has the answer.</summary>
     public sealed record Done(PublishOutcome Outcome) : StoreStep;
 
-    /// <summary>Extend a certified object of the account. The nodes have its data.</summary>
+    /// <summary>Extend a certified object of the account.</summary>
     public sealed record Extend(BlobObject Blob, uint Epochs) : StoreStep;
 
     /// <summary>Register an object, in space of the account or in new space, then certify it.</summary>
@@ -55,6 +56,17 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
             : missing == 0 ? new ResourceOperation.ReuseRegistration(store.EncodedLength)
             : new ResourceOperation.ReuseAndExtend(store.EncodedLength, missing, WasCertified: false);
         return new StoreStep.Certify(owned.Id, operation, Cost: 0);
+    }
+
+    /// <summary>A registration for which the nodes confirm the blob; null if it has none that is still running.</summary>
+    public BlobPersistence? FindConfirmable()
+    {
+        if (machine.FindBlob(store.Blob) is not { } info)
+            return null;
+        IEnumerable<ObjectId?> registrations = info.Objects.Keys.Select(static id => (ObjectId?)id).Prepend(null);
+        return registrations.Where(id => info.IsConfirmable(id, machine.Epoch))
+            .Select(static id => (BlobPersistence?)new BlobPersistence(id))
+            .FirstOrDefault();
     }
 
     private PublishOutcome? FindOutcome(BlobInfo info)

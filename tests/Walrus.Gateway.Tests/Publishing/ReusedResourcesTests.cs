@@ -45,12 +45,13 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_certified_blob_that_is_too_short_is_extended_without_the_nodes()
+    public async Task A_certified_blob_that_is_too_short_is_extended_without_an_upload()
     {
         byte[] bytes = GatewayFixture.Bytes(57, Size);
         JsonElement first = await PutAsync("epochs=3", bytes), blob = first.GetProperty("newlyCreated").GetProperty("blobObject");
-        TestPublisher account =
-            new(fixture.Network, static request => throw new InvalidOperationException($"{request.RequestUri} has the data already."));
+        TestPublisher account = new(fixture.Network, static request => request.Method == HttpMethod.Get
+            ? Task.FromResult<HttpResponseMessage?>(null)
+            : throw new InvalidOperationException($"{request.RequestUri} has the data already."));
         ulong balance = account.Balance;
         JsonElement extended = (await PutAsync("epochs=5&reuse_resources=true", bytes)).GetProperty("newlyCreated");
         Assert.Equal(

@@ -42,8 +42,9 @@ internal sealed class TestPublisher : ILedgerOrderer
         Account = services.GetRequiredService<GatewayOptions>().Account;
         WatchedConnector way =
             new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
+        StorageNodeClients clients = new(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
         BlobUploader uploader = new(
-            new StorageNodeClients(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System),
+            clients,
             new MemoryBudget(64 << 20, TimeProvider.System),
             work,
             TimeProvider.System,
@@ -57,6 +58,7 @@ internal sealed class TestPublisher : ILedgerOrderer
             committees,
             services.GetRequiredService<AccountSubmitters>(),
             uploader,
+            new HolderProbe(clients),
             Limiters.Create(8, waiting: int.MaxValue),
             time ?? TimeProvider.System,
             NullLogger<Publisher>.Instance);

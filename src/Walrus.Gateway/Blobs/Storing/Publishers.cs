@@ -56,7 +56,8 @@ internal sealed class Publishers
         BlobGrains grains = ActivatorUtilities.CreateInstance<BlobGrains>(_services);
         return new Publisher(
             payer, grains.For, Get<LedgerReplica>(), Get<ILedgerOrderer>(), Get<CommitteeDirectory>(),
-            Get<AccountSubmitters>(), uploader, _limiter, _time, Get<ILogger<Publisher>>(), _blocklist)
+            Get<AccountSubmitters>(), uploader, new HolderProbe(Get<StorageNodeClients>()), _limiter, _time,
+            Get<ILogger<Publisher>>(), _blocklist)
         {
             BurnsAfterStore = burnsAfterStore,
         };

@@ -1,0 +1,63 @@
+using Walrus.Client.Committees;
+using Walrus.Client.Ledger;
+using Walrus.Core;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
+
+namespace Walrus.Client.StorageNodes;
+
+/// <summary>Asks the nodes whether they still hold a certified blob. A restored ledger also lists blobs that they have deleted.</summary>
+internal sealed class HolderProbe(StorageNodeClients clients)
+{
+    /// <summary>Returns true as soon as the nodes that confirm the blob have enough shards for a read.</summary>
+    public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, CommitteeSnapshot committee, CancellationToken stop) =>
+        IsReadableAsync(blob, persistence, [.. committee.Members.Select(member => new Holder(clients.For(member), member.Weight))], stop);
+
+    /// <summary>Does the same for a committee as the ledger's API describes it.</summary>
+    public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, LedgerInfo network, CancellationToken stop)
+    {
+        Holder[] holders = [.. network.Members.Select(node => new Holder(clients.For(node.Url, node.NetworkKey), node.Shards.Length))];
+        return IsReadableAsync(blob, persistence, holders, stop);
+    }
+
+    private static async Task<bool> IsReadableAsync(
+        BlobId blob, BlobPersistence persistence, Holder[] holders, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        int shards = holders.Sum(static holder => holder.Shards);
+        int missing = shards - 2 * ShardWeights.MaxFaulty(shards);
+        Task<int>[] answers = Array.ConvertAll(holders, holder => CountHeldShardsAsync(holder, blob, persistence, stop.Token));
+        try
+        {
+            await foreach (Task<int> answer in Task.WhenEach(answers).ConfigureAwait(false))
+            {
+                missing -= await answer.ConfigureAwait(false);
+                if (missing <= 0)
+                    return true;
+            }
+
+            return false;
+        }
+        finally
+        {
+            await stop.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAll((Task[])answers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task<int> CountHeldShardsAsync(Holder holder, BlobId blob, BlobPersistence persistence, CancellationToken stop)
+    {
+        try
+        {
+            await holder.Client.GetConfirmationAsync(blob, persistence, wait: TimeSpan.Zero, stop).ConfigureAwait(false);
+            return holder.Shards;
+        }
+        catch (Exception failure) when (failure is StorageNodeException or ProtocolException)
+        {
+            return 0;
+        }
+    }
+
+    private readonly record struct Holder(StorageNodeClient Client, int Shards);
+}
