@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
+using Walrus.Node.Expiry;
 using Walrus.Storage;
 using Walrus.Storage.Slivers.Bundles;
 
@@ -20,7 +22,7 @@ internal static class AzureJobs
 }
 
 /// <summary>Deletes and rewrites the bundles of this process's nodes, and notices when another process takes a store over.</summary>
-internal sealed class BundleMaintenance(LocalNodes nodes) : IJob
+internal sealed class BundleMaintenance(LocalNodes nodes, NodeUpkeeps upkeeps, LedgerReplica replica, CommitteeDirectory committees) : IJob
 {
     // Each store has its own round, so that one account's outage holds up no other node.
     private readonly Dictionary<AzureBundleStore, Task> _rounds = [];
@@ -34,23 +36,23 @@ internal sealed class BundleMaintenance(LocalNodes nodes) : IJob
     {
         Task[] ended = [.. _rounds.Values.Where(static round => round.IsCompleted)];
         string? failure = _failures.Values.FirstOrDefault(static reason => reason is not null);
-        foreach (AzureBundleStore store in nodes.All.Select(static node => node.Store).OfType<AzureBundleStore>())
+        foreach (LocalNode node in nodes.All)
         {
-            if (!_rounds.TryGetValue(store, out Task? round) || ended.Contains(round))
-                _rounds[store] = RunRoundAsync(store, cancellationToken);
+            if (node.Store is AzureBundleStore store && (!_rounds.TryGetValue(store, out Task? round) || ended.Contains(round)))
+                _rounds[store] = RunRoundAsync(store, new OwedEntries(upkeeps.For(node), replica, committees), cancellationToken);
         }
 
         await Task.WhenAll(ended);
         return StepResult.FailedIf(failure);
     }
 
-    private async Task RunRoundAsync(AzureBundleStore store, CancellationToken cancellationToken)
+    private async Task RunRoundAsync(AzureBundleStore store, OwedEntries owed, CancellationToken cancellationToken)
     {
         try
         {
             for (bool hasMore = true; hasMore;)
             {
-                hasMore = await store.MaintainAsync(cancellationToken);
+                hasMore = await store.MaintainAsync(owed, cancellationToken);
                 _failures[store] = store.Warning;
             }
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 
@@ -18,6 +19,8 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
     public BlobContainerClient Container => container;
 
     public AzureTraffic Traffic { get; } = new();
+
+    public StubLedger Ledger { get; } = new();
 
     public static async Task<BundleBench> CreateAsync(AzuriteServer server) =>
         new(await server.GetContainerAsync(), await server.GetConnectionStringAsync());
@@ -59,8 +62,8 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
     /// <summary>Finishes the store's background work, and requires that Azure then has exactly the bytes that the store counts.</summary>
     public async Task CleanAsync(AzureBundleStore store)
     {
-        await store.MaintainAsync(CancellationToken.None);
-        await Until("the store is clean", async () => !await store.MaintainAsync(CancellationToken.None));
+        await store.MaintainAsync(Ledger, CancellationToken.None);
+        await Until("the store is clean", async () => !await store.MaintainAsync(Ledger, CancellationToken.None));
         Assert.Equal(store.GetStatistics().StoredBytes, (await ListAsync()).Sum(static blob => blob.Properties.ContentLength));
     }
 
@@ -88,4 +91,20 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
 
         (string, long)[] ListFiles() => [.. from file in new DirectoryInfo(IndexOf(Home)).GetFiles() select (file.Name, file.Length)];
     }
+}
+
+/// <summary>A ledger on which no blob is live until the test says so.</summary>
+internal sealed class StubLedger : IOwedEntries
+{
+    public HashSet<BlobId> LiveBlobs { get; } = [];
+
+    public HashSet<ShardIndex> ReleasedShards { get; } = [];
+
+    public bool IsBehind { get; set; }
+
+    public Task<bool> TryCatchUpAsync(CancellationToken cancellationToken) => Task.FromResult(!IsBehind);
+
+    public bool IsLive(BlobId blob) => LiveBlobs.Contains(blob);
+
+    public bool IsOwed(ShardIndex shard) => !ReleasedShards.Contains(shard);
 }

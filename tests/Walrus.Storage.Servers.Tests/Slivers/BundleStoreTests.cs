@@ -70,7 +70,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     {
         AzureBundleStore successor = await _bench.OpenAsync("another host");
         await _store.DeleteBlobAsync(Bytes.Blob(1));
-        await Assert.ThrowsAsync<StoreUnreachableException>(() => _store.MaintainAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreUnreachableException>(MaintainAsync);
         Assert.Contains("Another process", _store.GetStatistics().Unwritable, StringComparison.Ordinal);
         await Assert.ThrowsAsync<StoreUnwritableException>(async () => await _store.FlushAsync());
         await Assert.ThrowsAsync<StoreUnwritableException>(async () => await _store.PutTogetherAsync(Second, Bytes.For));
@@ -116,7 +116,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         await _store.DeleteSliverAsync(First[0]);
         await Assert.ThrowsAsync<StoreUnreachableException>(async () => await _store.FlushAsync());
         _bench.Traffic.Fault = static _ => AzureFault.Throttled;
-        await Assert.ThrowsAsync<StoreUnreachableException>(() => _store.MaintainAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreUnreachableException>(MaintainAsync);
         Assert.Throws<StoreUnreachableException>(() => _store.ContainsSliver(First[1]));
         Assert.NotNull(_store.GetStatistics().Unwritable);
 
@@ -157,7 +157,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     {
         await _store.DeleteSliverAsync(First[0]);
         _bench.Traffic.Fault = static request => request.IsWrite ? AzureFault.LostResponse : AzureFault.None;
-        await Assert.ThrowsAsync<StoreUnwritableException>(() => _store.MaintainAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreUnwritableException>(MaintainAsync);
         _bench.Traffic.Fault = static _ => AzureFault.None;
 
         AzureBundleStore? successor = null;
@@ -165,7 +165,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         _store.IsPaused = true;
         while (successor is null)
         {
-            await _store.MaintainAsync(CancellationToken.None);
+            await MaintainAsync();
             _store.IsPaused = false;
         }
 
@@ -209,7 +209,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         AzureRequest[] dropping = await _bench.Traffic.RecordAsync(async () =>
         {
             await _store.DeleteShardAsync(new ShardIndex(0));
-            await _store.MaintainAsync(CancellationToken.None);
+            await MaintainAsync();
             await _store.DeleteShardAsync(new ShardIndex(1));
         });
         Assert.DoesNotContain(dropping, static request => request.IsWrite);
@@ -263,7 +263,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         await _bundle.GetBlobLeaseClient().AcquireAsync(BlobLeaseClient.InfiniteLeaseDuration);
         await _store.DeleteBlobAsync(Bytes.Blob(1));
         await _store.DeleteBlobAsync(Bytes.Blob(2));
-        await Assert.ThrowsAsync<StoreUnreachableException>(() => _store.MaintainAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreUnreachableException>(MaintainAsync);
         Assert.Single(await _bench.ListAsync());
     }
 
@@ -302,6 +302,8 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         _bench.Traffic.Before = request =>
             request.Method == method && request.Names("/bundle/") && Interlocked.Increment(ref seen) == 1 ? work() : Task.CompletedTask;
     }
+
+    private Task<bool> MaintainAsync() => _store.MaintainAsync(_bench.Ledger, CancellationToken.None);
 
     private async Task ReopenAsync()
     {

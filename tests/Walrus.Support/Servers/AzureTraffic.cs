@@ -11,6 +11,7 @@ internal enum AzureFault
     Throttled,
     LostRequest,
     LostResponse,
+    NotFound,
 }
 
 internal sealed record AzureRequest(HttpMethod Method, string Path)
@@ -48,6 +49,8 @@ internal sealed class AzureTraffic() : DelegatingHandler(new SocketsHttpHandler 
         AzureFault fault = Fault(seen);
         if (fault == AzureFault.Throttled)
             return new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) { Headers = { { "x-ms-error-code", "ServerBusy" } } };
+        if (fault == AzureFault.NotFound)
+            return new HttpResponseMessage(HttpStatusCode.NotFound) { Headers = { { "x-ms-error-code", "BlobNotFound" } } };
         if (fault == AzureFault.LostRequest)
             throw new HttpRequestException("The request was lost.");
 

@@ -23,6 +23,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     private readonly IndexSync _sync;
     private readonly BundleReader _reader;
     private readonly BundleWriter _writer;
+    private readonly GarbageCheck _garbage;
     private readonly BundleCleaner _cleaner;
 
     private AzureBundleStore(BundleContainer container, string? folder)
@@ -33,7 +34,8 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         _sync = new IndexSync(container, _index);
         _reader = new BundleReader(container, _index);
         _writer = new BundleWriter(container, _index);
-        _cleaner = new BundleCleaner(container, _index, _sync, _reader, _writer);
+        _garbage = new GarbageCheck(container, _index);
+        _cleaner = new BundleCleaner(_garbage, _index, _sync, _reader, _writer);
     }
 
     public Guid StoreId => _index.Header.Stamp.Store;
@@ -208,8 +210,13 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         new(RequireWritable().Remove(blob, static record => record.Without(static _ => true) with { End = default }) > 0);
 
-    public ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
-        new(RequireWritable().Remove(key.Blob, record => record.Without(EntryKey.Sliver(key).Slot.Equals), isLoss: true) > 0);
+    public ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default)
+    {
+        BundleIndex index = RequireWritable();
+        EntryKey entry = EntryKey.Sliver(key);
+        _garbage.Reject(entry);
+        return new(index.Remove(key.Blob, record => record.Without(entry.Slot.Equals), isLoss: true) > 0);
+    }
 
     public ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default)
     {
@@ -244,7 +251,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     /// Checks that the store still belongs to this process, rebuilds an index that has failed, and frees some space. Call it periodically.
     /// </summary>
     /// <returns>Whether there is more to do.</returns>
-    public Task<bool> MaintainAsync(CancellationToken cancellationToken) => RunAloneAsync(
+    public Task<bool> MaintainAsync(IOwedEntries owed, CancellationToken cancellationToken) => RunAloneAsync(
         async () =>
         {
             if (_index.Obstacle is not null)
@@ -253,7 +260,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
                 await _sync.RepairAsync(cancellationToken);
             }
 
-            return await _cleaner.StepAsync(mayRewrite: !IsPaused, cancellationToken);
+            return await _cleaner.StepAsync(owed, mayRewrite: !IsPaused, cancellationToken);
         },
         cancellationToken);
 

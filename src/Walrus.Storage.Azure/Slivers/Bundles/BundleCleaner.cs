@@ -6,8 +6,9 @@ namespace Walrus.Storage.Slivers.Bundles;
 /// <summary>
 /// Frees the space of deleted entries, a page at a time: it deletes empty bundles and rewrites those with holes. Its cursors pass
 /// over a blob that Azure refuses, so that this one does not hold up the rest. For one caller at a time.
+/// A rewrite frees nothing by itself: its original then passes the <see cref="GarbageCheck"/> like any other bundle.
 /// </summary>
-internal sealed class BundleCleaner(BundleContainer container, BundleIndex index, IndexSync sync, BundleReader reader, BundleWriter writer)
+internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, IndexSync sync, BundleReader reader, BundleWriter writer)
 {
     // A start lists about so many bundles.
     private const int BundlesPerGeneration = 1000;
@@ -25,11 +26,13 @@ internal sealed class BundleCleaner(BundleContainer container, BundleIndex index
     public void Postpone() => Volatile.Write(ref _isPostponed, true);
 
     /// <summary>Returns whether there is more to do.</summary>
-    public async Task<bool> StepAsync(bool mayRewrite, CancellationToken cancellationToken)
+    public async Task<bool> StepAsync(IOwedEntries owed, bool mayRewrite, CancellationToken cancellationToken)
     {
         bool isPostponed = Interlocked.Exchange(ref _isPostponed, false);
         writer.DiscardFailedCopies();
         List<string> garbage = index.ListGarbage(_deletedTo, DeletionsPerPage);
+        if (garbage.Count > 0 && !await owed.TryCatchUpAsync(cancellationToken))
+            garbage.Clear();
         if (garbage.Count > 0 || writer.Refusal is not null || writer.Started - _generationStart >= BundlesPerGeneration)
             await BeginGenerationAsync(cancellationToken);
         else
@@ -38,7 +41,8 @@ internal sealed class BundleCleaner(BundleContainer container, BundleIndex index
         List<BlobId> blobs = mayRewrite && !isPostponed ? index.ListBlobsWithHoles(_rewrittenTo, RewritesPerPage) : [];
         _deletedTo = garbage.Count == DeletionsPerPage ? garbage[^1] : null;
         _rewrittenTo = blobs.Count == RewritesPerPage ? blobs[^1] : null;
-        await Task.WhenAll(ForEachAsync(garbage, DeleteAsync, cancellationToken), ForEachAsync(blobs, RewriteAsync, cancellationToken));
+        Task deleting = ForEachAsync(garbage, (path, token) => check.SettleAsync(path, owed, token), cancellationToken);
+        await Task.WhenAll(deleting, ForEachAsync(blobs, RewriteAsync, cancellationToken));
         return !isPostponed && (_deletedTo is not null || blobs.Count > 0);
     }
 
@@ -49,12 +53,6 @@ internal sealed class BundleCleaner(BundleContainer container, BundleIndex index
         _generationStart = writer.Started;
         uint open = writer.FindOpenGeneration();
         index.Update(header => header with { ReplayFrom = open });
-    }
-
-    private async Task DeleteAsync(string path, CancellationToken cancellationToken)
-    {
-        await container.DeleteAsync(path, cancellationToken);
-        index.SetGarbage(path, false);
     }
 
     private async Task RewriteAsync(BlobId blob, CancellationToken cancellationToken)

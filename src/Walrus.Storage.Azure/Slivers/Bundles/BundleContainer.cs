@@ -114,16 +114,21 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
     public string PathOf(BlobItem item) => item.Name[prefix.Length..];
 
     /// <summary>Takes the table from the listing, or from the bundle if a copy has lost its metadata. Null if both are damaged.</summary>
-    public async ValueTask<Bundle?> ReadTableAsync(BundleName name, BlobItem item, CancellationToken cancellationToken)
+    public ValueTask<Bundle?> ReadTableAsync(BundleName name, BlobItem item, CancellationToken cancellationToken) =>
+        ReadTableAsync(name, item.Properties.ContentLength.GetValueOrDefault(), item.Metadata, cancellationToken);
+
+    /// <summary>Reads a bundle's table without a listing. The table is null if the bundle does not exist, or if it is damaged.</summary>
+    public async Task<(bool Exists, Bundle? Table)> FindTableAsync(BundleName name, CancellationToken cancellationToken)
     {
-        long size = item.Properties.ContentLength.GetValueOrDefault();
-        if (name.IsLegacy)
-            return Bundle.OfLegacyEntry(name, size);
-        byte[] table = new byte[Math.Min(size, BundleFormat.MaxTableLength)];
-        if (item.Metadata.TryGetValue(TableKey, out string? copy) && Convert.TryFromBase64String(copy, table, out _)
-            && BundleFormat.TryReadTable(name, table) is { } listed)
-            return listed;
-        return await ReadAsync(name, [new RangeRead(0, table)], cancellationToken) ? BundleFormat.TryReadTable(name, table) : null;
+        try
+        {
+            BlobProperties properties = await Blob(name.Path).GetPropertiesAsync(cancellationToken: cancellationToken);
+            return (true, await ReadTableAsync(name, properties.ContentLength, properties.Metadata, cancellationToken));
+        }
+        catch (RequestFailedException error) when (error.ErrorCode == "BlobNotFound")
+        {
+            return (false, null);
+        }
     }
 
     /// <summary>Damages a bundle, for the development fault "bit-rot".</summary>
@@ -138,6 +143,18 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
     }
 
     private BlobClient Blob(string path) => container.GetBlobClient(prefix + path);
+
+    private async ValueTask<Bundle?> ReadTableAsync(
+        BundleName name, long size, IDictionary<string, string> metadata, CancellationToken cancellationToken)
+    {
+        if (name.IsLegacy)
+            return Bundle.OfLegacyEntry(name, size);
+        byte[] table = new byte[Math.Min(size, BundleFormat.MaxTableLength)];
+        if (metadata.TryGetValue(TableKey, out string? copy) && Convert.TryFromBase64String(copy, table, out _)
+            && BundleFormat.TryReadTable(name, table) is { } listed)
+            return listed;
+        return await ReadAsync(name, [new RangeRead(0, table)], cancellationToken) ? BundleFormat.TryReadTable(name, table) : null;
+    }
 
     private static List<List<RangeRead>> JoinNeighbors(IEnumerable<RangeRead> ranges)
     {

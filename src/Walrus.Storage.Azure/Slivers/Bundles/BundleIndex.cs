@@ -153,6 +153,17 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         Commit(_header with { Newest = copy.Name });
     });
 
+    /// <summary>Takes a bundle back from the garbage. Its parts are verified, so they replace other copies.</summary>
+    public void Recover(Bundle bundle) => Use(() =>
+    {
+        BlobRecord before = Find(bundle.Name.Blob);
+        HashSet<uint> slots = [.. bundle.Slots];
+        BlobRecord others = before with { Bundles = Array.FindAll(before.Bundles, other => other.Name != bundle.Name) };
+        SetFlag(GarbageKey(bundle.Name.Path), wasSet: true, isSet: false);
+        Write(bundle.Name.Blob, before, others.Without(slots.Contains).With([bundle]));
+        Commit(_header);
+    });
+
     /// <summary>Writes a record from which entries were removed, and returns their number.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="remove">Removes them.</param>

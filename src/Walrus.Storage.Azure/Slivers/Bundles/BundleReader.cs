@@ -11,6 +11,9 @@ internal sealed class EntryRead(EntryKey key)
     public PooledPayload? Bytes { get; set; }
 
     public bool IsDamaged { get; set; }
+
+    /// <summary>Whether one read has returned wrong bytes or none. Only a second such read counts as damage.</summary>
+    public bool HasFailedOnce { get; set; }
 }
 
 /// <summary>Reads entries with one request for each run in a bundle, and drops those that are damaged.</summary>
@@ -27,7 +30,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
         EntryRead[] reads = [.. keys.Select(static key => new EntryRead(key))];
         try
         {
-            // An entry needs another round only if it has moved to another bundle meanwhile.
+            // An entry needs another round if it has moved to another bundle meanwhile, or has failed once.
             while (Locate(reads) is { Count: > 0 } bundles)
                 await Parallel.ForEachAsync(bundles, Overlapping(cancellationToken), (bundle, token) => ReadAsync(bundle, reads, token));
             return reads;
@@ -87,6 +90,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
             ranges.Add(new RangeRead(part.Offset - header, buffer.Whole));
         }
 
+        bool isRepeat = places.All(place => reads[place.Position].HasFailedOnce);
         bool exists = await container.ReadAsync(name, ranges, cancellationToken);
         foreach (((int position, BundlePart part), RangeRead range) in places.Zip(ranges))
         {
@@ -95,10 +99,11 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
                 continue;
             read.Bytes!.Dispose();
             read.Bytes = null;
-            read.IsDamaged = Drop(name, slot => slot == part.Slot);
+            read.IsDamaged = read.HasFailedOnce && Drop(name, slot => slot == part.Slot);
+            read.HasFailedOnce = true;
         }
 
-        if (!exists)
+        if (!exists && isRepeat)
             Drop(name, static _ => true);
     }
 

@@ -1,0 +1,40 @@
+using Walrus.Client.Committees;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Node.Expiry;
+using Walrus.Storage.Slivers.Bundles;
+
+namespace Walrus.Hosting.Cloud;
+
+/// <summary>Answers a node's store from the ledger, once the node has made sure that the slivers belong to this ledger.</summary>
+internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
+{
+    public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
+    {
+        if (upkeep.Cursor is null)
+            return false;
+        try
+        {
+            await replica.RequireCaughtUpAsync(cancellationToken);
+            return true;
+        }
+        catch (LedgerBehindException)
+        {
+            // The ledger's own health checks report the cause.
+            return false;
+        }
+    }
+
+    public bool IsLive(BlobId blob) => replica.Read(machine => machine.FindEnd(blob) is not null);
+
+    /// <summary>A lost shard is kept until a later owner has attested (control plane 5.3).</summary>
+    public bool IsOwed(ShardIndex shard)
+    {
+        CommitteeSnapshot current = committees.Current;
+        CommitteeSnapshot[] recent = current.Previous is { } previous ? [current, previous] : [current];
+        return recent.Any(committee => committee.HolderOf(shard).Name == upkeep.Node.Name) || !recent.Any(HasAttested);
+
+        bool HasAttested(CommitteeSnapshot committee) =>
+            replica.Read(machine => machine.FindNode(committee.HolderOf(shard).NodeId)?.LastSyncDone >= committee.Epoch);
+    }
+}
