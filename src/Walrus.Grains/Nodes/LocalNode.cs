@@ -6,6 +6,7 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blocks;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Slivers;
 
@@ -55,6 +56,9 @@ public sealed class LocalNode
 
     /// <summary>Reads its second, third or later protocol key; null if it has not been made.</summary>
     internal Func<int, BlsSecretKey?> FindRotatedKey { get; init; } = static _ => null;
+
+    /// <summary>Maps a bookmark that a restore could not rewind on its disk to the block at which it belongs.</summary>
+    internal Func<BlockHeader, BlockHeader> CorrectBookmark { get; set; } = static block => block;
 
     /// <summary>The state of its shards, as their grains have written it.</summary>
     internal ShardTable Shards { get; }

@@ -28,4 +28,7 @@ internal sealed class NodeMemory
 
     /// <summary>Its other cursors, serialized, and the ledger and the stores for which they all count.</summary>
     [Id(10)] public byte[]? Cursors { get; set; }
+
+    /// <summary>The network time in milliseconds until which it keeps the data that a restored ledger does not know.</summary>
+    [Id(11)] public ulong GraceEndMs { get; set; }
 }

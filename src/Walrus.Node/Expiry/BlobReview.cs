@@ -15,7 +15,9 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     /// <summary>Blobs between two flushes. Uploads wait while the store erases so many, with a seek for each.</summary>
     public const int PageSize = 64;
 
-    private const uint EpochsUnknown = 2;
+    /// <summary>The number of epochs for which a blob is kept that the ledger does not know.</summary>
+    public const uint EpochsUnknown = 2;
+
     private const int MaxWaiting = 32 << 10;
 
     private int _unknown;
@@ -23,6 +25,9 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
 
     /// <summary>The epoch in which the ledger was last restored, or zero. The noted ends may be older than what it has lost.</summary>
     public Epoch Restored { get; set; }
+
+    /// <summary>The network time at which the grace after that restore ends. The restored epoch itself may be over at once.</summary>
+    public ulong GraceEndMs { get; set; }
 
     /// <summary>Whether a full or read-only disk has refused a change, which was skipped.</summary>
     public bool HasSkipped { get; set; }
@@ -105,6 +110,8 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         (Epoch now, bool isBanned) = replica.Read(machine => (machine.Epoch, EndedBlobs.IsBanned(machine, blob)));
         Epoch? noted = store.FindEnd(blob);
         uint earliest = Restored.Value == 0 ? 0 : Restored.Value + EpochsUnknown;
+        if (replica.Read(static machine => machine.Head.Header.TimestampMs) < GraceEndMs)
+            earliest = Math.Max(earliest, now.Value + 1);
         Epoch end = new(Math.Max(earliest, Math.Min(noted?.Value ?? uint.MaxValue, now.Value + EpochsUnknown)));
         if (isBanned || end <= now)
             return false;

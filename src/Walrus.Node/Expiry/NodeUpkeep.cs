@@ -49,13 +49,13 @@ internal sealed class NodeUpkeep : IDisposable
     public Func<bool> NeedsWake { get; set; } = static () => false;
 
     /// <summary>Starts from a saved cursor, or else with an audit.</summary>
-    public Task ResumeAsync(UpkeepCursor? saved, Epoch restored) => ChangeAsync(() =>
+    public Task ResumeAsync(UpkeepCursor? saved, Epoch restored, ulong graceEndMs = 0) => ChangeAsync(() =>
     {
         (ulong head, Epoch now) = _replica.Read(static machine => (machine.NextEventPosition, machine.Epoch));
         // Without a cursor, the repair checks what the node owes.
         AuditCursor later = new(now.Plus(StoreAudit.EpochsBetweenPasses));
         (_closed.Cursor, _audit.Held, _audit.Owed) = saved ?? new UpkeepCursor(head, Held: new(now), Owed: later);
-        _review.Restored = restored;
+        (_review.Restored, _review.GraceEndMs) = (restored, graceEndMs);
     });
 
     /// <summary>Checks everything that the store holds, after a disk or an index has changed.</summary>

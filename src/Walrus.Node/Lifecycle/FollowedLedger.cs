@@ -17,7 +17,7 @@ internal sealed partial class FollowedLedger(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private bool? _isOurs;
-    private Epoch _epoch;
+    private LedgerChanges? _saved;
     private long _moved;
     private bool _isStuck;
 
@@ -31,7 +31,7 @@ internal sealed partial class FollowedLedger(
             return known;
         await replica.CatchUpAsync();
         BlockHeader? last = await node.Bookmark.ReadAsync() is { IsEmpty: false } place
-            ? BcsFormat.FromBytes<BlockHeader>(place.Span)
+            ? node.CorrectBookmark(BcsFormat.FromBytes<BlockHeader>(place.Span))
             : null;
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         // A follower's journal may still be filling.
@@ -49,19 +49,22 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Moves the bookmark to the replica's head, now and then, and always when an epoch begins or <paramref name="now"/> is set.
+    /// Moves the bookmark to the replica's head: at once when an epoch begins or <paramref name="now"/> is set, and otherwise soon after
+    /// a block that may concern slivers. A ledger that lacks only other blocks harms no sliver, so idle disks are left alone.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {
         if (_isOurs != true)
             return;
-        BlockHeader head = replica.Read(static machine => machine.Head.Header);
-        if (!now && head.Epoch == _epoch && time.GetElapsedTime(_moved) < Interval)
+        (BlockHeader head, ulong nextEvent) = replica.Read(static machine => (machine.Head.Header, machine.NextEventPosition));
+        LedgerChanges changes = new(head.Epoch, nextEvent, head.AvailabilityRoot);
+        bool isDue = head.Epoch != _saved?.Epoch || (changes != _saved && time.GetElapsedTime(_moved) >= Interval);
+        if (!now && !isDue)
             return;
         try
         {
             await node.Bookmark.WriteAsync(BcsFormat.ToBytes(head));
-            (_epoch, _moved, _isStuck) = (head.Epoch, time.GetTimestamp(), false);
+            (_saved, _moved, _isStuck) = (changes, time.GetTimestamp(), false);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -71,6 +74,9 @@ internal sealed partial class FollowedLedger(
             _isStuck = true;
         }
     }
+
+    /// <summary>Differs after every block that registers, certifies, extends, deletes or moves anything.</summary>
+    private readonly record struct LedgerChanges(Epoch Epoch, ulong NextEvent, Bytes32 Availability);
 
     private static partial class Log
     {

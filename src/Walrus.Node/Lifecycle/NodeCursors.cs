@@ -1,5 +1,6 @@
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
@@ -12,7 +13,7 @@ namespace Walrus.Node.Lifecycle;
 /// and the stores that they were saved for. They are kept in the grain's state, which an old copy of a store does not bring back.
 /// </summary>
 internal sealed class NodeCursors(
-    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeUpkeep upkeep, LedgerReplica replica, TimeProvider time)
+    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeUpkeep upkeep, LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
@@ -24,7 +25,7 @@ internal sealed class NodeCursors(
 
     public bool IsResumed { get; private set; }
 
-    public bool IsSaveDue => time.GetElapsedTime(_savedAt) >= SaveInterval && HasMoved;
+    public bool IsSaveDue => clock.Underlying.GetElapsedTime(_savedAt) >= SaveInterval && HasMoved;
 
     /// <summary>Whether the saved state no longer fits the node. Any thread may ask.</summary>
     public bool AreOutdated => _savedStore != node.Store.StoreId || Stores.HasChanged || HasMoved;
@@ -39,13 +40,14 @@ internal sealed class NodeCursors(
         if (node.LedgerWasRestored || (saved is not null && !await ledger.HasAsync(saved.Head)))
         {
             memory.State.Restored = replica.Read(static machine => machine.Epoch);
+            memory.State.GraceEndMs = FindGraceEnd();
             repair.Resume(saved: null);
             saved = null;
         }
 
         repair.Restored = memory.State.Restored;
         Stores.Resume(saved?.Stores);
-        await upkeep.ResumeAsync(saved?.Upkeep, memory.State.Restored);
+        await upkeep.ResumeAsync(saved?.Upkeep, memory.State.Restored, memory.State.GraceEndMs);
         IsResumed = true;
     }
 
@@ -61,6 +63,13 @@ internal sealed class NodeCursors(
         memory.State.Repair = cursors.Repair;
         memory.State.StoreId = store ?? memory.State.StoreId;
         await memory.WriteStateAsync();
-        (_saved, _savedStore, _savedAt) = (cursors, memory.State.StoreId, time.GetTimestamp());
+        (_saved, _savedStore, _savedAt) = (cursors, memory.State.StoreId, clock.Underlying.GetTimestamp());
+    }
+
+    /// <summary>Counts from the machine's clock, because the network's clock resumes at the time of the backup, and then leaps.</summary>
+    private ulong FindGraceEnd()
+    {
+        ulong nowMs = (ulong)(clock.WallMilliseconds + (long)clock.Offset.TotalMilliseconds);
+        return nowMs + BlobReview.EpochsUnknown * replica.Read(static machine => machine.Genesis.EpochDurationMs);
     }
 }

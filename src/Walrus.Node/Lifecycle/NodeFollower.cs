@@ -5,6 +5,7 @@ using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Slivers;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
@@ -21,9 +22,9 @@ namespace Walrus.Node.Lifecycle;
 /// </summary>
 internal sealed partial class NodeFollower(
     LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
-    NodeHealer healer, NodeUpkeep upkeep, AccountSubmitters submitters, FollowedLedger ledger, TimeProvider time, ILogger logger)
+    NodeHealer healer, NodeUpkeep upkeep, AccountSubmitters submitters, FollowedLedger ledger, NetworkClock clock, ILogger logger)
 {
-    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, upkeep, replica, time);
+    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, upkeep, replica, clock);
     private readonly NodeRepair _repair = healer.Repair;
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
     private readonly NodeStanding _standing = new(() => memory.State);
@@ -151,6 +152,9 @@ internal sealed partial class NodeFollower(
     /// <summary>Old shards are those that the node holds, but owns in neither this committee nor the previous one.</summary>
     private async Task ReleaseOldShardsAsync()
     {
+        // After a restore, a newer ledger may come back in which the node owns them. The next epoch tries again.
+        if (replica.Read(static machine => machine.Head.Header.TimestampMs) < memory.State.GraceEndMs)
+            return;
         bool hasDeleted = false;
         foreach (ShardIndex shard in _epoch.Plan.Old)
             hasDeleted |= await Shard(shard).ReleaseAsync(memory.State.Restored);

@@ -54,7 +54,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
         _follower = new NodeFollower(
-            _node, memory, replica, committees, GrainFactory, _healer, upkeeps.For(_node), submitters, _ledger, clock.Underlying, logger);
+            _node, memory, replica, committees, GrainFactory, _healer, upkeeps.For(_node), submitters, _ledger, clock, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
