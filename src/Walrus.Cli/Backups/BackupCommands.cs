@@ -24,6 +24,7 @@ internal static class BackupCommands
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
             .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),
         Flag.Create("--replace", "Move an existing ledger, existing names and different keys aside."),
+        Flag.Create("--take-over", "Let a new data folder use the slivers and names of a server that is gone for good."),
         Flag.Create("--without-packed", "Leave S3 files in their quilts; safe if no object was deleted or overwritten since the backup."));
 
     private static Command Forward(CommandConsole console, Command command, params Option<string>[] options)

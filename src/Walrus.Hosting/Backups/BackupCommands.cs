@@ -51,7 +51,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
         command.Options.Add(_json);
-        ServerArguments server = new(command, static option => ShownOptions.Contains(option.Name));
+        ServerArguments server = new(command, option => ShownOptions.Contains(option.Name) || (!isBackup && option.Name == "take-over"));
         command.SetAction((parsed, cancellationToken) => GuardAsync(async () =>
         {
             ServerOptions options = ServerOptions.From(configure().AddInMemoryCollection(server.Given(parsed)).Build());

@@ -38,6 +38,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private readonly LedgerStore? _store = LedgerStore.Of(options);
     private readonly string _aside = time.GetUtcNow().ToString("'replaced_'yyyyMMdd_HHmmssfff", CultureInfo.InvariantCulture);
     private readonly List<string> _setAside = [];
+    private readonly Takeover _takeover = new(options);
 
     // The names that were there before, if they can be read.
     private CatalogSummary? _existing;
@@ -72,6 +73,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
         if (withLedger)
         {
+            _takeover.Remember();
             Keep(await _store!.BeginRestoreAsync(obstacles.HasLedger ? _aside : null, cancellationToken));
             await RestoreLedgerAsync(_store, cancellationToken);
         }
@@ -145,11 +147,15 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
 
     private async Task<Obstacles> CheckAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
     {
-        foreach (LedgerTrace trace in await new LedgerTraces(options).ReadAsync(cancellationToken))
+        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
+        foreach (LedgerTrace trace in traces)
             RequireSameNetwork(trace.Last?.Network, trace.Data);
 
         // A missing key can be put back while the other roles of a server run.
         (bool hasLedger, bool hasNames) = parts == BackupParts.Keys ? default : await CheckStoresAsync(parts, catalog, cancellationToken);
+        if (parts != BackupParts.Keys)
+            await CheckTakeoverAsync(traces, parts, hasLedger, catalog, cancellationToken);
+
         Obstacles found = new(hasLedger, hasNames, parts.HasFlag(BackupParts.Keys) ? [.. archive.Keys.Where(IsOtherKey)] : []);
         List<string> inTheWay = [.. found.OtherKeys.Select(key => $"a different {key} in {options.KeysFolder}")];
         if (hasLedger)
@@ -159,6 +165,26 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         return inTheWay.Count == 0 || Replaces
             ? found
             : throw Refuse($"There is already {string.Join(", and ", inTheWay)}. With --replace, the restore moves existing data aside.");
+    }
+
+    /// <summary>Refuses stores outside the data folder that may still belong to the server from which the backup was taken.</summary>
+    private async Task CheckTakeoverAsync(
+        IReadOnlyList<LedgerTrace> traces, BackupParts parts, bool hasLedger, CatalogBackup? catalog, CancellationToken cancellationToken)
+    {
+        if (await _takeover.FindUserAsync(traces, cancellationToken) is { } user)
+            throw Refuse($"{user}. Stop all servers of this network first. To practice a restore, leave out their connection strings.");
+        if (_takeover.IsAllowed)
+            return;
+
+        bool createsLedger = parts.HasFlag(BackupParts.Ledger) && !hasLedger;
+        if (createsLedger && traces.FirstOrDefault(_takeover.IsOfAnotherFolder) is { } slivers)
+            throw Refuse(Takeover.Explain(slivers.Data));
+        if (!_takeover.IsNewFolder)
+            return;
+        if (hasLedger && (options.Journal != StorageKind.Local || options.LedgerFolder is not null))
+            throw Refuse(Takeover.Explain($"the ledger in {_store!.Place}"));
+        if (S3Parts.PostgresOf(options) is not null && _existing is { IsEmpty: false })
+            throw Refuse(Takeover.Explain($"S3's names in {catalog!.Place}"));
     }
 
     private async Task<(bool HasLedger, bool HasNames)> CheckStoresAsync(
@@ -199,7 +225,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         using RunningS3? s3 = RunningS3.Find(options, time);
         bool hasNodes = new LedgerTraces(options).IsAnySliverFolderLocked();
         bool isRunning = hasNodes || (s3 is not null && await s3.IsRunningAsync(cancellationToken));
-        return isRunning ? $"A server is running in {options.DataFolder}" : null;
+        return isRunning ? $"A server is running in {options.DataFolder}{(options.Disks is null ? "" : " or on these disks")}" : null;
     }
 
     private static async Task<NetworkId?> FindNetworkAsync(LedgerStore store, CancellationToken cancellationToken)

@@ -17,9 +17,15 @@ internal sealed class SliverAccounts(ServerOptions options)
     {
         if (options.AzureSettings.FindAccount(node) is not null && options.AzureConnection is { } shared)
             await RequireMovedAsync(node, Connect(ServerOptions.AzureName, shared), cancellationToken);
-        string? index = options.DataFolder is { } data ? Path.Combine(data, "azure-index", node) : null;
-        return await AzureBundleStore.OpenAsync(ContainerOf(node), node + "/", index, cancellationToken);
+        return await AzureBundleStore.OpenAsync(ContainerOf(node), node + "/", IndexFolder(options, node), cancellationToken);
     }
+
+    /// <summary>The folder of a node's index; null without a data folder.</summary>
+    public static string? IndexFolder(ServerOptions options, string node) =>
+        options.DataFolder is { } data ? Path.Combine(data, "azure-index", node) : null;
+
+    /// <summary>The marks are outside the node's own prefix, so a copy of its slivers does not look as if it were in use.</summary>
+    public InUseMarks MarksOf(string node) => new(ContainerOf(node), $"in-use/{node}/");
 
     public ILedgerBookmark CreateBookmark(string node) => new AzureLedgerBookmark(ContainerOf(node), node + "/");
 

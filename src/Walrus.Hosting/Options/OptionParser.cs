@@ -67,6 +67,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Journal = Get(OptionTable.Journal) ?? (secret is null ? kept : StorageKind.Postgres),
             LedgerFolder = Get(OptionTable.LedgerFolder) is { } ledger ? Path.GetFullPath(ledger) : null,
             LedgerWasRestored = Get(OptionTable.LedgerWasRestored),
+            TakesOver = Get(OptionTable.TakeOver),
             Slivers = slivers,
             Disks = Get(OptionTable.Disks)?.Select(DiskFolders.Normalize).ToArray(),
             PostgresConnection = configuration.GetConnectionString(ServerOptions.PostgresName),

@@ -108,6 +108,8 @@ internal static class OptionTable
         "ledger-folder", FilePath, "<data>/ledger", "folder of a local journal; the processes of a cluster on one machine share it");
     public static readonly TypedOption<bool> LedgerWasRestored = Add(
         "ledger-was-restored", Flag, false, "for one start with a backup of the ledger: continue without the blocks that came after it");
+    public static readonly TypedOption<bool> TakeOver = Add(
+        "take-over", Flag, false, "for a restore into a new data folder, or the start after it: use the stores of the server that is gone");
 
     // Storage nodes
 

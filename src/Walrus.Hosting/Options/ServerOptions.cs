@@ -200,6 +200,9 @@ public sealed record ServerOptions
     /// <summary>Whether to continue with a ledger that lacks blocks which the slivers followed.</summary>
     public bool LedgerWasRestored { get; init; }
 
+    /// <summary>Whether a restored ledger may use the stores of another data folder.</summary>
+    internal bool TakesOver { get; init; }
+
     /// <summary>Where slivers rest.</summary>
     public required StorageKind Slivers { get; init; }
 

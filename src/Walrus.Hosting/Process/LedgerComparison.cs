@@ -7,7 +7,6 @@ using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
@@ -22,7 +21,11 @@ internal sealed class LedgerComparison(ServerOptions options)
     private const string KeyPattern = "*.key";
 
     /// <summary>The end of the ledger, the data that followed it further, and the time of a restore that is new to this process.</summary>
-    private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore);
+    private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore)
+    {
+        /// <summary>The data that have not followed this ledger since it was restored; empty if it never was.</summary>
+        public List<LedgerTrace> FromBeforeRestore { get; init; } = [];
+    }
 
     /// <summary>Returns whether the process continues with a restored ledger, which lacks blocks that its data followed.</summary>
     /// <exception cref="OptionException">The ledger is not that of the data. Nothing was changed.</exception>
@@ -30,6 +33,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         Outcome outcome = await CompareAsync(recovers: true, cancellationToken);
+        await CheckTakeoverAsync(outcome.FromBeforeRestore, cancellationToken);
         if (outcome.Ahead.Count > 0)
             await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
 
@@ -48,7 +52,8 @@ internal sealed class LedgerComparison(ServerOptions options)
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
-        DateTimeOffset? newRestore = await FindNewRestoreAsync(cancellationToken);
+        DateTimeOffset? restored = LedgerStore.Of(options) is { } store ? await store.FindRestoreAsync(cancellationToken) : null;
+        DateTimeOffset? newRestore = restored is { } time && await IsNewRestoreAsync(time, cancellationToken) ? restored : null;
         ulong? refilledFrom = await FindCommitteeHeadAsync(journal, genesis, cancellationToken);
         if (refilledFrom is not null && options.LedgerWasRestored)
             throw new OptionException(
@@ -81,9 +86,31 @@ internal sealed class LedgerComparison(ServerOptions options)
         }
 
         BlockHeader? end = ahead.Count == 0 ? null : (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header;
-        return ahead.Count == 0 || options.LedgerWasRestored || newRestore is not null
-            ? new Outcome(end, ahead, newRestore)
-            : throw Refuse(ahead[0], end?.Height ?? 0);
+        if (ahead.Count > 0 && !options.LedgerWasRestored && newRestore is null)
+            throw Refuse(ahead[0], end?.Height ?? 0);
+        return new Outcome(end, ahead, newRestore) { FromBeforeRestore = restored is null ? [] : [.. traces.Where(IsFromBeforeRestore)] };
+
+        bool IsFromBeforeRestore(LedgerTrace trace) =>
+            ahead.Contains(trace) || (long)(trace.Last?.TimestampMs ?? 0) < restored.Value.ToUnixTimeMilliseconds();
+    }
+
+    /// <summary>Refuses slivers that may still belong to the server of which this one is a restored copy.</summary>
+    private async Task CheckTakeoverAsync(List<LedgerTrace> traces, CancellationToken cancellationToken)
+    {
+        // Other processes see the slivers in a shared account, but do not open them.
+        if (!options.Roles.HasFlag(ServerRoles.Node) || (options.ClusterSecret is not null && !options.HostsOneNode))
+            return;
+        Takeover takeover = new(options);
+        List<LedgerTrace> others = traces.FindAll(takeover.IsOfAnotherFolder);
+        if (others.Count == 0)
+            return;
+        if (await takeover.FindUserAsync(others, cancellationToken) is { } user)
+            throw new OptionException($"{user}. To practice a restore, leave out its connection strings. Nothing was changed.");
+        if (!takeover.IsAllowed)
+            throw new OptionException($"{Takeover.Explain(others[0].Data)} Nothing was changed.");
+        if (new LedgerTraces(options).IsAnySliverFolderLocked())
+            throw new OptionException($"A running server uses {others[0].Data}. Stop it first. Nothing was changed.");
+        takeover.Remember();
     }
 
     /// <summary>After a power failure, the last blocks look lost until a writer has opened the journal.</summary>
@@ -120,13 +147,11 @@ internal sealed class LedgerComparison(ServerOptions options)
         return genesis?.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)) == true ? height : null;
     }
 
-    /// <summary>The time of the last <c>walrus restore</c>, unless this process has started since.</summary>
-    private async Task<DateTimeOffset?> FindNewRestoreAsync(CancellationToken cancellationToken)
+    /// <summary>Whether this process has not started since the <c>walrus restore</c> at that time.</summary>
+    private async Task<bool> IsNewRestoreAsync(DateTimeOffset restored, CancellationToken cancellationToken)
     {
-        if (LedgerStore.Of(options) is not { } store || await store.FindRestoreAsync(cancellationToken) is not { } restored)
-            return null;
         string? text = File.Exists(LastRestoreFile) ? await File.ReadAllTextAsync(LastRestoreFile, cancellationToken) : null;
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset seen) && seen >= restored ? null : restored;
+        return !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset seen) || seen < restored;
     }
 
     private string? LastRestoreFile => options.DataFolder is { } data ? Path.Combine(data, "last-restore") : null;
@@ -191,7 +216,18 @@ internal sealed class LedgerComparison(ServerOptions options)
         }
 
         // Last, so that a start that is cut short is refused and repeated.
-        foreach (ILedgerBookmark bookmark in ahead.Select(static trace => trace.Bookmark).OfType<ILedgerBookmark>())
-            await bookmark.WriteAsync(end is null ? default : BcsFormat.ToBytes(end), cancellationToken);
+        BlockHeader[] onDisks = [.. from trace in ahead where trace.Folder is not null select trace.Last!];
+        bool isNoted = end is not null && onDisks.Length > 0 && new RewoundBookmarks(options).TrySave(onDisks, end);
+        foreach (LedgerTrace trace in ahead.Where(static trace => trace.Bookmark is not null))
+        {
+            try
+            {
+                await trace.Bookmark!.WriteAsync(end is null ? default : BcsFormat.ToBytes(end), cancellationToken);
+            }
+            catch (Exception refused) when (isNoted && trace.Folder is not null && refused is IOException or UnauthorizedAccessException)
+            {
+                // The note in the data folder stands in for this bookmark, and the health check reports the disk.
+            }
+        }
     }
 }

@@ -57,13 +57,14 @@ internal sealed class LedgerTraces(ServerOptions options)
         List<LedgerTrace> traces = [];
         if (options.Slivers != StorageKind.Local)
             return traces;
+        RewoundBookmarks rewound = new(options);
         foreach (string store in DiskFolders.ListStores(options))
         {
             try
             {
                 LocalLedgerBookmark bookmark = new(store);
                 if (await TraceAsync($"the slivers in {store}", bookmark, () => HoldsAnything(store), cancellationToken) is { } trace)
-                    traces.Add(trace);
+                    traces.Add(trace with { Folder = store, Last = trace.Last is { } last ? rewound.Correct(last) : null });
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
@@ -86,7 +87,7 @@ internal sealed class LedgerTraces(ServerOptions options)
             ILedgerBookmark bookmark = new StorageFactory(options).CreateBookmark(node);
             string data = $"the slivers of {node} in the blob storage";
             if (await TraceAsync(data, bookmark, static () => false, cancellationToken) is { } trace)
-                traces.Add(trace);
+                traces.Add(trace with { AzureNode = node });
         }
 
         return traces;
@@ -125,4 +126,11 @@ internal sealed class LedgerTraces(ServerOptions options)
 /// <param name="Data">The data, as the middle of a sentence: "the slivers in …".</param>
 /// <param name="Last">The last block that is known to have been followed; null when the data are of a version that did not note it.</param>
 /// <param name="Bookmark">Where that is noted; null when it was signed.</param>
-internal sealed record LedgerTrace(string Data, BlockHeader? Last, ILedgerBookmark? Bookmark = null);
+internal sealed record LedgerTrace(string Data, BlockHeader? Last, ILedgerBookmark? Bookmark = null)
+{
+    /// <summary>The store's folder, if the data are slivers on a disk.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>The node's name, if the data are slivers in Azure.</summary>
+    public string? AzureNode { get; init; }
+}

@@ -38,8 +38,8 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly ICheckpointStore _checkpoints;
     private readonly SocketTransport _transport = new();
     private readonly SocketNodeConnector _votes = new();
+    private readonly List<IAsyncDisposable> _inUseMarks = [];
     private ProcessNodes? _nodes;
-    private IAsyncDisposable? _inUse;
     private StateFolder? _state;
     private string? _stateObstacle;
     private ILedgerEventLog _events = new MemoryEventLog();
@@ -112,8 +112,7 @@ public sealed class ServerProcess : IAsyncDisposable
         await _checkpoints.DisposeAsync();
         await _events.DisposeAsync();
         await _journal.DisposeAsync();
-        if (_inUse is not null)
-            await _inUse.DisposeAsync();
+        await Task.WhenAll(_inUseMarks.Select(static mark => mark.DisposeAsync().AsTask()));
         _follower?.Dispose();
         _transport.Dispose();
         _votes.Dispose();
@@ -142,7 +141,7 @@ public sealed class ServerProcess : IAsyncDisposable
         if (_follower is not null || genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)))
             await JoinAsync(genesis, time, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
-            _inUse = await azure.MarkInUseAsync(time);
+            _inUseMarks.Add(await azure.MarkInUseAsync(time));
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
         ProcessGateway gateway = new(_options, members);
         _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored);
@@ -150,6 +149,7 @@ public sealed class ServerProcess : IAsyncDisposable
         new Listeners(_options).RequireFree(planned.Select(static node => node.Index));
         gateway.SweepSpool();
         List<HostedNode> nodes = await _nodes.OpenAsync(planned, cancellationToken);
+        await PrepareForRestoresAsync(nodes, time);
         Ed25519Account account = nodes.Count == 0 || Has(ServerRoles.Gateway) ? gateway.OpenAccount() : nodes[0].Node.Account;
         if (LedgerFolder is { } folder)
             OpenLedgerFolder(folder, genesis);
@@ -179,6 +179,18 @@ public sealed class ServerProcess : IAsyncDisposable
             OpenS3(gateway.SpoolFolder, members);
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
+    }
+
+    /// <summary>Tells the nodes what earlier restores have rewound, and shows later ones that their slivers are in use.</summary>
+    private async Task PrepareForRestoresAsync(List<HostedNode> nodes, TimeProvider time)
+    {
+        RewoundBookmarks rewound = new(_options);
+        foreach (HostedNode hosted in nodes)
+            hosted.Node.CorrectBookmark = rewound.Correct;
+        if (_options.Slivers != StorageKind.Azure)
+            return;
+        SliverAccounts accounts = new(_options);
+        _inUseMarks.AddRange(await Task.WhenAll(nodes.Select(hosted => accounts.MarksOf(hosted.Node.Name).AddAsync(time))));
     }
 
     private void OpenLedgerFolder(string folder, Genesis genesis)

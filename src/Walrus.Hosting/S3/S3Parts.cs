@@ -95,7 +95,8 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         _ => null,
     };
 
-    private static string? PostgresOf(ServerOptions options)
+    /// <summary>The connection string for the names; null if they are in the data folder.</summary>
+    internal static string? PostgresOf(ServerOptions options)
     {
         if (options.S3Connection is not { } own)
             return options.IsCluster || options.Journal == StorageKind.Postgres ? options.PostgresConnection : null;

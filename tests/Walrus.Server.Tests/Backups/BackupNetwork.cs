@@ -16,7 +16,10 @@ internal sealed class BackupNetwork : IAsyncDisposable
 
     public ServerPorts Ports { get; } = ServerPorts.Find();
 
-    public string Data => PathOf("data");
+    /// <summary>The name of the data folder. A change applies to the next start or command.</summary>
+    public string DataName { get; set; } = "data";
+
+    public string Data => PathOf(DataName);
 
     /// <summary>The options beside the data folder and the ports. A change applies to the next start or command.</summary>
     public List<string> Options { get; } = ["--nodes", "4", "--shards", "10"];
@@ -24,6 +27,8 @@ internal sealed class BackupNetwork : IAsyncDisposable
     public Dictionary<string, string> Environment { get; } = [];
 
     public HttpClient Gateway => _server!.Gateway;
+
+    public IServiceProvider Services => _server!.Services;
 
     public Uri S3Url => RootKey.Endpoint;
 

@@ -196,7 +196,8 @@ public sealed class AzureSliverTests : IAsyncDisposable
         (await server.Services.GetRequiredService<NodeControls>().RehearseAsync(node, CancellationToken.None))!;
 
     private static async Task<List<string>> ListAsync(string account) =>
-        await new BlobContainerClient(account, Slivers).GetBlobsAsync().Select(static blob => blob.Name).ToListAsync();
+        await new BlobContainerClient(account, Slivers).GetBlobsAsync().Select(static blob => blob.Name)
+            .Where(static name => !name.StartsWith("in-use/", StringComparison.Ordinal)).ToListAsync();
 
     private static async Task<BlobId> StoreAsync(HostedServer server, byte[] bytes)
     {

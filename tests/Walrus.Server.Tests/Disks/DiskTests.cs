@@ -162,7 +162,7 @@ public sealed class DiskTests : IAsyncDisposable
         await RunAsync("backup", At("backup.zip"), "--data", At("data"));
         Directory.Move(At("data"), At("lost"));
         await AssertRefusedAsync($"is empty, but the slivers in {At("a")}", Disks("a", "b"));
-        await RunAsync("restore", At("backup.zip"), "--data", At("data"), "--keys", At("lost/keys"));
+        await RunAsync("restore", At("backup.zip"), "--data", At("data"), "--keys", At("lost/keys"), "--take-over");
         await RestartAsync([.. Disks("b", "a"), "--keys", At("lost/keys")]);
         Assert.True(HoldsEverythingOnce());
 

@@ -1,0 +1,62 @@
+using Walrus.Core.Files;
+using Walrus.Hosting.Cloud;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>
+/// Keeps a restored copy of a server away from the stores of the original. Both ledgers belong to one network, so nothing else tells them
+/// apart, and each would delete what the other still needs. A data folder gets stores that it has never used only with <c>--take-over</c>.
+/// </summary>
+internal sealed class Takeover(ServerOptions options)
+{
+    private string? ConsentFile => options.DataFolder is { } data ? Path.Combine(data, "took-over") : null;
+
+    /// <summary>Whether the operator has said, now or earlier, that this data folder replaces the original server.</summary>
+    public bool IsAllowed => options.TakesOver || File.Exists(ConsentFile);
+
+    /// <summary>Whether no server has run in the data folder.</summary>
+    public bool IsNewFolder => options.DataFolder is not { } data
+        || !(Directory.Exists(Path.Combine(data, "checkpoints")) || Directory.Exists(Path.Combine(data, "ledger", "events")));
+
+    /// <summary>The refusal, for data such as "the slivers in …".</summary>
+    public static string Explain(string data) =>
+        $"Another data folder has used {data}, and a restored copy would delete data that its server needs. "
+        + "If this folder replaces that one, add --take-over. To practice a restore, leave out its disks and connection strings.";
+
+    /// <summary>Whether these are slivers outside the data folder that it has never opened.</summary>
+    public bool IsOfAnotherFolder(LedgerTrace trace) => trace switch
+    {
+        { AzureNode: { } node } => !Directory.Exists(SliverAccounts.IndexFolder(options, node)),
+        { Folder: { } store } => !IsKnownDisk(Path.GetDirectoryName(Path.GetDirectoryName(store))!),
+        _ => false,
+    };
+
+    /// <summary>Describes a running server that uses some of these slivers in Azure; null if there is none.</summary>
+    public async Task<string?> FindUserAsync(IEnumerable<LedgerTrace> traces, CancellationToken cancellationToken)
+    {
+        foreach (LedgerTrace trace in traces)
+        {
+            if (trace.AzureNode is { } node && await new SliverAccounts(options).MarksOf(node).FindHostAsync(cancellationToken) is { } host)
+                return $"A server on {host} uses {trace.Data}, or was killed less than a minute ago";
+        }
+
+        return null;
+    }
+
+    /// <summary>Notes the flag in the data folder, so that later starts do not need it.</summary>
+    public void Remember()
+    {
+        if (options.TakesOver && ConsentFile is { } file && !File.Exists(file))
+            DurableFile.Create(file, []);
+    }
+
+    private bool IsKnownDisk(string disk)
+    {
+        string data = options.DataFolder!, label = DiskFolders.Label(disk);
+        Guid? id = File.Exists(label) && Guid.TryParse(File.ReadAllText(label), out Guid parsed) ? parsed : null;
+        return DiskFolders.AreSame(disk, data) || DiskRecord.Read(data).Disks.Any(known => known.Id == id || known.Folder == disk);
+    }
+}

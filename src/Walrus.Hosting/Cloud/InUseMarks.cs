@@ -1,0 +1,79 @@
+using Azure;
+using Azure.Storage.Blobs;
+using Azure.Storage.Blobs.Models;
+using Walrus.Storage;
+
+namespace Walrus.Hosting.Cloud;
+
+/// <summary>A store in Azure has no lock. Each running process therefore rewrites an empty blob, which a restore looks for.</summary>
+internal sealed class InUseMarks(BlobContainerClient container, string prefix)
+{
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(20), MaxSilence = 3 * Heartbeat;
+
+    /// <summary>Shows that this process uses the store, until the result is disposed.</summary>
+    public async Task<IAsyncDisposable> AddAsync(TimeProvider time)
+    {
+        UserMark mark = new(container.GetBlobClient($"{prefix}{Environment.MachineName}/{Path.GetRandomFileName()}"));
+        await mark.StartAsync(time);
+        return mark;
+    }
+
+    /// <summary>Returns the name of a host that has used the store within the last minute; null if there is none.</summary>
+    /// <exception cref="IOException">Azure has failed.</exception>
+    public Task<string?> FindHostAsync(CancellationToken cancellationToken) =>
+        AzureErrors.AskAsync(container.Uri, () => ListAsync(cancellationToken), cancellationToken);
+
+    private async Task<string?> ListAsync(CancellationToken cancellationToken)
+    {
+        AsyncPageable<BlobItem> marks = container.GetBlobsAsync(BlobTraits.None, BlobStates.None, prefix, cancellationToken);
+        await foreach (Page<BlobItem> page in marks.AsPages())
+        {
+            // Both times are Azure's.
+            DateTimeOffset? oldest = page.GetRawResponse().Headers.Date - MaxSilence;
+            if (page.Values.FirstOrDefault(mark => mark.Properties.LastModified > oldest) is { } recent)
+                return recent.Name[prefix.Length..].Split('/')[0];
+        }
+
+        return null;
+    }
+
+    private sealed class UserMark(BlobClient blob) : IAsyncDisposable
+    {
+        private PeriodicTimer? _timer;
+        private Task _renewing = Task.CompletedTask;
+
+        public async Task StartAsync(TimeProvider time)
+        {
+            await TryAsync(WriteAsync);
+            _renewing = RenewAsync(_timer = new PeriodicTimer(Heartbeat, time));
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            _timer?.Dispose();
+            await _renewing;
+            await TryAsync(limit => blob.DeleteIfExistsAsync(cancellationToken: limit));
+        }
+
+        private async Task RenewAsync(PeriodicTimer timer)
+        {
+            while (await timer.WaitForNextTickAsync())
+                await TryAsync(WriteAsync);
+        }
+
+        private Task WriteAsync(CancellationToken limit) => blob.UploadAsync(BinaryData.Empty, overwrite: true, limit);
+
+        private static async Task TryAsync(Func<CancellationToken, Task> request)
+        {
+            using CancellationTokenSource limit = new(TimeSpan.FromSeconds(2));
+            try
+            {
+                await request(limit.Token);
+            }
+            catch (Exception failure) when (AzureErrors.IsFailure(failure) || failure is AggregateException or OperationCanceledException)
+            {
+                // The store reports outages. The next heartbeat tries again, and a mark that is left behind expires.
+            }
+        }
+    }
+}

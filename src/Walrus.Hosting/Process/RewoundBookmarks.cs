@@ -1,0 +1,52 @@
+using Walrus.Core.Bcs;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Blocks;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>
+/// The bookmarks that restores have rewound, as noted in the data folder. A disk that was read-only or absent at that time still names
+/// the lost block, which then counts as the last block of the restored ledger.
+/// </summary>
+internal sealed class RewoundBookmarks
+{
+    private readonly string? _file;
+    private readonly Dictionary<BlockHeader, BlockHeader> _targets = [];
+
+    /// <exception cref="OptionException">The file is damaged.</exception>
+    public RewoundBookmarks(ServerOptions options)
+    {
+        _file = options.DataFolder is { } data ? Path.Combine(data, "rewound-bookmarks") : null;
+        try
+        {
+            foreach (string line in File.Exists(_file) ? File.ReadAllLines(_file) : [])
+            {
+                BcsReader reader = new(Convert.FromHexString(line));
+                BlockHeader lost = reader.Value<BlockHeader>();
+                _targets[lost] = reader.Value<BlockHeader>();
+            }
+        }
+        catch (Exception damage) when (damage is FormatException or BcsException)
+        {
+            throw new OptionException($"{_file} is damaged. Delete it, and start again.");
+        }
+    }
+
+    /// <summary>Returns the block for which a bookmark stands.</summary>
+    public BlockHeader Correct(BlockHeader bookmark) => _targets.GetValueOrDefault(bookmark, bookmark);
+
+    /// <summary>Notes durably that these bookmarks stand for the end of the ledger. Returns false without a data folder.</summary>
+    public bool TrySave(IReadOnlyCollection<BlockHeader> lost, BlockHeader end)
+    {
+        if (_file is null)
+            return false;
+        IEnumerable<BlockHeader> rewoundBefore = _targets.Keys.Where(earlier => lost.Contains(_targets[earlier]));
+        foreach (BlockHeader bookmark in rewoundBefore.Concat(lost).ToList())
+            _targets[bookmark] = end;
+        LocalLedgerStore.Replace(_file, string.Concat(_targets.Select(static pair => $"{ToHex(pair.Key)}{ToHex(pair.Value)}\n")));
+        return true;
+    }
+
+    private static string ToHex(BlockHeader block) => Convert.ToHexStringLower(BcsFormat.ToBytes(block));
+}
