@@ -94,7 +94,7 @@ public sealed class AccessTests(Networks networks)
         [
             "GET /_walrus/keys", "POST /_walrus/keys", "DELETE /_walrus/keys/x", $"PUT /_walrus/quotas/{owner.Name}?bytes=1",
             "GET /_walrus/verify", "GET /_walrus/extents?ids=1", "POST /_walrus/snapshot", "GET /_walrus/restore", "POST /_walrus/restore",
-            "GET /_walrus/restore-locked", "POST /_walrus/restore-locked", "GET /_walrus/blobs/x",
+            "GET /_walrus/restore-locked", "POST /_walrus/restore-locked", "POST /_walrus/discard-snapshot", "GET /_walrus/blobs/x",
         ];
         (string Line, string Headers, TestBucket[] Allowed)[] routes =
         [
