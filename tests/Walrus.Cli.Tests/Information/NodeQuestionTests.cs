@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
+using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Information;
 
@@ -41,6 +42,10 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     [Fact]
     public async Task Health_is_that_of_the_committee_or_of_some_nodes()
     {
+        WalrusNetwork live = await network.GetAsync();
+        foreach (WalrusTestNode node in live.Nodes)
+            await Until($"{node.Name} is active", async () => (await node.ReportAsync()).Status == "Active");
+
         JsonElement health = (await network.RunAsync("health", "--json", "--detail")).Json();
         Assert.Equal(4, health.GetProperty("healthInfo").GetArrayLength());
         JsonElement first = health.GetProperty("healthInfo")[0];

@@ -6,6 +6,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
@@ -52,6 +53,8 @@ public sealed class NodeFixture : IAsyncLifetime
         Ended = await CertifyAsync(83, epochs: 1);
         await LetDeniedBlobsEndAsync();
         await Network.Holder.SubmitAsync(new DeleteDeniedBlob(Certify(new DenyListedBlobDeletedMessage(Denied.Id))));
+        await NodeWatch.EventuallyAllHoldAsync(Network, Old.Id);
+        await NodeWatch.EventuallyAllAttestAsync(Network);
     }
 
     public async ValueTask DisposeAsync()
