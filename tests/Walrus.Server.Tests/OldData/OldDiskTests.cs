@@ -4,7 +4,6 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
 using Walrus.Server.Tests.Disks;
-using Walrus.Storage.Slivers;
 
 namespace Walrus.Server.Tests;
 
