@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
@@ -18,6 +20,11 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     private const int ContiguousBytes = 256 << 10;
 
     private const int MaxConcurrentBundles = 4;
+
+    // A node of this process keeps its copy of a direct store until its disk has taken it, even if the uploader has given up.
+    private const int MaxDirectBytesPerNode = 32 << 20;
+
+    private static readonly ConditionalWeakTable<IInProcessNode, MemoryBudget> DirectBudgets = [];
 
     // In the order in which they lie in a batch.
     private readonly SliverSlot[] _share = [.. pairs.OrderBy(static pair => pair.Value).SelectMany(SliverSlot.Of)];
@@ -105,14 +112,22 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// <summary>Null if the node fails or hangs. The request over HTTP then names the cause.</summary>
     private async Task<SignedMessage?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
     {
+        MemoryBudget budget = DirectBudgets.GetOrAdd(node, static (_, time) => new MemoryBudget(MaxDirectBytesPerNode, time), job.Time);
+        TimeSpan timeout = client.Bundles.ConfirmTimeout(body);
         try
         {
-            return await node.TryStoreAsync(job.Metadata, body, job.Persistence)
-                .WaitAsync(client.Bundles.ConfirmTimeout(body), job.Time, stop).ConfigureAwait(false);
+            MemoryLease lease = await budget.TakeAsync(body.Sum(static piece => piece.Length), timeout, stop).ConfigureAwait(false);
+            return await StoreAsync(lease).WaitAsync(timeout, job.Time, stop).ConfigureAwait(false);
         }
-        catch (TimeoutException)
+        catch (Exception failure) when (failure is TimeoutException or MemoryBudgetException)
         {
             return null;
+        }
+
+        async Task<SignedMessage?> StoreAsync(MemoryLease lease)
+        {
+            using (lease)
+                return await node.TryStoreAsync(job.Metadata, body, job.Persistence).ConfigureAwait(false);
         }
     }
 

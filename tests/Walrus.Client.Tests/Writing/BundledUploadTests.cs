@@ -157,6 +157,23 @@ public sealed class BundledUploadTests : IAsyncLifetime
         Assert.InRange(Holders(result).Count(), 3, 4);
     }
 
+    [Fact]
+    public async Task The_bytes_that_wait_in_a_hung_node_are_bounded()
+    {
+        RefusingNode[] nodes = [new(), new(), new(), new()];
+        _network.InProcess = nodes;
+        Array.ForEach(nodes[1..], static node => node.Answer.SetResult(null));
+        BlobUploader uploader = Uploader(InBackground);
+        for (int i = 0; i < 25; i++)
+        {
+            await UploadAsync(uploader, length: 1_500_000);
+            _network.Time.Advance(InBackground.BackgroundTimeout);
+        }
+
+        Assert.InRange(nodes[0].ReceivedBytes, 1, 32 << 20);
+        await AllMemoryAsync();
+    }
+
     private BlobUploader Uploader(BlobUploaderOptions? options = null) =>
         new(_network.Clients, _memory, _network.Work, _network.Time, options);
 
@@ -182,13 +199,18 @@ public sealed class BundledUploadTests : IAsyncLifetime
     /// <summary>Refuses a direct store when the test says so, which sends the uploader to HTTP.</summary>
     private sealed class RefusingNode : IInProcessNode
     {
+        private long _receivedBytes;
+
+        public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
+
         public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource<SignedMessage?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
         {
-            Called.SetResult();
+            Interlocked.Add(ref _receivedBytes, bundle.Sum(static piece => piece.Length));
+            Called.TrySetResult();
             return Answer.Task;
         }
 
