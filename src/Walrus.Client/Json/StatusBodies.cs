@@ -68,7 +68,8 @@ internal sealed record ToleranceBody(int Writes, int Reads)
 
     public string Describe(string unit) => (Writes, Reads) switch
     {
-        (_, < 0) => "Too few nodes respond: nothing can be stored or read.",
+        ( < 0, < 0) => "Too few nodes respond: nothing can be stored or read.",
+        (_, < 0) => $"Some blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
         ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads, unit)}.",
         _ => $"Writes survive {Failures(Writes, unit)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
     };

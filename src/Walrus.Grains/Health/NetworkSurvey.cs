@@ -21,6 +21,9 @@ internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
     IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
 {
+    /// <summary>The problem of a process that knows of blobs which cannot be read.</summary>
+    public const string BlobsUnreadable = "blobs_unreadable";
+
     private const string JournalPeer = "the ledger's journal";
 
     private const int MaxFormerMembers = 16;
@@ -69,7 +72,19 @@ internal sealed class NetworkSurvey(
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
                 ShardWarnings.Of(machine));
         });
-        return AddOutlook(AddDiskTolerance(status), probed);
+        return AddOutlook(DiscountUnreadable(AddDiskTolerance(status)), probed);
+    }
+
+    /// <summary>Nodes that heal count as a last reserve for reads, but not once a blob is known to be unreadable.</summary>
+    private static NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
+    {
+        if (!status.Processes.SelectMany(static process => process.Problems).Any(static problem => problem.Name == BlobsUnreadable))
+            return status;
+        return status with
+        {
+            Tolerance = status.Tolerance with { Reads = -1 },
+            DiskTolerance = status.DiskTolerance is { } disks ? disks with { Reads = -1 } : null,
+        };
     }
 
     private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status)

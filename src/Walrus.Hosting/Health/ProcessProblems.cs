@@ -33,6 +33,8 @@ internal sealed class ProcessProblems(
         services.AddSingleton(provider => Identify(parts, provider));
         services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
         services.AddJob<NetworkProblems>();
+        if (parts.Nodes.Count > 0)
+            services.AddJob<UnreadableProblem>();
         services.AddHostedService<NodeProblems>();
     }
 

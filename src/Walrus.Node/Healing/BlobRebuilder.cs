@@ -40,6 +40,8 @@ public sealed partial class BlobRebuilder(
 
     internal RepairBudget Budget { get; init; } = new(isPaused: static () => false, TimeProvider.System);
 
+    internal UnreadableBlobs Unreadable { get; } = new();
+
     /// <summary>Without it, the slivers of gained shards are recovered like lost ones.</summary>
     internal BundleTransfer? Transfer { get; init; }
 
@@ -69,7 +71,13 @@ public sealed partial class BlobRebuilder(
             await TransferAsync(node, metadata, isLastResort: false);
             IReadOnlyList<ShardIndex> rebuilt = await RecoverAllAsync(node, metadata, cancellation);
             _healed.AddOrUpdate(node, 1, static (_, count) => count + 1);
+            Unreadable.Remove(blob);
             return rebuilt;
+        }
+        catch (BlobUnavailableException unavailable)
+        {
+            Unreadable.Add(node, unavailable);
+            throw;
         }
         catch (InconsistentSliverException inconsistent)
         {

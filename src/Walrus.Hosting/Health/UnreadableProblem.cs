@@ -1,0 +1,83 @@
+using Walrus.Client.Reading;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Storage;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>
+/// Reports that blobs cannot be read, from what the nodes of this process find while they heal. It tries those blobs again, because a long
+/// repair may not return to them for hours.
+/// </summary>
+internal sealed class UnreadableProblem : IJob
+{
+    private readonly LocalNodes _nodes;
+    private readonly NodeHealers _healers;
+    private readonly BlobRebuilder _rebuilder;
+    private readonly LedgerReplica _replica;
+
+    public UnreadableProblem(HealthBoard board, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
+    {
+        (_nodes, _healers, _rebuilder, _replica) = (nodes, healers, rebuilder, replica);
+
+        // Nodes that start together cannot reach each other for a moment.
+        Problem problem = new(NetworkSurvey.BlobsUnreadable) { Grace = TimeSpan.FromSeconds(10) };
+        board.Watch(problem, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
+    }
+
+    public JobOptions Options { get; } = new("unreadable_blobs");
+
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
+    public string? Progress { get; private set; }
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        string? obstacle = null;
+        foreach ((BlobId blob, LocalNode node) in _rebuilder.Unreadable.Examples)
+        {
+            try
+            {
+                if (IsCertified(blob))
+                    await _rebuilder.RebuildAsync(node, blob, cancellationToken);
+                _rebuilder.Unreadable.Remove(blob);
+            }
+            catch (Exception failure)
+                when (failure is BlobUnavailableException or StorageException or IOException or NodeUnavailableException)
+            {
+                // The blob stays among the examples, so the problem lasts.
+                obstacle = failure.Message;
+            }
+        }
+
+        Progress = obstacle;
+        return StepResult.Done;
+    }
+
+    private bool IsCertified(BlobId blob) => _replica.Read(machine => machine.IsCertified(blob));
+
+    private string? FindUnreadableBlob()
+    {
+        BlobId[] blobs = [.. _rebuilder.Unreadable.Examples.Select(static example => example.Key).Where(IsCertified)];
+        return blobs is []
+            ? null
+            : $"Some blobs cannot be read, such as {blobs.Min()}: too few nodes have their slivers or respond. "
+                + "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire.";
+    }
+
+    /// <summary>After older copies of many disks were put back, a repair may check millions of blobs before it meets a lost one.</summary>
+    private string? FindTooFewShards()
+    {
+        int total = _replica.Read(static machine => machine.Genesis.Shards);
+        int doubtful = _nodes.All.Sum(node => _healers.For(node).Repair.Cursor is { OwedUntil: > 0 } cursor ? cursor.Lacking.Count : 0);
+        return total - doubtful >= new RedStuffParameters(total).PrimarySymbols
+            ? null
+            : $"Some blobs may be unreadable: {doubtful} of {total} shards have lost slivers, and are still being checked. "
+                + "Check that the right disks are mounted.";
+    }
+}
