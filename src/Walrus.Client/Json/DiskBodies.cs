@@ -6,7 +6,7 @@ namespace Walrus.Client.Json;
 /// <summary>A disk of a process with <c>--disks</c>.</summary>
 internal sealed record DiskBody(
     [Description("Stays the same when its path changes.")] string Name,
-    [Keywords("""{"enum":["ok","full","read-only","failed","missing","emptying","empty"]}""")] string State,
+    [Keywords("""{"enum":["ok","full","read-only","hung","failed","missing","emptying","empty"]}""")] string State,
     string[] Nodes,
     Amount StoredBytes,
     [Description("What still has to move to other disks.")] Amount LeavingBytes,
@@ -16,7 +16,7 @@ internal sealed record DiskBody(
     [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
-    public const string Emptying = "emptying", Empty = "empty";
+    public const string Hung = "hung", Emptying = "emptying", Empty = "empty";
 
     public bool IsInUse() => State is not (Failed or Missing or Empty);
 

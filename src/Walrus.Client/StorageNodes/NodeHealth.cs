@@ -34,7 +34,7 @@ public sealed record NodeHealth(
     /// <summary>How many of its shards lack data. A shard in transfer does not count, because its previous owner still serves it.</summary>
     /// <param name="assigned">Its shards according to the ledger.</param>
     internal int CountIncomplete(int assigned) =>
-        IsRecovering || Problems.Contains(NodeHandicaps.ForeignData) ? assigned : Math.Min(assigned, ShardSummary.InRecovery);
+        IsRecovering || Problems.Any(NodeHandicaps.StopsReads) ? assigned : Math.Min(assigned, ShardSummary.InRecovery);
 }
 
 /// <summary>How far a node follows the ledger's events.</summary>

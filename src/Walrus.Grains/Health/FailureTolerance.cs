@@ -59,5 +59,5 @@ internal static class FailureTolerance
     /// <summary>A node whose journal is stalled does not know which blobs it lacks.</summary>
     private static bool IsUpToDate(NodeStatusBody node) => node.State == NodeStatusBody.Up
         && !(node.Problems ?? []).Any(
-            name => name == NodeHandicaps.ForeignData || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));
+            name => NodeHandicaps.StopsReads(name) || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));
 }

@@ -8,6 +8,7 @@ using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
@@ -80,6 +81,9 @@ public sealed class LocalNode
     /// <summary>Why it cannot store slivers; null if it can. A full disk counts before a write has failed.</summary>
     internal string? DiskFailure => Store.GetStatistics().Unwritable
         ?? (Disk is { IsReady: true, AvailableFreeSpace: < LeastFreeBytes } ? "its disk is full" : null);
+
+    /// <summary>Whether one of its disks does not respond. Only a process with <c>--disks</c> notices that.</summary>
+    internal bool IsDiskHung => Store is MultiDiskStore spread && spread.Disks.InService.Any(static disk => disk.Monitor.IsHung);
 
     /// <summary>Whether its slivers belong to another ledger.</summary>
     internal bool HasForeignSlivers { get; set; }

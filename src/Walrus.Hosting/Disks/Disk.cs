@@ -20,6 +20,8 @@ internal sealed record DiskSpace(long Total, long Free)
     /// <summary>What new blobs may take. The rest is for blobs that have begun, and for the records of deletions.</summary>
     public long Room => Free - Math.Min(MaxReserve, Total / 20);
 
+    public bool IsNearlyFull => Room < Total / 100;
+
     public static DiskSpace Of(string folder)
     {
         DriveInfo drive = new(folder);
@@ -28,8 +30,10 @@ internal sealed record DiskSpace(long Total, long Free)
 }
 
 /// <summary>A folder of <c>--disks</c>, or one that was taken off that list and is being emptied.</summary>
-internal sealed class Disk(KnownDisk known, bool isListed)
+internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardware)
 {
+    private Task _check = Task.CompletedTask;
+
     public KnownDisk Known { get; set; } = known;
 
     public bool IsListed => isListed;
@@ -43,6 +47,14 @@ internal sealed class Disk(KnownDisk known, bool isListed)
 
     /// <summary>Null if it is missing.</summary>
     public Mount? Mount { get; init; }
+
+    /// <summary>Whether it had a label at the start.</summary>
+    public bool HadLabel { get; init; }
+
+    /// <summary>The folder that it had at the last start, if a disk with the same label is still there.</summary>
+    public string? Original { get; init; }
+
+    public DiskMonitor Monitor { get; } = new(hardware.HangTimeout);
 
     public DiskSpace Space { get; set; } = new(0, 0);
 
@@ -64,6 +76,7 @@ internal sealed class Disk(KnownDisk known, bool isListed)
         { Known.IsReleased: true } => DiskBody.Empty,
         { Absence: not null } => DiskBody.Missing,
         { Failure: not null } => DiskBody.Failed,
+        { Monitor.IsHung: true } => DiskBody.Hung,
         { IsListed: false } => DiskBody.Emptying,
         { WriteError: not null } => DiskBody.ReadOnly,
         _ => Tenants.Exists(static tenant => tenant.Part.IsFull) ? DiskBody.Full : DiskBody.Ok,
@@ -80,15 +93,23 @@ internal sealed class Disk(KnownDisk known, bool isListed)
             Known = Known with { IsReleased = true };
     }
 
+    /// <summary>Runs <see cref="Check"/> on a thread of its own, unless the last check is still waiting for the disk.</summary>
+    /// <returns>The new check, or a completed task.</returns>
+    public Task StartCheck() => _check.IsCompleted ? _check = DiskThreads.Shared.RunAsync(Check) : Task.CompletedTask;
+
     /// <summary>Measures the space, and takes stores out of service whose files are gone. Open files would still take writes.</summary>
-    public void Check(IDiskHardware hardware)
+    public void Check()
     {
         foreach ((_, DiskSet set, DiskStore part) in Tenants.Where(static tenant => tenant.IsInService))
         {
             try
             {
-                hardware.Probe(part.Folder);
-                Space = hardware.Measure(part.Folder);
+                using (Monitor.Reads.Begin())
+                {
+                    hardware.Probe(part.Folder);
+                    Space = hardware.Measure(part.Folder);
+                }
+
                 part.Room = Space.Room;
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -10,6 +10,9 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
 {
     private readonly string[] _heaviestFirst = [.. shards.Keys.OrderByDescending(node => shards[node])];
 
+    /// <summary>The disks that have next to no room. A new disk goes to a node that has no other, before any node that has.</summary>
+    public IReadOnlyCollection<KnownDisk> Full { get; init; } = [];
+
     /// <summary>The nodes of each disk.</summary>
     public ILookup<KnownDisk, string> Plan()
     {
@@ -30,7 +33,7 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
         }
 
         foreach (KnownDisk free in disks.Where(disk => !owners.ContainsKey(disk)).OrderByDescending(static disk => disk.Size))
-            owners[free] = _heaviestFirst.MinBy(SpacePerShard)!;
+            owners[free] = _heaviestFirst.MinBy(node => (DisksOf(node).Except(Full).Any(), SpacePerShard(node)))!;
 
         foreach (string diskless in _heaviestFirst.Where(node => !owners.ContainsValue(node)))
         {

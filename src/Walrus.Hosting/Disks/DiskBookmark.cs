@@ -2,6 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 
 namespace Walrus.Hosting.Disks;
@@ -9,8 +10,8 @@ namespace Walrus.Hosting.Disks;
 /// <summary>A node's bookmark on each of its disks, so that each one protects its slivers from a wrong ledger by itself.</summary>
 internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardware hardware) : ILedgerBookmark
 {
-    private readonly Dictionary<DiskStore, LocalLedgerBookmark> _copies =
-        disks.All.ToDictionary(static disk => disk, disk => new LocalLedgerBookmark(disk.Folder) { OpenDevice = hardware.Open });
+    private readonly Dictionary<DiskStore, Copy> _copies =
+        disks.All.ToDictionary(static disk => disk, disk => new Copy(disks, disk, hardware));
 
     /// <summary>Whether the node has accepted the ledger in this run. Until then no blob moves, as it may be another network's.</summary>
     public bool IsWritten { get; private set; }
@@ -37,11 +38,10 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
         return BcsFormat.ToBytes(strictest);
     }
 
-    /// <summary>Fails only if no disk takes it. An earlier place on a full disk is still true.</summary>
+    /// <summary>Fails only if no disk takes it. An earlier place on a full or hung disk is still true.</summary>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken = default)
     {
-        DiskStore[] present = Array.FindAll(disks.InService, IsPresent);
-        Task[] writes = [.. present.Select(disk => _copies[disk].WriteAsync(place, cancellationToken).AsTask())];
+        Task[] writes = [.. disks.InService.Select(disk => _copies[disk].WriteAsync(place, cancellationToken))];
         Task all = Task.WhenAll(writes);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (!writes.Any(static write => write.IsCompletedSuccessfully))
@@ -49,18 +49,59 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
         IsWritten = true;
     }
 
-    /// <summary>A first write would create a missing folder again, perhaps on the system's disk.</summary>
-    private bool IsPresent(DiskStore disk)
+    /// <summary>The bookmark on one disk. Its caller is the node's grain, whose turn must not block on that disk.</summary>
+    private sealed class Copy(DiskSet disks, DiskStore disk, IDiskHardware hardware)
     {
-        try
+        private readonly LocalLedgerBookmark _file = new(disk.Folder)
         {
-            hardware.Probe(disk.Folder);
-            return true;
+            OpenDevice = folder => new MonitoredDevice(hardware.Open(folder), disk.Monitor),
+        };
+
+        private Task _lastWrite = Task.CompletedTask;
+
+        public Task<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken) =>
+            Task.Run(() => _file.ReadAsync(cancellationToken).AsTask(), cancellationToken);
+
+        public async Task WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken)
+        {
+            if (disk.Monitor.IsHung)
+                throw new IOException($"{disk.Folder} does not respond.");
+            try
+            {
+                _lastWrite = WriteAfterAsync(_lastWrite, place);
+                await _lastWrite.WaitAsync(hardware.HangTimeout, cancellationToken);
+            }
+            catch (TimeoutException timeout)
+            {
+                throw new IOException($"{disk.Folder} does not respond.", timeout);
+            }
         }
-        catch (IOException error)
+
+        private async Task WriteAfterAsync(Task previous, ReadOnlyMemory<byte> place)
         {
-            disks.Fail(disk, error.Message);
-            return false;
+            await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task write = Task.CompletedTask;
+            await DiskThreads.Shared.RunAsync(() =>
+            {
+                RequirePresent();
+                write = _file.WriteAsync(place).AsTask();
+            });
+            await write;
+        }
+
+        /// <summary>A first write would create a missing folder again, perhaps on the system's disk.</summary>
+        private void RequirePresent()
+        {
+            try
+            {
+                using (disk.Monitor.Reads.Begin())
+                    hardware.Probe(disk.Folder);
+            }
+            catch (IOException error)
+            {
+                disks.Fail(disk, error.Message);
+                throw;
+            }
         }
     }
 }

@@ -24,6 +24,14 @@ internal static class DiskFolders
     /// <summary>Whether the disk has a folder for the node, or a link to one that may be missing.</summary>
     public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
 
+    /// <summary>Whether a copy of a disk has each segment of the original at its full length. Segments only grow.</summary>
+    public static bool HasAllSegments(string copy, string original) =>
+        ListStoresOn(original).SelectMany(static store => new DirectoryInfo(store).EnumerateFiles("*.slivers")).All(segment =>
+        {
+            FileInfo copied = new(Path.Combine(Store(copy, segment.Directory!.Name), segment.Name));
+            return copied.Exists && copied.Length >= segment.Length;
+        });
+
     /// <summary>The folders of all stores: in the data folder, on the given disks, and on those of the last start.</summary>
     public static string[] ListStores(ServerOptions options)
     {

@@ -36,13 +36,15 @@ internal sealed class DiskMoves : IJob
         LocalNode[] ready = [.. _nodes.All.Where(static node => node.Bookmark is not DiskBookmark { IsWritten: false })];
         foreach (LocalNode node in ready.TakeWhile(_ => !_challenge.IsOn))
         {
+            if (node.IsDiskHung)
+                continue;
             try
             {
                 hasMoved |= await _disks.Stores[node.Name].Mover.StepAsync(cancellationToken);
             }
             catch (StoreUnwritableException error)
             {
-                failure = $"The blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Free some space, or add a disk.";
+                failure = $"The blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Free some space, or use larger disks.";
             }
             catch (StoreUnreachableException error)
             {
@@ -54,6 +56,8 @@ internal sealed class DiskMoves : IJob
             && ready.All(node => _healers.For(node) is { Backlog: 0, Repair.IsComplete: true });
         foreach (Disk disk in _disks.All)
             disk.ReleaseIfDone(areWhole);
+        foreach (LocalNode node in ready)
+            _disks.RecordHealing(node.Name, isHealing: !_healers.For(node).Repair.IsComplete);
 
         // The next start must not take an emptied store for a lost one.
         _disks.Save();

@@ -16,6 +16,9 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
 {
     /// <summary>Whether it is off the list, and the other disks have all that it held. Only then may it be forgotten.</summary>
     public bool IsReleased { get; init; }
+
+    /// <summary>Equal for disks that shared a file system: the lowest of their numbers. Release 1.2 did not record it.</summary>
+    public int? FileSystem { get; init; }
 }
 
 /// <summary>What a process remembers of its disks, in its data folder. No sliver depends on it.</summary>
@@ -32,6 +35,9 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     };
 
     private string? _saved;
+
+    /// <summary>The nodes that have lost slivers, and have not been seen to hold everything since.</summary>
+    public string[] Healing { get; set; } = [];
 
     public static string FileIn(string data) => Path.Combine(data, "disks.json");
 

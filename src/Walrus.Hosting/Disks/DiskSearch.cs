@@ -20,20 +20,28 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     /// <exception cref="OptionException">A new folder cannot be used, or two folders are the same disk.</exception>
     public List<Disk> Run()
     {
-        List<Sighting> listed = [.. options.Disks!.Select(Inspect)];
-        IEnumerable<Sighting> unlisted = known.Select(static disk => disk.Folder).Append(_data).Distinct()
-            .Except(options.Disks!).Select(Inspect);
+        IEnumerable<string> others = known.Select(static disk => disk.Folder).Append(_data).Distinct().Except(options.Disks!);
+        List<Sighting> unlisted = [.. others.Select(Inspect)], inspected = [.. options.Disks!.Select(Inspect)];
+        List<Sighting> listed = inspected.ConvertAll(sighting => RejectMountPoint(sighting, inspected));
 
         // Labels first: a disk may now be at the path of another.
         foreach (Sighting sighting in listed.Where(static sighting => sighting.Obstacle is null).OrderByDescending(IsKnown))
-            AddListed(sighting);
+            AddListed(sighting, unlisted);
         foreach (Sighting sighting in unlisted.Where(MayHoldOurSlivers))
             Add(sighting, isListed: false);
         foreach (Sighting sighting in listed.Where(static sighting => sighting.Obstacle is not null).OrderByDescending(IsAtKnownPath))
             AddMissing(sighting);
         foreach (KnownDisk gone in Unmatched.Where(static disk => !disk.IsReleased))
-            _found.Add(new Disk(gone with { Nodes = [] }, isListed: false) { Absence = $"It left {gone.Folder} before it was emptied." });
-        return [.. _found.OrderBy(static disk => disk.Known.Number)];
+            AddAbsent(gone with { Nodes = [] }, isListed: false, $"It left {gone.Folder} before it was emptied.");
+
+        List<Disk> disks = [.. _found.OrderBy(static disk => disk.Known.Number)];
+        foreach (Disk disk in disks.Where(static disk => disk.Mount is not null))
+        {
+            Disk first = disks.First(other => other.Mount?.FileSystem == disk.Mount!.FileSystem);
+            disk.Known = disk.Known with { FileSystem = first.Known.Number };
+        }
+
+        return disks;
     }
 
     private bool IsKnown(Sighting sighting) => known.Any(disk => disk.Id == sighting.Label);
@@ -47,15 +55,17 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     private Disk? FindSame(Sighting sighting) =>
         _found.Find(disk => disk.Known.Id == sighting.Label || DiskFolders.AreSame(disk.Folder, sighting.Folder));
 
-    private void AddListed(Sighting sighting)
+    private void AddListed(Sighting sighting, List<Sighting> unlisted)
     {
         if (FindSame(sighting) is { } same)
             throw new OptionException($"--disks: {same.Folder} and {sighting.Folder} are the same disk, or copies of it. Name only one.");
-        Add(sighting, isListed: true);
+        string? formerFolder = known.FirstOrDefault(disk => disk.Id == sighting.Label)?.Folder;
+        Sighting? original = unlisted.Find(other => other.Folder == formerFolder && other.Label == sighting.Label);
+        Add(sighting, isListed: true, original?.Folder);
     }
 
     /// <summary>A blank disk at the path of one that is gone replaces it, with its name and its nodes.</summary>
-    private void Add(Sighting sighting, bool isListed)
+    private void Add(Sighting sighting, bool isListed, string? original = null)
     {
         KnownDisk? before = Unmatched.FirstOrDefault(disk => disk.Id == sighting.Label)
             ?? Unmatched.FirstOrDefault(disk => disk.Folder == sighting.Folder);
@@ -66,7 +76,13 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             _systemDisks.Contains(sighting.Mount!.FileSystem),
             sighting.Space!.Total,
             isListed ? before?.Nodes ?? [] : []);
-        _found.Add(new Disk(now, isListed) { Mount = sighting.Mount, Space = sighting.Space });
+        _found.Add(new Disk(now, isListed, options.Hardware)
+        {
+            Mount = sighting.Mount,
+            Space = sighting.Space,
+            HadLabel = sighting.Label is not null,
+            Original = original,
+        });
     }
 
     /// <summary>A missing disk keeps its nodes, so that nothing moves between the other disks while it is away.</summary>
@@ -75,8 +91,11 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         KnownDisk before = Unmatched.FirstOrDefault(disk => disk.Folder == sighting.Folder)
             ?? Unmatched.FirstOrDefault(static disk => disk.Nodes is not [])
             ?? throw new OptionException($"--disks: {sighting.Obstacle}");
-        _found.Add(new Disk(before with { Folder = sighting.Folder, IsReleased = false }, isListed: true) { Absence = sighting.Obstacle });
+        AddAbsent(before with { Folder = sighting.Folder, IsReleased = false }, isListed: true, sighting.Obstacle!);
     }
+
+    private void AddAbsent(KnownDisk disk, bool isListed, string reason) =>
+        _found.Add(new Disk(disk, isListed, options.Hardware) { Absence = reason });
 
     private int NextNumber() =>
         known.Concat(_found.Select(static disk => disk.Known)).Select(static disk => disk.Number).DefaultIfEmpty().Max() + 1;
@@ -110,6 +129,24 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         bool belongsThere = known.FirstOrDefault(disk => disk.Folder == folder)?.IsOnSystemDisk ?? options.Dev;
         return _systemDisks.Contains(mount.FileSystem) && !belongsThere && folder != _data;
     }
+
+    /// <summary>In a container, empty mount points are on the host's file system. They show by sharing it, which they did not.</summary>
+    private Sighting RejectMountPoint(Sighting sighting, List<Sighting> listed)
+    {
+        string slivers = DiskFolders.Slivers(sighting.Folder);
+        if (sighting.Obstacle is not null || Directory.Exists(slivers) || FindFormerFileSystem(sighting) is not { } former)
+            return sighting;
+        Sighting? neighbor = listed.Find(other =>
+            other.Mount?.FileSystem == sighting.Mount!.FileSystem && FindFormerFileSystem(other) is { } theirs && theirs != former);
+        if (neighbor is null)
+            return sighting;
+        string remedy = $"Mount its own disk, or create {slivers} to use it as it is.";
+        return new Sighting(sighting.Folder, $"{sighting.Folder} is empty, and now shares a file system with {neighbor.Folder}. {remedy}");
+    }
+
+    private int? FindFormerFileSystem(Sighting sighting) =>
+        (known.FirstOrDefault(disk => disk.Id == sighting.Label) ?? known.FirstOrDefault(disk => disk.Folder == sighting.Folder))
+        ?.FileSystem;
 
     /// <summary>What is at a path: either an obstacle, or a mount with its space and perhaps a label.</summary>
     private sealed record Sighting(string Folder, string? Obstacle, Guid? Label = null, Mount? Mount = null, DiskSpace? Space = null);

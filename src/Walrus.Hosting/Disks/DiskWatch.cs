@@ -1,4 +1,6 @@
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 
@@ -19,12 +21,14 @@ internal sealed class DiskWatch : IJob
             $"is out of service: {disk.Failure?.TrimEnd('.')}. Repair or replace it, and restart.");
         Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk =>
             $"serves only reads: {disk.WriteError?.TrimEnd('.')}. Repair or replace it, and restart.");
-        Watch(new("disk_full"), DiskBody.Full, static disk => $"is full. Free some space in {disk.Folder}, or add a disk.");
+        Watch(new(NodeHandicaps.DiskHung), DiskBody.Hung, static disk =>
+            $"has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads. Check {disk.Folder}. "
+            + "If it does not recover, stop the server, unplug the disk, and start again.");
+        board.Watch(new Problem("disk_full"), ExplainFullDisks);
 
         void Watch(Problem problem, string state, Func<Disk, string> explain) => board.Watch(problem, () =>
         {
-            string[] reasons =
-                [.. from disk in disks.All where disk.State == state && !disk.IsRelieved select $"{disk.Name} {explain(disk)}"];
+            string[] reasons = [.. from disk in disks.All where disk.State == state select $"{disk.Name} {explain(disk)}"];
             return reasons is [] ? null : string.Join(' ', reasons);
         });
     }
@@ -33,9 +37,25 @@ internal sealed class DiskWatch : IJob
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
-    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        _disks.Check();
-        return Task.FromResult(StepResult.Done);
+        // A disk that takes longer skips its next checks, and shows as hung if it still does not answer.
+        Task checks = Task.WhenAll(_disks.All.Select(static disk => disk.StartCheck()));
+        await await Task.WhenAny(checks, Task.Delay(Period, cancellationToken));
+        _disks.Save();
+        return StepResult.Done;
+    }
+
+    /// <summary>An added disk goes to one node, and with more nodes than disks it may relieve no node of a full disk at all.</summary>
+    private string? ExplainFullDisks()
+    {
+        Disk[] full = [.. _disks.All.Where(static disk => disk is { State: DiskBody.Full, IsRelieved: false })];
+        if (full is [])
+            return null;
+        string cause = string.Join(' ', full.Select(static disk => $"{disk.Name} at {disk.Folder} is full."));
+        if (_disks.All.Any(static disk => disk.Known.Nodes.Length > 1))
+            return $"{cause} Free some space, or replace each full disk with a larger one.";
+        int nodes = full.SelectMany(static disk => disk.Known.Nodes).Distinct().Count();
+        return $"{cause} Free some space, or add {RoundText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
     }
 }

@@ -5,6 +5,9 @@ namespace Walrus.Hosting.Disks;
 /// <summary>The way in which a process reaches the disks of <c>--disks</c>. Any call may block for as long as its disk hangs.</summary>
 internal interface IDiskHardware
 {
+    /// <summary>How long a call may take before its disk counts as hung.</summary>
+    TimeSpan HangTimeout { get; }
+
     /// <summary>Opens the files of a folder, and creates the folder if it does not exist.</summary>
     IStorageDevice Open(string folder);
 
@@ -13,7 +16,7 @@ internal interface IDiskHardware
 
     DiskSpace Measure(string folder);
 
-    /// <summary>Checks that the files of an open store are still there. It does not wake a disk that has spun down.</summary>
+    /// <summary>Checks that the files of an open store are still there and readable. It does not wake a disk that has spun down.</summary>
     /// <exception cref="IOException">The files are gone or unreadable.</exception>
     void Probe(string store);
 }

@@ -39,11 +39,20 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         .Where(static disk => disk.IsListed).DistinctBy(static disk => disk.Mount?.FileSystem).Sum(static disk => disk.Space.Free);
 
     /// <summary>Finds and labels the disks, and divides them among these nodes by their shards.</summary>
-    public void Assign(IReadOnlyDictionary<string, int> shards)
+    /// <exception cref="OptionException">The disks cannot be used, or using them would make blobs unreadable.</exception>
+    public void Assign(IReadOnlyDictionary<string, int> shards, int totalShards)
     {
         _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
         _record = DiskRecord.Read(_data);
         _disks = new DiskSearch(options, _record.Disks).Run();
+        DiskReplacement replacement = new(_record, _disks);
+        if (!options.DisksWereReplaced)
+        {
+            replacement.RequireCurrentCopies();
+            replacement.RequireEnoughShards(shards, totalShards);
+        }
+
+        _record.Healing = replacement.ListIncompleteNodes();
         _disks.RemoveAll(disk => disk is { IsListed: false, Absence: null } && NodesOn(disk) is []);
         foreach (Disk disk in _disks.Where(disk => !_record.Disks.Any(known => known.Id == disk.Known.Id)))
             Label(disk);
@@ -88,7 +97,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public void FinishOpening()
     {
         _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });
-        Check();
+        _disks.ForEach(static disk => disk.Check());
+        Save();
         foreach (string folder in Directory.GetDirectories(IndexesFolder))
         {
             if (Guid.TryParse(Path.GetFileName(folder), out Guid id) && !_disks.Exists(disk => disk.Known.Id == id))
@@ -96,11 +106,11 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Checks every disk, and saves what has changed.</summary>
-    public void Check()
+    /// <summary>Records whether a node still lacks slivers. The next <see cref="Save"/> writes that.</summary>
+    public void RecordHealing(string node, bool isHealing)
     {
-        _disks.ForEach(disk => disk.Check(options.Hardware));
-        Save();
+        lock (_lock)
+            _record.Healing = isHealing ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
     }
 
     public void Save()
@@ -133,7 +143,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     private static void Divide(List<Disk> listed, IReadOnlyDictionary<string, int> shards)
     {
-        ILookup<KnownDisk, string> plan = new DiskAssignment(listed.ConvertAll(static disk => disk.Known), shards).Plan();
+        KnownDisk[] full = [.. from disk in listed where disk.Space.IsNearlyFull select disk.Known];
+        ILookup<KnownDisk, string> plan = new DiskAssignment(listed.ConvertAll(static disk => disk.Known), shards) { Full = full }.Plan();
         foreach (Disk disk in listed)
         {
             string[] nodes = [.. plan[disk.Known]];
@@ -187,9 +198,10 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         bool isLeaving = !disk.Known.Nodes.Contains(node);
         try
         {
-            EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(options.Hardware.Open(folder), index, null, cancellationToken);
+            MonitoredDevice device = new(options.Hardware.Open(folder), disk.Monitor);
+            EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, index, null, cancellationToken);
             if (!isLeaving || store.GetStatistics() is not { Blobs: 0, Unwritable: null })
-                return new DiskStore(folder, store, TimeProvider.System) { IsLeaving = isLeaving };
+                return new DiskStore(folder, store, TimeProvider.System) { IsLeaving = isLeaving, Monitor = disk.Monitor };
             await store.DisposeAsync();
             DiskFolders.DeleteStore(folder, index);
         }

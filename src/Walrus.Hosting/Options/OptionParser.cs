@@ -70,6 +70,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             TakesOver = Get(OptionTable.TakeOver),
             Slivers = slivers,
             Disks = Get(OptionTable.Disks)?.Select(DiskFolders.Normalize).ToArray(),
+            DisksWereReplaced = Get(OptionTable.DisksWereReplaced),
             PostgresConnection = configuration.GetConnectionString(ServerOptions.PostgresName),
             AzureConnection = configuration.GetConnectionString(ServerOptions.AzureName),
             AzureSettings = AzureSettings.Read(configuration),

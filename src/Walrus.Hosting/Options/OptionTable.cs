@@ -132,6 +132,8 @@ internal static class OptionTable
     public static readonly TypedOption<IReadOnlyList<string>?> Disks = Optional(
         "disks", CommaList.Where("a comma-separated list of folders", static list => list.Count > 0), "<data>",
         "folders for slivers, one on each disk; a disk that is taken off the list is emptied");
+    public static readonly TypedOption<bool> DisksWereReplaced = Add(
+        "disks-were-replaced", Flag, false, "for one start: use blank or outdated disks although that may leave blobs unreadable");
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");

@@ -209,6 +209,9 @@ public sealed record ServerOptions
     /// <summary>The full paths of the folders for local slivers; null: the data folder.</summary>
     internal IReadOnlyList<string>? Disks { get; init; }
 
+    /// <summary>Whether to start with the disks as they are, although that may leave blobs unreadable.</summary>
+    internal bool DisksWereReplaced { get; init; }
+
     /// <summary>How the process reaches <see cref="Disks"/>. Tests replace it with disks that can fail.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 

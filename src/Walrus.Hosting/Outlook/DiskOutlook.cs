@@ -29,7 +29,7 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
         .. from user in users
            let folder = FindExisting(Mount.ResolveLinks(user.Folder))
            where !folder.StartsWith(@"\\", StringComparison.Ordinal)
-           group user with { Folder = folder } by Mount.Of(folder).FileSystem into disk
+           group user with { Folder = folder } by (user.Listed?.Mount ?? Mount.Of(folder)).FileSystem into disk
            select disk.ToArray(),
     ];
 
@@ -47,10 +47,13 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
             int nodes => $"The disk of {first.Name} and {RoundText.Count(nodes - 1, "other node")}",
         };
         OutlookEntry entry = new(OutlookKind.Disk, first.Name, title, "Its free space cannot be read.");
-        if (!new DriveInfo(first.Folder).IsReady || sharing.All(static user => user.Listed?.Failure is not null))
+        bool isReady = first.Listed is not null || new DriveInfo(first.Folder).IsReady;
+        if (!isReady || sharing.All(static user => user.Listed?.Failure is not null))
             return entry with { IsAtRisk = true, Remedy = "Check that it is mounted." };
 
-        DiskSpace space = DiskSpace.Of(first.Folder);
+        // A listed disk is measured by its own check, so that the outlook does not wait for it if it hangs.
+        Disk? measured = sharing.Select(static user => user.Listed).FirstOrDefault(static disk => disk is { Failure: null });
+        DiskSpace space = measured?.Space ?? DiskSpace.Of(sharing.First(static user => user.Listed is null).Folder);
         string state = $"{RoundText.Size(space.Free)} of {RoundText.Size(space.Total)} free.";
         if (sharing.All(static user => user.Listed is { IsRelieved: true }))
             return entry with { State = $"{state} New blobs go to other disks." };
@@ -60,9 +63,12 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
             Left = space.Free,
             IsAtRisk = space.Room < 0,
             Consequence = "A full disk takes no uploads.",
-            Remedy = first.IsNode || first.Listed is not null
-                ? "Free some space, enlarge the disk, or add one with --disks."
-                : "Free some space, or enlarge it.",
+            Remedy = first switch
+            {
+                { Listed: not null } => "Free some space, enlarge the disk, or replace it with a larger one.",
+                { IsNode: true } => "Free some space, enlarge the disk, or add one with --disks.",
+                _ => "Free some space, or enlarge it.",
+            },
         };
     }
 }

@@ -121,7 +121,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
         int[] shards = Apportionment.ApportionWithoutCap([.. genesis.Nodes.Select(static node => Math.Max(1, node.Stake))], genesis.Shards);
         Disks = new ProcessDisks(options);
-        Disks.Assign(planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.ElementAtOrDefault(node.Index))));
+        Disks.Assign(
+            planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.ElementAtOrDefault(node.Index))), genesis.Shards);
     }
 
     private PlannedNode PlanOne()

@@ -3,6 +3,7 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
 
 namespace Walrus.Node.Services;
 
@@ -26,7 +27,8 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
         ShardStatusDetail? detail = detailed ? new ShardStatusDetail(
             [.. report.Shards.Select(Describe)],
             [.. report.ReadOnly.Select(static shard => new ShardHealth(shard, ShardHealthStatus.ReadOnly))]) : null;
-        EventProgress progress = new(report.EventCursor, (ulong)report.Backlog, report.EventCursor == 0 ? null : report.EventCursor - 1);
+        ulong pending = (ulong)report.Backlog + (ulong)CountUnchecked(report.EventCursor);
+        EventProgress progress = new(report.EventCursor, pending, report.EventCursor == 0 ? null : report.EventCursor - 1);
         return new NodeHealth(
             time.GetElapsedTime(_started), report.Epoch, node.KeyIn(replica).PublicKey.Bytes,
             report.Status, progress, summary, detail, height)
@@ -35,6 +37,10 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
             VotedHeight = replica.Contact?.FindVoter(node)?.VotedHeight,
         };
     }
+
+    /// <summary>A node that fails to follow the ledger may lack any blob that was certified since. This counts the first few.</summary>
+    private int CountUnchecked(ulong cursor) =>
+        node.FollowingFailure is null ? 0 : replica.ListCertified(cursor, ulong.MaxValue).Take(RepairPass.Window).Count();
 
     private IEnumerable<string> FindProblems()
     {
@@ -48,6 +54,8 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
             yield return NodeHandicaps.NotVoting;
         if (node.DiskFailure is not null)
             yield return NodeHandicaps.Disk;
+        if (node.IsDiskHung)
+            yield return NodeHandicaps.DiskHung;
         if (node.HasForeignSlivers)
             yield return NodeHandicaps.ForeignData;
     }

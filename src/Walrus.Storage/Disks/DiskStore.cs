@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 
@@ -18,6 +19,9 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     public string Folder => folder;
 
     public ISliverStore Store => store;
+
+    /// <summary>Tracks the calls of all stores on this disk.</summary>
+    public DiskMonitor Monitor { get; init; } = new(DiskMonitor.DefaultHangTimeout);
 
     /// <summary>Whether its blobs are to move to the node's other disks.</summary>
     public bool IsLeaving { get; init; }
@@ -44,6 +48,22 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
 
     /// <summary>Whether it has anything of the blob, even only its end.</summary>
     public bool Knows(BlobId blob) => store.ContainsMetadata(blob) || store.FindEnd(blob) is not null || store.ListSlivers(blob).Count > 0;
+
+    /// <summary>Waits while the disk is slow to answer earlier reads.</summary>
+    /// <exception cref="StoreUnreachableException">The disk hangs.</exception>
+    public async ValueTask WaitToReadAsync(CancellationToken cancellationToken)
+    {
+        if (!await Monitor.WaitUntilResponsiveAsync(FileAccess.Read, cancellationToken))
+            throw new StoreUnreachableException($"The disk of {folder} does not respond.");
+    }
+
+    /// <summary>Waits while the disk is slow to answer earlier calls.</summary>
+    /// <exception cref="StoreUnwritableException">The disk hangs.</exception>
+    public async ValueTask WaitToWriteAsync(CancellationToken cancellationToken)
+    {
+        if (!await Monitor.WaitUntilResponsiveAsync(FileAccess.Write, cancellationToken))
+            throw new StoreUnwritableException(folder, "its disk does not respond");
+    }
 
     public void NoteRefusal(StoreUnwritableException error) =>
         _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());

@@ -111,7 +111,7 @@ public sealed class DiskTests : IAsyncDisposable
         await StoreAsync(2);
         await StopAsync();
         Directory.Move(At("only"), At("away"));
-        await RestartAsync(Create("a", "b"));
+        await RestartAsync([.. Create("a", "b"), "--disks-were-replaced"]);
         NetworkStatusBody lacking = await Gateway.WaitForAsync(
             "the nodes have had time", static status => status.ListJobs().Any(static job => job.Job is { Name: "disk_moves", Steps: > 2 }));
         Assert.True(lacking.Has("disk_missing"));

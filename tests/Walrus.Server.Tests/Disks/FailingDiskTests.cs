@@ -12,10 +12,8 @@ public sealed class FailingDiskTests : IAsyncDisposable
     [Fact]
     public async Task The_status_shows_disks_that_are_full_read_only_or_unplugged()
     {
-        SimulatedDisk[] disks = _server.AddDisks("a", "b", "c", "d");
-        await _server.RestartAsync(disks);
-        await _server.StoreAsync(3);
-        Assert.Equal(new ToleranceBody(Writes: 1, Reads: 2), (await _server.WaitUntilHealthyAsync()).DiskTolerance);
+        SimulatedDisk[] disks = await StartAsync();
+        await _server.Gateway.WaitForAsync("all disks count", static status => status.DiskTolerance is { Writes: 1, Reads: 2 });
 
         await _server.StopAsync();
         disks[0].IsReadOnly = true;
@@ -35,4 +33,78 @@ public sealed class FailingDiskTests : IAsyncDisposable
         await _server.WaitUntilHealthyAsync();
         await _server.AssertAllBlobsReadAsync();
     }
+
+    [Fact]
+    public async Task A_disk_whose_reads_fail_is_no_redundancy_although_nobody_reads()
+    {
+        SimulatedDisk[] disks = await StartAsync();
+        disks[0].Failing = DiskCalls.Reads;
+        await _server.Gateway.WaitForAsync(
+            "the disk does not count", static status => status.Has("disk_failed") && status.DiskTolerance is { Writes: 0, Reads: 1 });
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_hung_disk_is_shown_holds_up_nothing_else_and_recovers(bool servesReads)
+    {
+        _server.Hardware.HangTimeout = TimeSpan.FromSeconds(2);
+        SimulatedDisk[] disks = await StartAsync();
+        disks[0].Hang(servesReads ? DiskCalls.Writes : DiskCalls.All);
+        await _server.StoreAsync(2);
+        NetworkStatusBody hung = await _server.Gateway.WaitForAsync("the disk is hung and does not count", status =>
+            status.Disk(disks[0].Folder).State == DiskBody.Hung && status.DiskTolerance is { Writes: 0, Reads: 1 });
+        Assert.DoesNotContain(hung.Nodes, static node => node.State == NodeStatusBody.Down);
+        Assert.Contains("disk_hung: disk-1", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
+        await _server.StoreAsync(1, length: 1_800_000);
+        await _server.AssertAllBlobsReadAsync();
+
+        disks[3].Fill();
+        await _server.Gateway.WaitForAsync("the others are still checked", status => status.Disk(disks[3].Folder).State == DiskBody.Full);
+        disks[3].Unfill();
+        disks[0].Resume();
+        await _server.Gateway.WaitForAsync(
+            "the disk has caught up", static status => status is { Status: NetworkStatusBody.Healthy, DiskTolerance.Reads: 2 });
+    }
+
+    [Fact]
+    public async Task Adding_as_many_disks_as_advised_restores_writes()
+    {
+        SimulatedDisk[] disks = await StartAsync();
+        Array.ForEach(disks[1..], static disk => disk.Fill());
+        await WaitForAdviceAsync("add 3 disks");
+
+        await _server.RestartAsync([.. disks, .. _server.AddDisks("e", "f", "g")]);
+        await _server.StoreAsync(2);
+        Assert.DoesNotContain("disk_full", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task Replacing_a_full_disk_that_nodes_share_restores_writes()
+    {
+        SimulatedDisk[] disks = _server.AddDisks("a", "b");
+        await _server.RestartAsync(disks);
+        await _server.StoreAsync(2);
+        disks[0].Fill();
+        await WaitForAdviceAsync("replace each full disk with a larger one");
+
+        await _server.RestartAsync([disks[1], _server.Hardware.Add("larger", size: 2L << 30)]);
+        await _server.StoreAsync(2);
+        await _server.Gateway.WaitForAsync("the old disk is empty", status => status.Disk(disks[0].Folder).State == DiskBody.Empty);
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    private async Task<SimulatedDisk[]> StartAsync()
+    {
+        SimulatedDisk[] disks = _server.AddDisks("a", "b", "c", "d");
+        await _server.RestartAsync(disks);
+        await _server.StoreAsync(2);
+        await _server.WaitUntilHealthyAsync();
+        return disks;
+    }
+
+    private async Task WaitForAdviceAsync(string advice) => await Until(
+        $"/health says to {advice}",
+        async () => (await _server.Gateway.GetTextAsync("/health")).Contains(advice, StringComparison.Ordinal));
 }

@@ -14,7 +14,7 @@ internal enum DiskCalls
     Writes = 2,
     Opens = 4,
 
-    /// <summary>Listing a folder, measuring the space, and the probe.</summary>
+    /// <summary>Listing a folder, and measuring the space. The probe lists, opens and reads.</summary>
     Listing = 8,
     All = Reads | Writes | Opens | Listing,
 }

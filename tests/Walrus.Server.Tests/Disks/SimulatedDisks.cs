@@ -15,6 +15,9 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
 
     public IReadOnlyCollection<SimulatedDisk> All => _disks;
 
+    /// <summary>Applies from the next start. A test of a hang shortens it.</summary>
+    public TimeSpan HangTimeout { get; set; } = TimeSpan.FromSeconds(15);
+
     /// <summary>The option <c>--disks</c> with the folders of these disks.</summary>
     public static string[] Option(params IEnumerable<SimulatedDisk> disks) =>
         ["--disks", string.Join(',', disks.Select(static disk => disk.Folder))];
@@ -49,6 +52,8 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
     public void Probe(string store)
     {
         Find(store)?.Require(DiskCalls.Listing);
+        Find(store)?.Require(DiskCalls.Opens);
+        Find(store)?.Require(DiskCalls.Reads);
         LocalHardware.Instance.Probe(store);
     }
 

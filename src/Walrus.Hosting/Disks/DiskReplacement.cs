@@ -1,0 +1,64 @@
+using Walrus.Core.Parameters;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>
+/// Compares the disks of this start with those of the last one, before anything is written. It refuses a change that would make blobs
+/// unreadable, which is usually a wrong mount.
+/// </summary>
+internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> found)
+{
+    private const string Flag = "--disks-were-replaced";
+
+    /// <summary>The nodes that lack slivers because a disk is gone, or because they have not finished healing an earlier loss.</summary>
+    public string[] ListIncompleteNodes() => [.. record.Disks.SelectMany(ListNodesWithoutStore).Union(record.Healing)];
+
+    /// <summary>Requires that the other disks, and the nodes of other processes, can heal the disks that were replaced.</summary>
+    /// <param name="shards">The nodes of this process, with their number of shards.</param>
+    /// <param name="total">The number of shards in the network.</param>
+    /// <exception cref="OptionException">Too few shards are left.</exception>
+    public void RequireEnoughShards(IReadOnlyDictionary<string, int> shards, int total)
+    {
+        KnownDisk[] gone = [.. record.Disks.Where(disk => ListNodesWithoutStore(disk).Any())];
+        int left = Math.Max(0, total - ListIncompleteNodes().Sum(shards.GetValueOrDefault));
+        int needed = new RedStuffParameters(total).PrimarySymbols;
+        if (left >= needed || gone.All(IsAwaited))
+            return;
+        string names = string.Join(", ", gone.Select(static disk => $"disk-{disk.Number} ({disk.Folder})"));
+        string healing = record.Healing is [] ? "" : $" These nodes have not healed yet: {string.Join(", ", record.Healing)}.";
+        throw new OptionException(
+            $"--disks: these disks are blank, missing or different from the last start: {names}.{healing} That leaves {left} of {total} "
+            + $"shards, and a read needs {needed}. Mount the right disks. If they are lost for good, start once with {Flag}.");
+    }
+
+    /// <summary>Requires that a copy which takes the place of a disk has everything, as long as the original is there to compare.</summary>
+    /// <exception cref="OptionException">The original has slivers that the copy lacks.</exception>
+    public void RequireCurrentCopies()
+    {
+        foreach (Disk copy in found.Where(static disk => disk.Original is not null))
+        {
+            if (DiskFolders.HasAllSegments(copy.Folder, copy.Original!))
+                continue;
+            throw new OptionException(
+                $"--disks: {copy.Folder} is an outdated copy of {copy.Original}, so it may lack blobs. Move "
+                + $"{DiskFolders.Slivers(copy.Folder)} aside and start again; the server then moves the blobs itself. "
+                + $"To use the copy as it is, start once with {Flag}.");
+        }
+    }
+
+    /// <summary>Whether the disk is only missing. It keeps its nodes, and nothing takes its place.</summary>
+    private bool IsAwaited(KnownDisk known) => FindSuccessor(known) is { IsListed: true, Absence: not null };
+
+    private Disk? FindSuccessor(KnownDisk known) =>
+        found.FirstOrDefault(disk => disk.Known.Id == known.Id) ?? found.FirstOrDefault(disk => disk.Known.Number == known.Number);
+
+    /// <summary>A disk that has only lost its label is still the same disk.</summary>
+    private IEnumerable<string> ListNodesWithoutStore(KnownDisk known)
+    {
+        IEnumerable<string> nodes = known.Nodes.Where(record.Rosters.ContainsKey);
+        Disk? now = FindSuccessor(known);
+        bool isSame = now is { Absence: null } && (now.Known.Id == known.Id || !now.HadLabel);
+        return isSame ? nodes.Where(node => !DiskFolders.HasStore(now!.Folder, node)) : nodes;
+    }
+}

@@ -1,0 +1,128 @@
+using Walrus.Client.Json;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>Each of the four disks holds one node, and reads survive two failures.</summary>
+[LinuxOnly]
+public sealed class ReplacedDiskTests : IAsyncLifetime
+{
+    private const string Flag = "--disks-were-replaced";
+
+    private readonly SimulatedServer _server = new();
+    private SimulatedDisk[] _disks = [];
+
+    public async ValueTask InitializeAsync()
+    {
+        // The mount points are on a file system of their own, as the host's is for a container.
+        string[] paths = ["host/a", "host/b", "host/c", "host/d"];
+        SimulatedDisk host = _server.Hardware.Add("host");
+        foreach (string path in paths)
+            Directory.CreateDirectory(Path.Combine(host.Folder, Path.GetFileName(path)));
+        _disks = _server.AddDisks(paths);
+        await _server.RestartAsync(_disks);
+        await StoreAndStopAsync();
+    }
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Fact]
+    public async Task Replacing_more_disks_than_reads_survive_is_refused_and_changes_nothing()
+    {
+        SimulatedDisk[] blank = Array.ConvertAll(_disks[..3], Replace);
+        Assert.Contains(Flag, await _server.RefusalAsync(_disks), StringComparison.Ordinal);
+        Assert.All(blank, static disk => Assert.Empty(Directory.GetFileSystemEntries(disk.Folder)));
+
+        blank[0].Unplug();
+        _disks[0].PlugIn();
+        await _server.RestartAsync(_disks);
+        await _server.WaitUntilHealthyAsync();
+        await _server.StopAsync();
+
+        // The healed disks are all that is needed now.
+        Replace(_disks[0]);
+        Replace(_disks[3]);
+        await _server.RestartAsync(_disks);
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task Replacements_that_have_not_healed_do_not_count_for_the_next_one()
+    {
+        Replace(_disks[0]).Fill();
+        Replace(_disks[1]).Fill();
+        await _server.RestartAsync(_disks);
+        await _server.StopAsync();
+
+        Replace(_disks[2]);
+        Assert.Contains("have not healed yet", await _server.RefusalAsync(_disks), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task With_the_flag_lost_blobs_are_reported_although_nobody_reads()
+    {
+        SimulatedDisk[] blank = Array.ConvertAll(_disks, Replace);
+        await _server.RestartAsync(_disks, Flag);
+        NetworkStatusBody lost = await _server.Gateway.WaitForAsync("the loss shows", static status => status.Has("blobs_unreadable"));
+        Assert.Equal((NetworkStatusBody.Degraded, -1), (lost.Status, lost.DiskTolerance!.Reads));
+        Assert.StartsWith("Degraded", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
+        Assert.Contains("Some blobs cannot be read, such as", await _server.Gateway.PrintStatusAsync(), StringComparison.Ordinal);
+
+        await _server.StopAsync();
+        Array.ForEach(blank, static disk => disk.Unplug());
+        Array.ForEach(_disks, static disk => disk.PlugIn());
+        await _server.RestartAsync(_disks, Flag);
+        await _server.WaitUntilHealthyAsync();
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task Empty_mount_points_that_share_a_file_system_count_as_missing()
+    {
+        _disks[0].Unplug();
+        _disks[1].Unplug();
+        await _server.RestartAsync(_disks);
+        NetworkStatusBody late = await _server.Gateway.WaitForAsync("it responds", static _ => true);
+        Assert.All(_disks[..2], disk => Assert.Equal(DiskBody.Missing, late.Disk(disk.Folder).State));
+        Assert.All(_disks[..2], static disk => Assert.Empty(Directory.GetFileSystemEntries(disk.Folder)));
+    }
+
+    [Fact]
+    public async Task An_outdated_copy_of_a_working_disk_is_refused_and_the_advice_moves_all_blobs()
+    {
+        SimulatedDisk copy = _server.Hardware.Add("copy");
+        copy.CopyFrom(_disks[0]);
+        await _server.RestartAsync(_disks);
+        await StoreAndStopAsync();
+
+        SimulatedDisk[] changed = [copy, .. _disks[1..]];
+        string refusal = await _server.RefusalAsync(changed);
+        Assert.Contains($"{copy.Folder} is an outdated copy of {_disks[0].Folder}", refusal, StringComparison.Ordinal);
+
+        Directory.Move(Path.Combine(copy.Folder, "slivers"), Path.Combine(copy.Folder, "aside"));
+        await _server.RestartAsync(changed);
+        await _server.Gateway.WaitForAsync("the old disk is empty", status => status.Disk(_disks[0].Folder).State == DiskBody.Empty);
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task A_current_copy_takes_the_place_of_its_original()
+    {
+        SimulatedDisk copy = _server.Hardware.Add("copy");
+        copy.CopyFrom(_disks[0]);
+        await _server.RestartAsync([copy, .. _disks[1..]]);
+        Assert.Equal("disk-1", (await _server.WaitUntilHealthyAsync()).Disk(copy.Folder).Name);
+    }
+
+    private SimulatedDisk Replace(SimulatedDisk disk)
+    {
+        disk.Unplug();
+        return _server.Hardware.Add(disk.Folder);
+    }
+
+    private async Task StoreAndStopAsync()
+    {
+        await _server.StoreAsync(2);
+        await _server.WaitUntilHealthyAsync();
+        await _server.StopAsync();
+    }
+}
