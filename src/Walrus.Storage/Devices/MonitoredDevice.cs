@@ -77,6 +77,12 @@ internal sealed class MonitoredFile(IStorageFile inner, DiskMonitor monitor) : I
             return await inner.TryReadScatteredAsync(pieces);
     }
 
+    long IStorageFile.FindData(long offset)
+    {
+        using (monitor.Reads.Begin())
+            return inner.FindData(offset);
+    }
+
     public void Prefetch(long offset, long length)
     {
         using (monitor.Reads.Begin())

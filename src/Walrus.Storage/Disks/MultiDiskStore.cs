@@ -47,10 +47,10 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         [.. Union(part => part.ListSlivers(shard, axis, after, limit)).OrderBy(static key => key.Blob).Take(limit)];
 
     public ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default) =>
-        ReadAsync(part => part.ContainsMetadata(blob), part => part.ReadMetadataAsync(blob, cancellationToken));
+        ReadAsync(part => part.ContainsMetadata(blob), part => part.ReadMetadataAsync(blob, cancellationToken), cancellationToken);
 
     public ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
-        ReadAsync(part => part.ContainsSliver(key), part => part.ReadSliverAsync(key, cancellationToken));
+        ReadAsync(part => part.ContainsSliver(key), part => part.ReadSliverAsync(key, cancellationToken), cancellationToken);
 
     public async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
     {
@@ -72,14 +72,25 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
             throw;
         }
 
-        async Task ReadFromAsync(ISliverStore part, List<int> positions) =>
+        async Task ReadFromAsync(ISliverStore part, List<int> positions)
+        {
+            await WaitToReadAsync(part, cancellationToken);
             slivers.Include(await part.ReadSliversAsync(positions.ConvertAll(i => keys[i]), cancellationToken), positions);
+        }
     }
 
     public async ValueTask<bool> ReadPiecesAsync(
-        SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
-        (Find(part => part.ContainsSliver(key)) is { } holder && await holder.ReadPiecesAsync(key, pieces, target, cancellationToken))
-        || await pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
+        SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default)
+    {
+        if (Find(part => part.ContainsSliver(key)) is { } holder)
+        {
+            await WaitToReadAsync(holder, cancellationToken);
+            if (await holder.ReadPiecesAsync(key, pieces, target, cancellationToken))
+                return true;
+        }
+
+        return await pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
+    }
 
     public async ValueTask<bool[]> ReadPartsAsync(
         IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken)
@@ -97,6 +108,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
 
         async Task ReadFromAsync(ISliverStore part, List<int> positions)
         {
+            await WaitToReadAsync(part, cancellationToken);
             bool[] results = await ((IPartialReads)part).ReadPartsAsync(
                 positions.ConvertAll(i => keys[i]), offset, positions.ConvertAll(i => targets[i]), cancellationToken);
             foreach ((int position, bool result) in positions.Zip(results))
@@ -218,10 +230,11 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
 
     /// <summary>Searches again if the entry moves between the search and the read.</summary>
     private async ValueTask<IMemoryOwner<byte>?> ReadAsync(
-        Func<ISliverStore, bool> holds, Func<ISliverStore, ValueTask<IMemoryOwner<byte>?>> read)
+        Func<ISliverStore, bool> holds, Func<ISliverStore, ValueTask<IMemoryOwner<byte>?>> read, CancellationToken cancellationToken)
     {
         while (Find(holds) is { } holder)
         {
+            await WaitToReadAsync(holder, cancellationToken);
             if (await read(holder) is { } bytes)
                 return bytes;
         }
@@ -229,8 +242,14 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         return null;
     }
 
+    private ValueTask WaitToReadAsync(ISliverStore part, CancellationToken cancellationToken) =>
+        Disks.All.First(disk => disk.Store == part).WaitToReadAsync(cancellationToken);
+
     private async ValueTask<T> WriteAsync<T>(BlobId blob, Func<ISliverStore, ValueTask<T>> write, CancellationToken cancellationToken)
     {
+        // A flush syncs every disk, so one that hangs holds up the writes to the others too.
+        foreach (DiskStore disk in Disks.InService)
+            await disk.WaitToWriteAsync(cancellationToken);
         using BlobLock held = await Placement.LockAsync(blob, cancellationToken);
         return await Placement.WriteAsync(blob, write, cancellationToken);
     }
