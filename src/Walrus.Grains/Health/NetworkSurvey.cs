@@ -21,8 +21,8 @@ internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
     IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
 {
-    /// <summary>The problem of a process that knows of blobs which cannot be read.</summary>
-    public const string BlobsUnreadable = "blobs_unreadable";
+    /// <summary>A process knows of blobs that cannot be read. Nodes that start together cannot reach each other for a moment.</summary>
+    public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
 
     private const string JournalPeer = "the ledger's journal";
 
@@ -78,7 +78,8 @@ internal sealed class NetworkSurvey(
     /// <summary>Nodes that heal count as a last reserve for reads, but not once a blob is known to be unreadable.</summary>
     private static NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
     {
-        if (!status.Processes.SelectMany(static process => process.Problems).Any(static problem => problem.Name == BlobsUnreadable))
+        IEnumerable<ActiveProblemBody> problems = status.Processes.SelectMany(static process => process.Problems);
+        if (!problems.Any(static problem => problem.Name == BlobsUnreadable.Name))
             return status;
         return status with
         {

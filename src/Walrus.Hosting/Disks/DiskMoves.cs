@@ -56,8 +56,6 @@ internal sealed class DiskMoves : IJob
             && ready.All(node => _healers.For(node) is { Backlog: 0, Repair.IsComplete: true });
         foreach (Disk disk in _disks.All)
             disk.ReleaseIfDone(areWhole);
-        foreach (LocalNode node in ready)
-            _disks.RecordHealing(node.Name, isHealing: !_healers.For(node).Repair.IsComplete);
 
         // The next start must not take an emptied store for a lost one.
         _disks.Save();

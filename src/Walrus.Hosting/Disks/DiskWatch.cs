@@ -1,5 +1,4 @@
 using Walrus.Client.Json;
-using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -21,7 +20,7 @@ internal sealed class DiskWatch : IJob
             $"is out of service: {disk.Failure?.TrimEnd('.')}. Repair or replace it, and restart.");
         Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk =>
             $"serves only reads: {disk.WriteError?.TrimEnd('.')}. Repair or replace it, and restart.");
-        Watch(new(NodeHandicaps.DiskHung), DiskBody.Hung, static disk =>
+        Watch(new("disk_hung"), DiskBody.Hung, static disk =>
             $"has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads. Check {disk.Folder}. "
             + "If it does not recover, stop the server, unplug the disk, and start again.");
         board.Watch(new Problem("disk_full"), ExplainFullDisks);

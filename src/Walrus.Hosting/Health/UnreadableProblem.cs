@@ -24,39 +24,40 @@ internal sealed class UnreadableProblem : IJob
     public UnreadableProblem(HealthBoard board, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
     {
         (_nodes, _healers, _rebuilder, _replica) = (nodes, healers, rebuilder, replica);
-
-        // Nodes that start together cannot reach each other for a moment.
-        Problem problem = new(NetworkSurvey.BlobsUnreadable) { Grace = TimeSpan.FromSeconds(10) };
-        board.Watch(problem, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
+        board.Watch(NetworkSurvey.BlobsUnreadable, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
     }
 
     public JobOptions Options { get; } = new("unreadable_blobs");
 
     public TimeSpan Period => TimeSpan.FromSeconds(5);
 
-    public string? Progress { get; private set; }
-
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        string? obstacle = null;
         foreach ((BlobId blob, LocalNode node) in _rebuilder.Unreadable.Examples)
         {
-            try
-            {
-                if (IsCertified(blob))
-                    await _rebuilder.RebuildAsync(node, blob, cancellationToken);
+            if (!IsCertified(blob) || !await StillFailsAsync(node, blob, cancellationToken))
                 _rebuilder.Unreadable.Remove(blob);
-            }
-            catch (Exception failure)
-                when (failure is BlobUnavailableException or StorageException or IOException or NodeUnavailableException)
-            {
-                // The blob stays among the examples, so the problem lasts.
-                obstacle = failure.Message;
-            }
         }
 
-        Progress = obstacle;
         return StepResult.Done;
+    }
+
+    private async Task<bool> StillFailsAsync(LocalNode node, BlobId blob, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _rebuilder.RebuildAsync(node, blob, cancellationToken);
+            return false;
+        }
+        catch (BlobUnavailableException)
+        {
+            return true;
+        }
+        catch (Exception failure) when (failure is StorageException or IOException or NodeUnavailableException)
+        {
+            // This node has a problem of its own, and says nothing about the blob. The other nodes that lack it will add it again.
+            return false;
+        }
     }
 
     private bool IsCertified(BlobId blob) => _replica.Read(machine => machine.IsCertified(blob));
