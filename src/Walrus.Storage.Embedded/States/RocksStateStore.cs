@@ -18,6 +18,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
 
     private const string StallError = "Result incomplete";
     private const int FailuresPerStall = 2;
+
+    // The same as max_write_buffer_number in the settings.
+    private const int WriteBuffers = 3;
     private const int EntryOverheadBytes = 32;
     private const int FirstPageEntries = 16, MaxPageEntries = 4096, MaxPageBytes = 1 << 20;
 
@@ -185,14 +188,17 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         }
     }
 
-    /// <summary>Waits for the background work, unless it keeps failing. RocksDB itself would wait forever.</summary>
+    /// <summary>Waits for a flush, or for a compaction unless it keeps failing. RocksDB itself would wait forever.</summary>
     private void WriteAfterStall(nint changes)
     {
         long started = Stopwatch.GetTimestamp();
         ulong tolerated = CountBackgroundFailures() + FailuresPerStall;
-        while (CountBackgroundFailures() < tolerated && Stopwatch.GetElapsedTime(started) < MaxStall && Volatile.Read(ref _isClosed) == 0)
+        bool isHopeless = false;
+        while (!isHopeless && Stopwatch.GetElapsedTime(started) < MaxStall && Volatile.Read(ref _isClosed) == 0)
         {
             Thread.Sleep(RetryPause);
+            // This is checked before the attempt, so that a flush that has just finished does not look like a full level 0.
+            isHopeless = CountBackgroundFailures() >= tolerated && !IsWaitingForFlush();
             if (TryWrite(changes))
                 return;
         }
@@ -201,6 +207,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
             $"The ledger's store in {_folder} cannot merge its files, because its disk is nearly full or does not respond. "
             + "Free some space on that disk.");
     }
+
+    private bool IsWaitingForFlush() =>
+        Rocks.GetProperty(_database, "rocksdb.num-immutable-mem-table", out ulong count) == 0 && count >= WriteBuffers;
 
     private ulong CountBackgroundFailures() => Rocks.GetProperty(_database, "rocksdb.background-errors", out ulong count) == 0 ? count : 0;
 
