@@ -11,7 +11,8 @@ internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, Comm
 {
     public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
-        if (upkeep.Cursor is null)
+        // After a restore, the ledger cannot confirm that a blob or a shard is no longer needed.
+        if (upkeep.Cursor is null || upkeep.IsInGrace)
             return false;
         try
         {
@@ -35,6 +36,6 @@ internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, Comm
         return recent.Any(committee => committee.HolderOf(shard).Name == upkeep.Node.Name) || !recent.Any(HasAttested);
 
         bool HasAttested(CommitteeSnapshot committee) =>
-            replica.Read(machine => machine.FindNode(committee.HolderOf(shard).NodeId)?.LastSyncDone >= committee.Epoch);
+            replica.Read(machine => machine.FindNode(committee.HolderOf(shard).NodeId)?.LastSyncDone == committee.Epoch);
     }
 }

@@ -45,6 +45,9 @@ internal sealed class NodeUpkeep : IDisposable
 
     public bool IsAuditing => _audit.IsRunning;
 
+    /// <summary>Whether the ledger was restored so recently that a newer one may still come back.</summary>
+    public bool IsInGrace => _replica.Read(static machine => machine.Head.Header.TimestampMs) < _review.GraceEndMs;
+
     /// <summary>Whether the follower has something to do although the ledger has not moved. The follower sets this.</summary>
     public Func<bool> NeedsWake { get; set; } = static () => false;
 

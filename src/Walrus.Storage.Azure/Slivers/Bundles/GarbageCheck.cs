@@ -31,6 +31,9 @@ internal sealed class GarbageCheck(BundleContainer container, BundleIndex index)
     private async Task SettleOfLiveBlobAsync(BundleName name, IOwedEntries owed, CancellationToken cancellationToken)
     {
         (bool exists, Bundle? table) = await container.FindTableAsync(name, cancellationToken);
+        // One failed read is not damage.
+        if (exists && table is null)
+            (exists, table) = await container.FindTableAsync(name, cancellationToken);
         HashSet<uint> live = table is null ? [] : await FindLiveSlotsAsync(table, owed, cancellationToken);
         if (live.Count > 0)
         {
