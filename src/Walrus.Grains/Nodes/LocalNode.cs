@@ -58,6 +58,9 @@ public sealed class LocalNode
     /// <summary>Reads its second, third or later protocol key; null if it has not been made.</summary>
     internal Func<int, BlsSecretKey?> FindRotatedKey { get; init; } = static _ => null;
 
+    /// <summary>Called after each save of the node's state, which includes the grace period of a restore.</summary>
+    internal Action? OnStateSaved { get; set; }
+
     /// <summary>Maps a bookmark that a restore could not rewind on its disk to the block at which it belongs.</summary>
     internal Func<BlockHeader, BlockHeader> CorrectBookmark { get; set; } = static block => block;
 

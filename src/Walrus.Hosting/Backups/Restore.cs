@@ -74,6 +74,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if (withLedger)
         {
             _takeover.Remember();
+            _takeover.RememberNames();
             Keep(await _store!.BeginRestoreAsync(obstacles.HasLedger ? _aside : null, cancellationToken));
             await RestoreLedgerAsync(_store, cancellationToken);
         }
@@ -177,7 +178,8 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
             return;
 
         bool createsLedger = parts.HasFlag(BackupParts.Ledger) && !hasLedger;
-        if (createsLedger && traces.FirstOrDefault(_takeover.IsOfAnotherFolder) is { } slivers)
+        bool mayGetSlivers = _takeover.IsNewFolder || _takeover.OpensSlivers;
+        if (createsLedger && mayGetSlivers && traces.FirstOrDefault(_takeover.IsOfAnotherFolder) is { } slivers)
             throw Refuse(Takeover.Explain(slivers.Data));
         if (!_takeover.IsNewFolder)
             return;

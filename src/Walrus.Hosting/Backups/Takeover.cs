@@ -3,6 +3,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 
 namespace Walrus.Hosting.Backups;
 
@@ -14,7 +15,15 @@ internal sealed class Takeover(ServerOptions options)
 {
     private string? ConsentFile => options.DataFolder is { } data ? Path.Combine(data, "took-over") : null;
 
-    /// <summary>Whether the operator has said, now or earlier, that this data folder replaces the original server.</summary>
+    private string? NamesFile => options.DataFolder is { } data ? Path.Combine(data, "restored-names") : null;
+
+    /// <summary>The PostgreSQL database of S3's names; null if they are in the data folder.</summary>
+    private string? NamesDatabase => S3Parts.PostgresOf(options) is null ? null : S3Parts.OpenCatalog(options)!.Place;
+
+    /// <summary>Whether the slivers that this process sees are its own. Other processes see those in a shared account.</summary>
+    public bool OpensSlivers => options.Roles.HasFlag(ServerRoles.Node) && (options.ClusterSecret is null || options.HostsOneNode);
+
+    /// <summary>Whether the operator has said, now or since the last start, that this data folder replaces the original server.</summary>
     public bool IsAllowed => options.TakesOver || File.Exists(ConsentFile);
 
     /// <summary>Whether no server has run in the data folder.</summary>
@@ -46,11 +55,41 @@ internal sealed class Takeover(ServerOptions options)
         return null;
     }
 
-    /// <summary>Notes the flag in the data folder, so that later starts do not need it.</summary>
+    /// <summary>Notes the flag in the data folder, so that it lasts until a start has succeeded.</summary>
     public void Remember()
     {
         if (options.TakesOver && ConsentFile is { } file && !File.Exists(file))
             DurableFile.Create(file, []);
+    }
+
+    /// <summary>Ends the consent. The folder knows the stores that it has opened, and any others need the flag again.</summary>
+    public void Forget()
+    {
+        if (File.Exists(ConsentFile))
+            File.Delete(ConsentFile);
+    }
+
+    /// <summary>Notes in a new data folder which database the restore uses for S3's names.</summary>
+    public void RememberNames()
+    {
+        if (NamesFile is { } file && (IsNewFolder || File.Exists(file)))
+            LocalLedgerStore.Replace(file, NamesDatabase ?? "");
+    }
+
+    /// <summary>Checks the first PostgreSQL database of names that a restored folder starts with.</summary>
+    /// <exception cref="OptionException">The restore has not used that database.</exception>
+    public void CheckNames()
+    {
+        if (!options.Roles.HasFlag(ServerRoles.S3) || !File.Exists(NamesFile) || NamesDatabase is not { } database)
+            return;
+        if (!options.TakesOver && File.ReadAllText(NamesFile) != database)
+        {
+            throw new OptionException(
+                $"This data folder was restored without {database}, which may hold the S3 names of another server. If they belong to this "
+                + "one, add --take-over. To practice a restore, leave out the connection strings. Nothing was changed.");
+        }
+
+        File.Delete(NamesFile);
     }
 
     private bool IsKnownDisk(string disk)

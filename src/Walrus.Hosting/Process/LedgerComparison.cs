@@ -20,6 +20,8 @@ internal sealed class LedgerComparison(ServerOptions options)
 {
     private const string KeyPattern = "*.key";
 
+    private readonly Takeover _takeover = new(options);
+
     /// <summary>The end of the ledger, the data that followed it further, and the time of a restore that is new to this process.</summary>
     private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore)
     {
@@ -33,7 +35,8 @@ internal sealed class LedgerComparison(ServerOptions options)
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         Outcome outcome = await CompareAsync(recovers: true, cancellationToken);
-        await CheckTakeoverAsync(outcome.FromBeforeRestore, cancellationToken);
+        await CheckTakeoverAsync(outcome, cancellationToken);
+        _takeover.CheckNames();
         if (outcome.Ahead.Count > 0)
             await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
 
@@ -88,29 +91,31 @@ internal sealed class LedgerComparison(ServerOptions options)
         BlockHeader? end = ahead.Count == 0 ? null : (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header;
         if (ahead.Count > 0 && !options.LedgerWasRestored && newRestore is null)
             throw Refuse(ahead[0], end?.Height ?? 0);
-        return new Outcome(end, ahead, newRestore) { FromBeforeRestore = restored is null ? [] : [.. traces.Where(IsFromBeforeRestore)] };
+        return new Outcome(end, ahead, newRestore) { FromBeforeRestore = [.. traces.Where(IsFromBeforeRestore)] };
 
-        bool IsFromBeforeRestore(LedgerTrace trace) =>
-            ahead.Contains(trace) || (long)(trace.Last?.TimestampMs ?? 0) < restored.Value.ToUnixTimeMilliseconds();
+        // A journal that was put back by hand has no note. Only a data folder can then tell whose the slivers are.
+        bool IsFromBeforeRestore(LedgerTrace trace) => restored is { } moment
+            ? ahead.Contains(trace) || (long)(trace.Last?.TimestampMs ?? 0) < moment.ToUnixTimeMilliseconds()
+            : ahead.Contains(trace) && options.DataFolder is not null;
     }
 
     /// <summary>Refuses slivers that may still belong to the server of which this one is a restored copy.</summary>
-    private async Task CheckTakeoverAsync(List<LedgerTrace> traces, CancellationToken cancellationToken)
+    private async Task CheckTakeoverAsync(Outcome outcome, CancellationToken cancellationToken)
     {
-        // Other processes see the slivers in a shared account, but do not open them.
-        if (!options.Roles.HasFlag(ServerRoles.Node) || (options.ClusterSecret is not null && !options.HostsOneNode))
+        if (!_takeover.OpensSlivers)
             return;
-        Takeover takeover = new(options);
-        List<LedgerTrace> others = traces.FindAll(takeover.IsOfAnotherFolder);
-        if (others.Count == 0)
-            return;
-        if (await takeover.FindUserAsync(others, cancellationToken) is { } user)
+        List<LedgerTrace> others = outcome.FromBeforeRestore.FindAll(_takeover.IsOfAnotherFolder);
+
+        // A folder that has used copies of the stores takes the originals for its own.
+        List<LedgerTrace> suspects = [.. others.Union(outcome.Ahead)];
+        if (await _takeover.FindUserAsync(suspects, cancellationToken) is { } user)
             throw new OptionException($"{user}. To practice a restore, leave out its connection strings. Nothing was changed.");
-        if (!takeover.IsAllowed)
+        if (others.Count > 0 && !_takeover.IsAllowed)
             throw new OptionException($"{Takeover.Explain(others[0].Data)} Nothing was changed.");
-        if (new LedgerTraces(options).IsAnySliverFolderLocked())
-            throw new OptionException($"A running server uses {others[0].Data}. Stop it first. Nothing was changed.");
-        takeover.Remember();
+        if (suspects.Find(static trace => trace.Folder is { } folder && LedgerTraces.IsLocked(folder)) is { } locked)
+            throw new OptionException($"A running server uses {locked.Data}. Stop it first. Nothing was changed.");
+        if (others.Count > 0)
+            _takeover.Remember();
     }
 
     /// <summary>After a power failure, the last blocks look lost until a writer has opened the journal.</summary>
@@ -205,6 +210,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     /// <summary>Takes back what was noted and signed of blocks that the ledger lost.</summary>
     private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellationToken)
     {
+        new PendingGrace(options).Note();
         if (options.DataFolder is { } data)
         {
             await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
@@ -216,9 +222,9 @@ internal sealed class LedgerComparison(ServerOptions options)
         }
 
         // Last, so that a start that is cut short is refused and repeated.
-        BlockHeader[] onDisks = [.. from trace in ahead where trace.Folder is not null select trace.Last!];
-        bool isNoted = end is not null && onDisks.Length > 0 && new RewoundBookmarks(options).TrySave(onDisks, end);
-        foreach (LedgerTrace trace in ahead.Where(static trace => trace.Bookmark is not null))
+        BlockHeader[] toNote = [.. from trace in ahead where trace.Folder is not null || IsHostedElsewhere(trace) select trace.Last!];
+        bool isNoted = end is not null && toNote.Length > 0 && new RewoundBookmarks(options).TrySave(toNote, end);
+        foreach (LedgerTrace trace in ahead.Where(trace => trace.Bookmark is not null && !(isNoted && IsHostedElsewhere(trace))))
         {
             try
             {
@@ -230,4 +236,7 @@ internal sealed class LedgerComparison(ServerOptions options)
             }
         }
     }
+
+    /// <summary>The process that hosts such a node must find the bookmark unchanged, or it would not learn of the restore.</summary>
+    private bool IsHostedElsewhere(LedgerTrace trace) => trace.AzureNode is not null && !_takeover.OpensSlivers;
 }

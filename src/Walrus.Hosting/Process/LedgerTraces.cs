@@ -33,7 +33,8 @@ internal sealed class LedgerTraces(ServerOptions options)
     /// <summary>Whether a running node holds one of the sliver folders.</summary>
     public bool IsAnySliverFolderLocked() => DiskFolders.ListStores(options).Any(IsLocked);
 
-    private static bool IsLocked(string folder)
+    /// <summary>Whether a running node holds this sliver folder.</summary>
+    public static bool IsLocked(string folder)
     {
         try
         {
@@ -79,6 +80,7 @@ internal sealed class LedgerTraces(ServerOptions options)
     private async Task<List<LedgerTrace>> OfAzureAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];
+        RewoundBookmarks rewound = new(options);
         IEnumerable<string> nodes = options.HostsOneNode
             ? [options.NodeName ?? NetworkFounder.NodeName(options.NodeIndex!.Value)]
             : Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(NetworkFounder.NodeName);
@@ -87,7 +89,7 @@ internal sealed class LedgerTraces(ServerOptions options)
             ILedgerBookmark bookmark = new StorageFactory(options).CreateBookmark(node);
             string data = $"the slivers of {node} in the blob storage";
             if (await TraceAsync(data, bookmark, static () => false, cancellationToken) is { } trace)
-                traces.Add(trace with { AzureNode = node });
+                traces.Add(trace with { AzureNode = node, Last = trace.Last is { } last ? rewound.Correct(last) : null });
         }
 
         return traces;

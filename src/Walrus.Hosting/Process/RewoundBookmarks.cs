@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// The bookmarks that restores have rewound, as noted in the data folder. A disk that was read-only or absent at that time still names
-/// the lost block, which then counts as the last block of the restored ledger.
+/// the lost block, which then counts as the last block of the restored ledger. So does the bookmark of a node that another process hosts.
 /// </summary>
 internal sealed class RewoundBookmarks
 {

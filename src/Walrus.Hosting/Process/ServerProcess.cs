@@ -82,6 +82,7 @@ public sealed class ServerProcess : IAsyncDisposable
         // A follower's journal may be empty or behind. Its nodes compare once it has been filled.
         bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
         bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
+        restored |= new PendingGrace(options).IsNoted;
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         if (options.ClusterSecret is not null)
@@ -187,6 +188,7 @@ public sealed class ServerProcess : IAsyncDisposable
         RewoundBookmarks rewound = new(_options);
         foreach (HostedNode hosted in nodes)
             hosted.Node.CorrectBookmark = rewound.Correct;
+        new PendingGrace(_options).EndAfter([.. nodes.Select(static hosted => hosted.Node)]);
         if (_options.Slivers != StorageKind.Azure)
             return;
         SliverAccounts accounts = new(_options);

@@ -64,6 +64,7 @@ internal sealed class NodeCursors(
         memory.State.StoreId = store ?? memory.State.StoreId;
         await memory.WriteStateAsync();
         (_saved, _savedStore, _savedAt) = (cursors, memory.State.StoreId, clock.Underlying.GetTimestamp());
+        node.OnStateSaved?.Invoke();
     }
 
     /// <summary>Counts from the machine's clock, because the network's clock resumes at the time of the backup, and then leaps.</summary>

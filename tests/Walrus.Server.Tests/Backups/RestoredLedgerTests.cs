@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
@@ -52,6 +54,64 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
         _network.Options.Remove("--take-over");
         await _network.StartAsync();
         Assert.Equal(Content, await Client.ReadAsync(blob));
+        await Until("the consent has ended", () => !File.Exists(Path.Combine(_network.Data, "took-over")));
+    }
+
+    [Fact]
+    [LinuxOnly]
+    public async Task A_journal_that_was_put_back_by_hand_does_not_get_the_disks_of_another_folder()
+    {
+        string[] disks = ["--disks", Directory.CreateDirectory(_network.PathOf("disk")).FullName];
+        _network.Options.AddRange(disks);
+        await _network.StartAsync();
+        await _network.RunAsync("backup", "one");
+        await StoreAsync(Later);
+        await _network.StopAsync();
+
+        _network.DataName = "drill";
+        _network.Options.RemoveAll(disks.Contains);
+        await _network.RunAsync("restore", "one");
+        File.Delete(Path.Combine(_network.Data, "ledger", "restored"));
+        _network.Options.AddRange(disks);
+        _network.Options.Add("--ledger-was-restored");
+
+        Assert.Contains("--take-over", (await Assert.ThrowsAsync<OptionException>(_network.StartAsync)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Needs(Tool.Postgres)]
+    public async Task A_drill_does_not_start_with_a_database_that_its_restore_has_not_used()
+    {
+        await _network.StartAsync();
+        await _network.RunAsync("backup", "one");
+        await _network.StopAsync();
+
+        _network.DataName = "drill";
+        await _network.RunAsync("restore", "one");
+        _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"real_{Guid.NewGuid():N}");
+
+        Assert.Contains("--take-over", (await Assert.ThrowsAsync<OptionException>(_network.StartAsync)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_nodes_learn_of_a_restore_although_the_first_start_fails()
+    {
+        await _network.StartAsync();
+        int port = _network.Gateway.BaseAddress!.Port;
+        await _network.RunAsync("backup", "one");
+        await StoreAsync(Later);
+        await _network.StopAsync();
+        await _network.RunAsync("restore", "one", "--replace");
+        using (TcpListener busy = new(IPAddress.Loopback, port))
+        {
+            busy.Start();
+            await Assert.ThrowsAsync<OptionException>(_network.StartAsync);
+        }
+
+        await _network.StartAsync();
+
+        Assert.All(Nodes, static node => Assert.True(node.LedgerWasRestored));
+        await Until("the nodes have saved the grace", () => !File.Exists(Path.Combine(_network.Data, "grace-pending")));
     }
 
     [Fact]
