@@ -1,6 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Disks;
+using Walrus.S3.Maintenance;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Outlook;
@@ -13,7 +14,7 @@ internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 }
 
 /// <summary>The free space on each file system that this process writes to. A disk is named after its first user.</summary>
-internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
+internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource, ISliverDisks
 {
     private DiskUser[][]? _disks;
 
@@ -21,6 +22,12 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
     {
         _disks ??= GroupByDisk(users);
         return new(Array.ConvertAll(_disks, Describe));
+    }
+
+    public bool ShareSpaceWith(string folder)
+    {
+        DiskUser[] all = [.. users.Where(HasSlivers), new("other", folder)];
+        return GroupByDisk(all).Any(static disk => disk.Any(HasSlivers) && !disk.All(HasSlivers));
     }
 
     /// <summary>Leaves out network shares on Windows, which have no <see cref="DriveInfo"/>.</summary>
@@ -32,6 +39,8 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource
            group user with { Folder = folder } by (user.Listed?.Mount ?? Mount.Of(folder)).FileSystem into disk
            select disk.ToArray(),
     ];
+
+    private static bool HasSlivers(DiskUser user) => user.IsNode || user.Listed is not null;
 
     private static string FindExisting(string folder) =>
         !Directory.Exists(folder) && Path.GetDirectoryName(folder) is { } parent ? FindExisting(parent) : folder;

@@ -6,6 +6,7 @@ using Walrus.Grains.Outlook;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol.Endpoints;
 
 namespace Walrus.Hosting.Outlook;
@@ -47,7 +48,9 @@ internal static class OutlookServices
             new("ledger", StorageFactory.JournalFolder(options)),
             new("spool", parts.Gateway?.SpoolFolder ?? data),
         ];
-        services.AddSingleton<IOutlookSource>(new DiskOutlook(users));
+        DiskOutlook disks = new(users);
+        services.AddSingleton<IOutlookSource>(disks);
+        services.AddSingleton<ISliverDisks>(disks);
         services.TryAddHistory(Path.Combine(data, OutlookHistory.FileName));
         services.AddEmergencySpace([new("data", data), new("ledger", StorageFactory.JournalFolder(options))]);
     }

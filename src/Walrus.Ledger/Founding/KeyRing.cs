@@ -164,6 +164,15 @@ public sealed class KeyRing
         return TryKeep(BucketsFile, AccountKeyFile.Format(seed)) ? seed : Buckets();
     }
 
+    /// <summary>The secret behind S3's buckets, or null. It never writes, and only a ring without files derives the secret.</summary>
+    /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
+    internal byte[]? FindBuckets()
+    {
+        if (Find($"{BucketsName}.key") is (string file, string text))
+            return DecodeSeed(file, text);
+        return _folder is null && Derives ? Draw(BucketsName, BucketsName) : null;
+    }
+
     private Ed25519Account? ReadAccount(string name) =>
         Find($"{name}.{AccountPurpose}.key") is (string file, string text) ? Ed25519Account.FromSeed(DecodeSeed(file, text)) : null;
 

@@ -18,7 +18,7 @@ internal sealed record AccountBlobs
     /// <summary>The first epoch in which one of the stored blobs is overdue.</summary>
     public long FirstOverdue { get; init; } = long.MaxValue;
 
-    /// <summary>The storage units of the stored blobs.</summary>
+    /// <summary>The storage units of the stored blobs, except for likely gifts.</summary>
     public long Units { get; init; }
 
     public long Expired { get; init; }
@@ -38,6 +38,9 @@ internal sealed record AccountBlobs
 /// </remarks>
 internal sealed class AccountSurvey(Address account, LedgerReplica replica, NetworkClock clock)
 {
+    /// <summary>A likely gift is overdue with at most this many epochs left.</summary>
+    public const uint GiftMargin = 2;
+
     private const int PageSize = 1000, PagesPerStep = 10;
 
     private static readonly TimeSpan MaxPatience = TimeSpan.FromHours(1);
@@ -76,15 +79,22 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
     /// <summary>Makes the next step start a new pass.</summary>
     public void Invalidate() => (_pass, _validUntil) = (null, 0);
 
+    /// <summary>S3 buys twice the margin at which it renews a blob, so one that has had less than that margin is hardly its own.</summary>
+    public static bool IsLikelyGift(LedgerMachine machine, BlobObject blob) =>
+        blob.End.Value - blob.RegisteredEpoch.Value < MarginOf(machine, blob);
+
     private static TimeSpan EpochDuration(LedgerMachine machine) => TimeSpan.FromMilliseconds(machine.Genesis.EpochDurationMs);
 
     private static uint PermanentMargin(LedgerMachine machine) =>
         LockTerms.MarginFor(EpochDuration(machine), machine.Genesis.MaxEpochsAhead);
 
+    private static uint MarginOf(LedgerMachine machine, BlobObject blob) =>
+        blob.Deletable ? machine.Genesis.MaxEpochsAhead / 2 : PermanentMargin(machine);
+
     private static long OverdueEpoch(LedgerMachine machine, BlobObject blob)
     {
-        uint margin = blob.Deletable ? machine.Genesis.MaxEpochsAhead / 2 : PermanentMargin(machine);
-        return (long)blob.End.Value - Math.Max(margin / 2, 1);
+        uint left = Math.Max(MarginOf(machine, blob) / 2, 1);
+        return (long)blob.End.Value - (IsLikelyGift(machine, blob) ? Math.Min(left, GiftMargin) : left);
     }
 
     private static AccountBlobs Add(LedgerMachine machine, AccountBlobs found, BlobObject blob)
@@ -99,7 +109,7 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
         {
             FirstEnd = found.FirstEnd < blob.End ? found.FirstEnd : blob.End,
             FirstOverdue = Math.Min(found.FirstOverdue, overdue),
-            Units = found.Units + RedStuffParameters.StorageUnits((long)blob.Storage.Size),
+            Units = found.Units + (IsLikelyGift(machine, blob) ? 0 : RedStuffParameters.StorageUnits((long)blob.Storage.Size)),
         };
     }
 

@@ -28,10 +28,11 @@ internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthBoard healt
         "Keep S3 running and its account funded. Put the database back, or run `walrus s3 restore`."));
 
     /// <summary>Reports the state of an account whose key this process has, although it does not run S3.</summary>
-    public void ReportWithoutRole(AccountSurvey survey) => Publish(Describe(
+    public void ReportWithoutRole(AccountSurvey survey, bool hasKeyFile) => Publish(Describe(
         survey,
         "Only a process with the role s3 renews them.",
-        "Start a process with s3 in --roles, and with this buckets.key."));
+        "Start a process with s3 in --roles, and with this buckets.key."
+        + (hasKeyFile ? " If S3's objects are no longer needed, move that file out of the keys folder and restart." : "")));
 
     private void Publish(OutlookEntry? entry)
     {

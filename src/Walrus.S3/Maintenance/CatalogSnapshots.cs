@@ -30,7 +30,8 @@ internal sealed partial class CatalogSnapshots(
     private const long IdsSinceSnapshot = 1L << 32;
 
     private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
-        + "back. To give up its objects and start with empty buckets, run 'walrus s3 restore --discard-snapshot'.";
+        + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
+        + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
     // Half the grace period, so that the death of a blob is saved by the time it is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;

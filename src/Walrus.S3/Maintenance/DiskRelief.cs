@@ -11,6 +11,13 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.S3.Maintenance;
 
+/// <summary>The disks on which the nodes of this process keep their slivers.</summary>
+internal interface ISliverDisks
+{
+    /// <summary>Whether a folder is on the same file system as one of them.</summary>
+    bool ShareSpaceWith(string folder);
+}
+
 /// <summary>
 /// Frees the space of deleted objects at once while full disks stop stores. A blob is normally deleted only after a snapshot that no
 /// longer names it. If that snapshot does not fit, the blobs go first, and <see cref="RestoreCheck"/> tells a later restore.
@@ -18,14 +25,15 @@ namespace Walrus.S3.Maintenance;
 /// <remarks>Disks that are broken and nodes that are down do not count: deleting would only make the last snapshot less complete.</remarks>
 internal sealed class DiskRelief(
     CatalogDatabase catalog, CatalogSnapshots snapshots, BlobMaintenance maintenance, SpoolSpace spool, CommitteeProbe probe,
-    LedgerReplica replica, HealthBoard health, NetworkClock clock)
+    LedgerReplica replica, HealthBoard health, NetworkClock clock, ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
 
     // Each attempt at a snapshot pays for a registration, even if it fails.
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30), MaxCatchUpPause = TimeSpan.FromMinutes(16);
 
-    private DateTimeOffset _nextAttempt;
+    private DateTimeOffset _nextAttempt, _nextCatchUp;
+    private TimeSpan _catchUpPause = Pause;
 
     // Whether the last snapshot names blobs that were deleted.
     private bool _owesSnapshot;
@@ -41,8 +49,8 @@ internal sealed class DiskRelief(
 
         _nextAttempt = clock.GetUtcNow() + Pause;
         bool areNodesBlocked = await AreNodesBlockedAsync(cancellationToken);
-        bool needsRoom = hasDeleted && (areNodesBlocked || spool.IsDiskFull);
-        bool canCatchUp = _owesSnapshot && !areNodesBlocked;
+        bool needsRoom = hasDeleted && (areNodesBlocked || IsSharedSpoolFull());
+        bool canCatchUp = _owesSnapshot && !areNodesBlocked && !spool.IsDiskFull && clock.GetUtcNow() >= _nextCatchUp;
         if (!needsRoom && !canCatchUp)
             return 0;
 
@@ -50,7 +58,10 @@ internal sealed class DiskRelief(
         health.Report(Full, !_owesSnapshot ? null
             : "Full disks leave no room for a snapshot of the S3 database, so the space of deleted objects is freed without one. "
             + "A restore would list those objects as lost, and would miss newer ones. Delete more, or free some space.");
-        return needsRoom ? await DeleteAsync(evenInSnapshot: _owesSnapshot, cancellationToken) : 0;
+        PlanCatchUp(hasFailed: _owesSnapshot && !needsRoom);
+        if (!needsRoom)
+            return 0;
+        return _owesSnapshot ? await MakeRoomForSnapshotAsync(cancellationToken) : await DeleteUnnamedAsync(cancellationToken);
     }
 
     /// <summary>Ends the problem in this process, because another one takes the work over.</summary>
@@ -64,13 +75,28 @@ internal sealed class DiskRelief(
         if (failure is not InsufficientConfirmationsException upload)
             return failure is SpoolFullException { IsDiskFull: true } || DiskFull.Is(failure);
 
-        // Room on the full nodes must be enough to complete a quorum.
-        int usable = upload.Nodes.Where(static node => node.Failure is null || IsDiskFull(node)).Sum(static node => node.Member.Weight);
-        return upload.Nodes.Any(IsDiskFull) && ShardWeights.IsQuorum(usable, upload.Nodes.Sum(static node => node.Member.Weight));
+        // Room on the full nodes must be enough to complete a quorum. An unfinished node may be broken, so it counts only if the
+        // full ones alone prevent a quorum.
+        bool countsUnfinished = !IsQuorum(static node => !IsDiskFull(node));
+        return upload.Nodes.Any(IsDiskFull) && IsQuorum(
+            node => IsDiskFull(node) || node.State == NodeUploadState.Confirmed || (countsUnfinished && node.Failure is null));
+
+        bool IsQuorum(Func<NodeUploadResult, bool> counts) => ShardWeights.IsQuorum(
+            upload.Nodes.Where(counts).Sum(static node => node.Member.Weight), upload.Nodes.Sum(static node => node.Member.Weight));
     }
 
+    /// <summary>Only attempts with nothing to delete back off, so a deletion never waits for this pause.</summary>
+    private void PlanCatchUp(bool hasFailed)
+    {
+        _catchUpPause = hasFailed ? TimeSpan.FromTicks(Math.Min(2 * _catchUpPause.Ticks, MaxCatchUpPause.Ticks)) : Pause;
+        _nextCatchUp = hasFailed ? clock.GetUtcNow() + _catchUpPause : default;
+    }
+
+    /// <summary>Deleting blobs frees nothing on a disk that has no slivers.</summary>
+    private bool IsSharedSpoolFull() => spool.IsDiskFull && sliverDisks?.ShareSpaceWith(spool.Folder) == true;
+
     private bool MayLackSpace() =>
-        spool.IsDiskFull || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
+        IsSharedSpoolFull() || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
 
     /// <summary>Whether too few nodes take uploads, and the disk of at least one is the reason.</summary>
     private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
@@ -97,12 +123,24 @@ internal sealed class DiskRelief(
         }
     }
 
-    private async Task<int> DeleteAsync(bool evenInSnapshot, CancellationToken cancellationToken)
+    /// <summary>
+    /// Deletes superseded snapshots and other blobs that the last snapshot does not name. Those that it names go last, one batch for
+    /// each attempt: after a rewrite, a restore needs them for objects that nobody has deleted.
+    /// </summary>
+    private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
+    {
+        await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
+        int deleted = await DeleteUnnamedAsync(cancellationToken);
+        return deleted > 0 ? deleted : await maintenance.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
+    }
+
+    /// <summary>Deletes the released blobs that the last snapshot does not name.</summary>
+    private async Task<int> DeleteUnnamedAsync(CancellationToken cancellationToken)
     {
         int deleted = 0;
         long started = clock.Underlying.GetTimestamp();
         while (clock.Underlying.GetElapsedTime(started) < Pause
-            && await maintenance.DeleteReleasedAsync(evenInSnapshot, cancellationToken) is > 0 and var batch)
+            && await maintenance.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) is > 0 and var batch)
         {
             deleted += batch;
         }

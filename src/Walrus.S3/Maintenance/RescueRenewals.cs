@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -62,7 +63,8 @@ internal sealed class RescueRenewals(
     /// <summary>Returns true if the pass is complete.</summary>
     private async Task<bool> RenewForAWhileAsync(Pass pass, CancellationToken cancellationToken)
     {
-        await account.TopUpAsync(account.CostPerEpoch(pass.Units * 2 * terms.Margin));
+        ulong reserve = account.CostPerEpoch(pass.Units * 2 * terms.Margin);
+        await account.TopUpAsync(reserve);
 
         // When money is short, all blobs get a few epochs instead of a few blobs getting all.
         pass.Affordable ??= (uint)Math.Clamp(account.EpochsCovered(pass.Units) / 2 ?? ulong.MaxValue, 1, account.MaxEpochs);
@@ -73,8 +75,14 @@ internal sealed class RescueRenewals(
             if (page is [])
                 return true;
 
-            DueBlob[] due = [.. FindDue(page, pass.Affordable.Value)];
+            ILookup<bool, BlobObject> byGift = replica.Read(
+                machine => page.OfType<BlobObject>()
+                    .Where(blob => blob.CertifiedEpoch is not null && blob.End > machine.Epoch)
+                    .ToLookup(blob => AccountSurvey.IsLikelyGift(machine, blob)));
+            DueBlob[] due = [.. FindDue(byGift[false], pass.Affordable.Value)];
             pass.Result = pass.Result.Plus(await renewals.RenewAsync(account.Payer, due, cancellationToken));
+            DueBlob[] gifts = FindDueGifts(byGift[true], reserve);
+            pass.Result = pass.Result.Plus(await renewals.RenewAsync(account.Payer, gifts, cancellationToken));
             pass.After = page[^1].Id;
         }
 
@@ -82,14 +90,24 @@ internal sealed class RescueRenewals(
     }
 
     /// <summary>The dates of locks are in the database, so a permanent blob gets only its margins.</summary>
-    private IEnumerable<DueBlob> FindDue(LedgerObject[] page, uint affordable)
+    private IEnumerable<DueBlob> FindDue(IEnumerable<BlobObject> blobs, uint affordable)
     {
         (Renewal renewal, Epoch now) = (terms.FindRenewal(), account.Epoch);
         return
-            from blob in page.OfType<BlobObject>()
-            where blob.CertifiedEpoch is not null && blob.End > now && blob.End <= (blob.Deletable ? renewal.Deletable : renewal.Permanent)
+            from blob in blobs
+            where blob.End <= (blob.Deletable ? renewal.Deletable : renewal.Permanent)
             let wanted = blob.Deletable ? now.Plus(account.MaxEpochs) : terms.EndFor(lockedEpoch: 0)
             select new DueBlob(blob.Id, new Epoch(Math.Min(wanted.Value, blob.End.Value + affordable)));
+    }
+
+    /// <summary>A likely gift could still be S3's own, so it is kept just alive, with money that the other blobs do not need.</summary>
+    private DueBlob[] FindDueGifts(IEnumerable<BlobObject> gifts, ulong reserve)
+    {
+        Epoch until = account.Epoch.Plus(AccountSurvey.GiftMargin + 1);
+        BlobObject[] due = [.. gifts.Where(gift => gift.End < until)];
+        long unitEpochs = due.Sum(gift => RedStuffParameters.StorageUnits((long)gift.Storage.Size) * (until.Value - gift.End.Value));
+        bool isAffordable = account.Balance >= (UInt128)reserve + account.CostPerEpoch(unitEpochs);
+        return isAffordable ? Array.ConvertAll(due, gift => new DueBlob(gift.Id, until)) : [];
     }
 
     private sealed record Pass(long Units)

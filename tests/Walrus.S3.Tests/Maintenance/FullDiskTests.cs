@@ -68,7 +68,10 @@ public sealed class FullDiskTests
         SetError(network, new IOException("The disk takes no writes.", error));
         bucket.Service<HealthBoard>().Check();
         await bucket.DeleteAsync("deleted");
-        await bucket.WaitAsync(minutes: 1);
+
+        // The first attempt may delete only superseded snapshots.
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(30));
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(30));
         return bucket;
     }
 

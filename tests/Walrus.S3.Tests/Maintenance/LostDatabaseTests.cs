@@ -61,6 +61,22 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
+    public async Task A_short_gift_is_only_kept_alive_while_the_database_is_lost()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", Content);
+        await bucket.WaitAsync(minutes: 20);
+        await network.Client.StoreAsync(new byte[1], epochs: 2, owner: bucket.Service<BlobAccount>().Address);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+
+        await bucket.WaitAsync(minutes: 80);
+
+        Assert.False((await ReadOutlookAsync(bucket)).IsAtRisk);
+        Assert.Equal(4u, Assert.Single(bucket.OwnedBlobs(), static blob => blob.Size == 1).End.Value);
+    }
+
+    [Fact]
     public async Task The_alarm_outlives_the_snapshot_until_the_operator_discards_it()
     {
         await using WalrusNetwork network = await StartAsync();
@@ -79,7 +95,7 @@ public sealed class LostDatabaseTests
         Assert.True((await ReadOutlookAsync(bucket)).IsAtRisk);
         Assert.Contains("s3_database_outdated", bucket.Problems());
         Reply refusal = (await bucket.SendAsync("GET /")).Is("503 ServiceUnavailable");
-        Assert.Contains("--discard-snapshot", refusal.Text, StringComparison.Ordinal);
+        Assert.Matches("--locked.*--discard-snapshot", refusal.Text);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("404 NoSuchSnapshot");
 
         (await bucket.SendAsync("POST /_walrus/discard-snapshot")).Is("200");

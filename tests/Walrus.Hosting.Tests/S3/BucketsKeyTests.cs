@@ -1,0 +1,21 @@
+using Walrus.Client.Founding;
+
+namespace Walrus.Hosting.Tests.S3;
+
+public sealed class BucketsKeyTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("walrus-keys-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void Looking_for_the_key_never_creates_it()
+    {
+        KeyRing keys = new(_folder, seed: 1);
+        Assert.Null(keys.FindBuckets());
+        Assert.Empty(Directory.GetFiles(_folder));
+
+        byte[] secret = keys.Buckets();
+        Assert.Equal(secret, keys.FindBuckets());
+    }
+}
