@@ -92,43 +92,57 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     private async ValueTask FreeAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         HashSet<uint> emptied = [.. from segment in confirmed where books.UseOf(segment.Key).Live == 0 select segment.Key];
-        foreach (IGrouping<uint, Confirmation> segment in confirmed.Where(segment => !emptied.Contains(segment.Key)))
-            await EraseAsync(segment, durable);
+        await EraseAsync(confirmed.Where(segment => !emptied.Contains(segment.Key)), durable);
         if (emptied.Count == 0)
             return;
 
         ILookup<uint, Confirmation> unerased = emptied.SelectMany(segment => confirmed[segment]).ToLookup(SegmentOf);
         HashSet<uint> removed = await RemoveDeadAsync(unerased, durable);
-        foreach (IGrouping<uint, Confirmation> segment in unerased.Where(segment => !removed.Contains(segment.Key)))
-            await EraseAsync(segment, durable);
+        await EraseAsync(unerased.Where(segment => !removed.Contains(segment.Key)), durable);
     }
 
-    /// <summary>If the disk refuses, the garbage stays in the index.</summary>
-    private async ValueTask EraseAsync(IGrouping<uint, Confirmation> confirmed, LogPoint durable)
+    /// <summary>All holes are made before the first sync, so that the syncs share one commit of the file system's journal.</summary>
+    private async ValueTask EraseAsync(IEnumerable<IGrouping<uint, Confirmation>> segments, LogPoint durable)
     {
-        if (log.Find(confirmed.Key) is not { } segment)
+        List<IGrouping<uint, Confirmation>> erased = [];
+        foreach (IGrouping<uint, Confirmation> confirmed in segments)
         {
-            Settle(confirmed);
-            return;
+            if (await TryAsync(confirmed.Key, _ => ZeroAsync(confirmed)))
+                erased.Add(confirmed);
         }
 
+        // Records that came back after a power failure would contradict the index. The next flush syncs the newest segments.
+        foreach (IGrouping<uint, Confirmation> confirmed in erased)
+        {
+            if (confirmed.Key >= durable.Segment || await TryAsync(confirmed.Key, static segment => segment.SyncHolesAsync()))
+                Settle(confirmed);
+        }
+    }
+
+    private async ValueTask ZeroAsync(IEnumerable<Confirmation> confirmed)
+    {
+        await log.EraseAsync(confirmed.SelectMany(static found => found.Dead));
+        foreach (LogRange header in confirmed.SelectMany(static found => found.BundleHeaders))
+        {
+            if (await _dead.HasNoPartsAsync(header))
+                await log.EraseAsync([header]);
+        }
+    }
+
+    /// <summary>Returns false if the disk refuses. The segment's garbage then stays in the index.</summary>
+    private async ValueTask<bool> TryAsync(uint number, Func<LogSegment, ValueTask> change)
+    {
+        if (log.Find(number) is not { } segment)
+            return true;
         try
         {
-            await log.EraseAsync(confirmed.SelectMany(static found => found.Dead));
-            foreach (LogRange header in confirmed.SelectMany(static found => found.BundleHeaders))
-            {
-                if (await _dead.HasNoPartsAsync(header))
-                    await log.EraseAsync([header]);
-            }
-
-            // Records that came back after a power failure would contradict the index. The next flush syncs the newest segments.
-            if (segment.Number < durable.Segment)
-                await segment.SyncHolesAsync();
-            Settle(confirmed);
+            await change(segment);
+            return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
         {
             segment.IsPostponed = true;
+            return false;
         }
     }
 
