@@ -20,6 +20,9 @@ public enum Suite
     /// <summary>Killed processes and damaged files.</summary>
     Crashes,
 
+    /// <summary>A server on disks that fail, fill up and are mixed up, with new seeds for 20 minutes.</summary>
+    Disks,
+
     /// <summary>Millions of blocks and names.</summary>
     Scale,
 

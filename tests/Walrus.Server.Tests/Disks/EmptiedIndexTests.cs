@@ -1,0 +1,67 @@
+using System.Net.Http.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Grains.Nodes;
+using Walrus.Server.Tests.Disks.Simulation;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Disks;
+
+[LinuxOnly]
+public sealed class EmptiedIndexTests : IAsyncDisposable
+{
+    private readonly SimulatedSite _site = new(disks: 4);
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Fact]
+    public async Task An_hour_of_maintenance_with_emptied_indexes_frees_no_live_byte()
+    {
+        using Workload users = new(_site, seed: 1);
+        await _site.RestartAsync();
+        await users.CreateBucketAsync();
+        await users.RunAsync();
+        await _site.Gateway.WaitForAsync("every node has the blobs", static status => status.IsSettled());
+        await _site.StopAsync();
+        foreach (SimulatedDisk disk in _site.Listed)
+            await CloseSegmentAndEmptyIndexAsync(disk);
+
+        await _site.RestartAsync();
+        await Until("the indexes are rebuilt", () => ListStores().All(static store => store.GetStatistics().IndexRebuilds == 1));
+        for (int minutes = 0; minutes < 60; minutes += 15)
+        {
+            using HttpResponseMessage moved = await _site.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 900 });
+            Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
+        }
+
+        Assert.Empty(await users.FindUnreadableAsync());
+        Assert.Equal(2, await DiskInspection.FindToleranceAsync(_site.Listed, _site.ListCertifiedBlobs()));
+    }
+
+    private static string FindFirstSegment(SimulatedDisk disk) =>
+        Directory.GetFiles(disk.Folder, "*.slivers", SearchOption.AllDirectories).Min(StringComparer.Ordinal)!;
+
+    private IEnumerable<ISliverStore> ListStores() => _site.Services.GetRequiredService<LocalNodes>().All.Select(static node => node.Store);
+
+    /// <summary>Only a closed segment can be removed, and a real one closes at 256 MiB.</summary>
+    private async Task CloseSegmentAndEmptyIndexAsync(SimulatedDisk disk)
+    {
+        string folder = Path.GetDirectoryName(FindFirstSegment(disk))!;
+        string label = (await File.ReadAllTextAsync(Path.Combine(folder, "..", "disk.id"))).Trim();
+        string index = Path.Combine(_site.Data, "indexes", label, Path.GetFileName(folder));
+        EmbeddedStoreOptions tinySegments = new() { SegmentBytes = 1 };
+        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new LocalDevice(folder), index, tinySegments))
+            await store.PutSliverAsync(Bytes.Key(1), Bytes.Of("next segment"));
+
+        using IndexDatabase database = IndexDatabase.Open(Assert.Single(Directory.GetDirectories(index)));
+        database.Walk([], [], (key, _) =>
+        {
+            if (!key.SequenceEqual(IndexLayout.State) && !key.SequenceEqual(IndexLayout.History) && !key.SequenceEqual(IndexLayout.Mark))
+                database.Delete(key);
+            return true;
+        });
+        database.Commit();
+    }
+}

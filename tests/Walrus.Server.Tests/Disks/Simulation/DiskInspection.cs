@@ -1,0 +1,46 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Server.Tests.Disks.Simulation;
+
+/// <summary>
+/// Finds out how many disks may really fail. It reads the segments itself, without the server or its indexes, so it heals nothing.
+/// </summary>
+internal static class DiskInspection
+{
+    private static readonly int NeededShards = new RedStuffParameters(SimulatedSite.Shards).PrimarySymbols;
+
+    /// <summary>The largest N for which every blob survives the loss of any N of the disks; -1 if a blob is unreadable already.</summary>
+    public static async Task<int> FindToleranceAsync(IEnumerable<SimulatedDisk> disks, IEnumerable<BlobId> blobs)
+    {
+        ILookup<BlobId, ShardIndex>[] contents = await Task.WhenAll(disks.Select(ReadPrimarySliversAsync));
+        int tolerance = contents.Length - 1;
+        for (int lost = 0; lost < 1 << contents.Length; lost++)
+        {
+            ILookup<BlobId, ShardIndex>[] left = [.. contents.Where((_, disk) => (lost >> disk & 1) == 0)];
+            if (blobs.Any(blob => left.SelectMany(disk => disk[blob]).Distinct().Count() < NeededShards))
+                tolerance = Math.Min(tolerance, int.PopCount(lost) - 1);
+        }
+
+        return tolerance;
+    }
+
+    private static async Task<ILookup<BlobId, ShardIndex>> ReadPrimarySliversAsync(SimulatedDisk disk)
+    {
+        List<SliverKey> intact = [];
+        string[] segments = Directory.GetFiles(disk.Contents, "*.slivers", SearchOption.AllDirectories);
+        foreach (string folder in segments.Select(static segment => Path.GetDirectoryName(segment)!).Distinct())
+        {
+            FaultyDevice readOnly = new(new LocalDevice(folder), new DeviceFaultRates(seed: 0) { ReadOnly = true }.Next);
+            await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(readOnly, indexFolder: null);
+            IEnumerable<SliverKey> held = store.ListBlobs(null, int.MaxValue).Where(store.ContainsMetadata).SelectMany(store.ListSlivers);
+            SliverKey[] keys = [.. held.Where(static key => key.Axis == Axis.Primary)];
+            using StoredSlivers slivers = await store.ReadSliversAsync(keys);
+            intact.AddRange(keys.Where((_, index) => slivers.TryGet(index, out ReadOnlyMemory<byte> _)));
+        }
+
+        return intact.ToLookup(static key => key.Blob, static key => key.Shard);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Walrus.Server.Tests.Disks.Simulation;
+
+[LinuxOnly]
+public sealed class DiskSimulationTests
+{
+    [Theory]
+    [InlineData(1, Accident.Outage, Accident.OlderCopy, Accident.AllBlank)]
+    [InlineData(2, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
+    [InlineData(3, Accident.Unplug, Accident.Swap, Accident.Blank)]
+    public Task Nothing_is_lost_and_the_status_is_true(int seed, params Accident[] accidents) => DiskSimulation.RunAsync(seed, accidents);
+}
+
+/// <summary>Random accidents. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="One_seed_passes"/>.</summary>
+[Suite(Suite.Disks)]
+public sealed class DiskSimulationCampaign
+{
+    private const int AccidentsPerSeed = 8;
+
+    // A simulation mostly waits for timers.
+    private const int Concurrency = 3;
+
+    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);
+
+    [Fact]
+    public Task One_seed_passes() => RunAsync(TestSeed.Value);
+
+    [Fact]
+    public async Task New_seeds_pass_for_twenty_minutes()
+    {
+        long start = Stopwatch.GetTimestamp();
+        int first = Random.Shared.Next(1 << 30), runs = 0;
+        IEnumerable<int> seeds = Enumerable.Range(first, 100_000).TakeWhile(_ => Stopwatch.GetElapsedTime(start) < Duration);
+        ConcurrentQueue<string> failures = [];
+        await Parallel.ForEachAsync(seeds, new ParallelOptions { MaxDegreeOfParallelism = Concurrency }, async (seed, _) =>
+        {
+            Exception? failure = await Record.ExceptionAsync(() => RunAsync(seed));
+            TestContext.Current.SendDiagnosticMessage(failure?.Message ?? $"Seed {seed} has passed.");
+            Interlocked.Increment(ref runs);
+            if (failure is not null)
+                failures.Enqueue(failure.Message);
+        });
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"{runs} seeds from {first} on, with {AccidentsPerSeed} accidents each");
+        Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
+    }
+
+    private static Task RunAsync(int seed) =>
+        DiskSimulation.RunAsync(seed, new Random(~seed).GetItems(Enum.GetValues<Accident>(), AccidentsPerSeed));
+}

@@ -1,0 +1,156 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using Walrus.Client.S3;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Disks.Simulation;
+
+/// <summary>
+/// The users of a <see cref="SimulatedSite"/>. They store, read and delete over HTTP and S3, and remember what the server has acknowledged.
+/// A request may fail, but it must never return wrong bytes, or "not found" for an acknowledged object.
+/// </summary>
+internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
+{
+    private const string Blobs = "/v1/blobs", Bucket = "/bucket";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
+
+    private readonly Random _random = new(seed);
+    private readonly HttpClient _http = new();
+    private Dictionary<string, byte[]> _acknowledged = [];
+    private Dictionary<string, byte[]>? _backedUp;
+
+    private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read }
+
+    public int Count => _acknowledged.Count;
+
+    public async Task CreateBucketAsync() =>
+        Assert.Equal(HttpStatusCode.OK, (await SendAsync(HttpMethod.Put, Bucket, body: null, Hopeless)).Status);
+
+    /// <summary>Sends each kind of request once, in a random order. All must succeed.</summary>
+    public async Task RunAsync()
+    {
+        foreach (Request request in Draw())
+        {
+            Response response = await SendAsync(request, Hopeless);
+            Assert.True(response.IsSuccess, $"{request} has failed although nothing is wrong: {response}");
+        }
+    }
+
+    /// <summary>Sends each kind of request once, in a random order. An accident happens while one of them is under way.</summary>
+    public async Task RunThroughAsync(Func<Task> accident)
+    {
+        Request[] requests = Draw();
+        int victim = _random.Next(requests.Length / 2);
+        foreach ((int index, Request request) in requests.Index())
+        {
+            Task sending = SendAsync(request, Patience);
+            await (index == victim ? Task.WhenAll(sending, accident()) : sending);
+        }
+    }
+
+    /// <summary>Reads everything at once, and returns a line for each object that could not be read.</summary>
+    public async Task<string[]> FindUnreadableAsync(bool isPatient = true)
+    {
+        string[] paths = [.. _acknowledged.Keys];
+        Response[] responses = await Task.WhenAll(paths.Select(path => ReadAsync(path, isPatient ? Hopeless : Patience)));
+        return [.. from read in paths.Zip(responses) where !read.Second.IsSuccess select $"{read.First}: {read.Second}"];
+    }
+
+    /// <summary>A backup covers only what is never deleted, so the users delete nothing until it is restored.</summary>
+    public void RecordBackup() => _backedUp = new(_acknowledged);
+
+    /// <summary>A restore undoes the writes since its backup.</summary>
+    public void RecordRestore() => (_acknowledged, _backedUp) = (_backedUp!, null);
+
+    public void Dispose() => _http.Dispose();
+
+    private Request[] Draw()
+    {
+        Request[] requests = Enum.GetValues<Request>();
+        _random.Shuffle(requests);
+        return requests;
+    }
+
+    private async Task<Response> SendAsync(Request request, TimeSpan timeout)
+    {
+        int number = _random.Next();
+        string[] objects = [.. _acknowledged.Keys.Where(static path => path.StartsWith(Bucket, StringComparison.Ordinal))];
+        switch (request)
+        {
+            case Request.Read when Count > 0:
+                return await ReadAsync(_acknowledged.Keys.ElementAt(number % Count), timeout);
+            case Request.Delete when objects.Length > 4 && _backedUp is null:
+                _acknowledged.Remove(objects[number % objects.Length]);
+                return await SendAsync(HttpMethod.Delete, objects[number % objects.Length], body: null, timeout);
+            case Request.StoreExpiringBlob when _backedUp is null:
+                return await SendAsync(HttpMethod.Put, $"{Blobs}?epochs=2", Bytes.Random(number, 20_000), timeout);
+            case Request.PutLargeObject:
+                return await PutObjectAsync($"{Bucket}/{number}", Bytes.Random(number, 100_000), timeout);
+            case Request.PutSmallObject:
+                return await PutObjectAsync($"{Bucket}/{number}", Bytes.Random(number, 1000), timeout);
+            default:
+                return await StoreBlobAsync(Bytes.Random(number, 1 + number % 50_000), timeout);
+        }
+    }
+
+    private async Task<Response> StoreBlobAsync(byte[] content, TimeSpan timeout)
+    {
+        Response response = await SendAsync(HttpMethod.Put, $"{Blobs}?epochs=50", content, timeout);
+        if (!response.IsSuccess)
+            return response;
+        using JsonDocument json = JsonDocument.Parse(response.Body);
+        string? id = json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString();
+        _acknowledged[$"{Blobs}/{id}"] = content;
+        return response;
+    }
+
+    private async Task<Response> PutObjectAsync(string path, byte[] content, TimeSpan timeout)
+    {
+        Response response = await SendAsync(HttpMethod.Put, path, content, timeout);
+        if (response.IsSuccess)
+            _acknowledged[path] = content;
+        return response;
+    }
+
+    private async Task<Response> ReadAsync(string path, TimeSpan timeout)
+    {
+        Response response = await SendAsync(HttpMethod.Get, path, body: null, timeout);
+        Assert.False(response.Status == HttpStatusCode.NotFound, $"{path} was acknowledged, but is said not to exist: {response}");
+        Assert.True(!response.IsSuccess || response.Body.SequenceEqual(_acknowledged[path]), $"{path} has wrong bytes.");
+        return response;
+    }
+
+    private async Task<Response> SendAsync(HttpMethod method, string path, byte[]? body, TimeSpan timeout)
+    {
+        using HttpRequestMessage request = CreateRequest(method, path, body);
+        using CancellationTokenSource limit = new(timeout);
+        try
+        {
+            using HttpResponseMessage response = await _http.SendAsync(request, limit.Token);
+            return new Response(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        {
+            return new Response(Status: null, Encoding.UTF8.GetBytes(failure.Message));
+        }
+    }
+
+    private HttpRequestMessage CreateRequest(HttpMethod method, string path, byte[]? body)
+    {
+        if (path.StartsWith(Blobs, StringComparison.Ordinal))
+            return new(method, new Uri(site.Gateway.BaseAddress!, path)) { Content = body is null ? null : new ByteArrayContent(body) };
+        Dictionary<string, string> s3 = new S3Probe(site.Data).Variables;
+        S3Signer signer = new(new Uri(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        return signer.CreateRequest(method, path, body: body);
+    }
+
+    /// <summary>A response, or without a status the error that prevented one.</summary>
+    private sealed record Response(HttpStatusCode? Status, byte[] Body)
+    {
+        public bool IsSuccess => Status is >= HttpStatusCode.OK and < HttpStatusCode.Ambiguous;
+
+        public override string ToString() => $"{Status} {Encoding.UTF8.GetString(Body)}";
+    }
+}
