@@ -45,7 +45,10 @@ internal sealed class PendingCalls
     private readonly Lock _lock = new();
     private readonly LinkedList<long> _startTimes = [];
 
-    /// <summary>The age of the oldest call; zero if there is none.</summary>
+    /// <summary>
+    /// For how long the oldest call has been the oldest; zero if there is none. Time in the queue of a busy disk does not count. The end of
+    /// a later call changes nothing, because the cache still answers while the disk hangs.
+    /// </summary>
     public TimeSpan LongestWait
     {
         get
@@ -65,7 +68,11 @@ internal sealed class PendingCalls
     private void End(LinkedListNode<long> call)
     {
         lock (_lock)
+        {
+            if (call is { Previous: null, Next: { } next })
+                next.Value = Stopwatch.GetTimestamp();
             _startTimes.Remove(call);
+        }
     }
 
     internal readonly struct PendingCall(PendingCalls calls, LinkedListNode<long> call) : IDisposable
