@@ -8,6 +8,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
@@ -50,6 +51,9 @@ internal sealed partial class NodeProblems(
         Watch(new("node_disk"), () => node.DiskFailure is { } cause
             ? $"refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
             : null);
+        Watch(new("node_index") { Grace = TimeSpan.FromMinutes(1) }, () => FindIndexProblem(node) is { } problem
+            ? $"has a problem with an index. {problem}"
+            : null);
         Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
             ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
             : null);
@@ -78,6 +82,9 @@ internal sealed partial class NodeProblems(
         void Watch(Problem problem, Func<string?> check) =>
             board.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
+
+    private static string? FindIndexProblem(LocalNode node) =>
+        node.Store.ListParts().OfType<ILocalStore>().Select(static part => part.IndexProblem).OfType<string>().FirstOrDefault();
 
     private static string? FindIdleness(LedgerMachine machine, LocalNode local)
     {

@@ -127,6 +127,24 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Without_the_option_a_node_whose_disk_has_failed_does_not_count_for_reads()
+    {
+        await RestartAsync();
+        await StoreAsync(1);
+        await Gateway.WaitForAsync("all nodes count", static status => status.Tolerance.Reads == 2);
+        string folder = At("data/slivers/node-0");
+        foreach (string path in Directory.GetFiles(folder, "*.slivers").Append(Path.Combine(folder, "store")))
+        {
+            await using FileStream file = new(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            await file.WriteAsync(new byte[file.Length]);
+        }
+
+        await Assert.ThrowsAsync<StoreUnreachableException>(() => Stores[0].ReadMetadataAsync(_blobs[0]).AsTask());
+        await Gateway.WaitForAsync(
+            "the node does not count", static status => status.Tolerance.Reads == 1 && status.Nodes[0].Problems is [.., "disk_failed"]);
+    }
+
+    [Fact]
     public async Task The_capacity_vote_follows_the_disks_unless_the_operator_says_otherwise()
     {
         const ulong own = 5UL << 30, given = 3UL << 30;
