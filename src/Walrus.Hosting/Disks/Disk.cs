@@ -1,6 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Disks;
 
@@ -33,6 +34,7 @@ internal sealed record DiskSpace(long Total, long Free)
 internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardware)
 {
     private Task _check = Task.CompletedTask;
+    private volatile Dictionary<string, ulong> _logEnds = known.LogEnds;
 
     public KnownDisk Known { get; set; } = known;
 
@@ -91,6 +93,28 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
         bool isUnused = !isListed && !Tenants.Exists(static tenant => tenant.IsInService);
         if (isUnused && (State == DiskBody.Emptying || (nodesAreWhole && Tenants is [])))
             Known = Known with { IsReleased = true };
+    }
+
+    /// <summary>What the next start needs to know about it.</summary>
+    public KnownDisk ToRecord() => Known with
+    {
+        Leaving = [.. from tenant in Tenants where tenant.Part.IsLeaving && tenant.IsInService select tenant.Node],
+        LogEnds = _logEnds,
+    };
+
+    /// <summary>Notes how far the logs are durable, without touching the disk.</summary>
+    /// <param name="includesGrowth">If false, only a log that a wipe has made shorter is noted.</param>
+    public void NoteLogEnds(bool includesGrowth)
+    {
+        Dictionary<string, ulong> ends = new(_logEnds);
+        foreach (DiskTenant tenant in Tenants.Where(tenant => tenant.IsInService && !tenant.Part.IsLeaving && !Monitor.IsHung))
+        {
+            ulong end = ((IDiskStore)tenant.Part.Store).Mark.Durable;
+            if (includesGrowth || end < ends.GetValueOrDefault(tenant.Node))
+                ends[tenant.Node] = end;
+        }
+
+        _logEnds = ends;
     }
 
     /// <summary>Runs <see cref="Check"/> on a thread of its own, unless the last check is still waiting for the disk.</summary>

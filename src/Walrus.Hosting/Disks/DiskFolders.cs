@@ -32,6 +32,25 @@ internal static class DiskFolders
             return copied.Exists && copied.Length >= segment.Length;
         });
 
+    /// <summary>Whether a store's log ends before a position. The newest segment is never removed, so only an older copy does.</summary>
+    public static bool EndsBefore(string store, ulong position)
+    {
+        try
+        {
+            FileInfo? newest = new DirectoryInfo(store).EnumerateFiles("*.slivers")
+                .Where(static file => LogFormat.TryParseName(file.Name, out _))
+                .MaxBy(static file => file.Name, StringComparer.Ordinal);
+            if (newest is null || !LogFormat.TryParseName(newest.Name, out uint number))
+                return position > 0;
+            return new LogPoint(number, (uint)newest.Length).Position < position;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            // The store will not open either, which the server reports.
+            return false;
+        }
+    }
+
     /// <summary>The folders of all stores: in the data folder, on the given disks, and on those of the last start.</summary>
     public static string[] ListStores(ServerOptions options)
     {

@@ -19,6 +19,12 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
 
     /// <summary>Equal for disks that shared a file system: the lowest of their numbers. Release 1.2 did not record it.</summary>
     public int? FileSystem { get; init; }
+
+    /// <summary>The nodes that were still moving blobs off it.</summary>
+    public string[] Leaving { get; init; } = [];
+
+    /// <summary>For each node, a position up to which its log was durable. A store that ends before it is an older copy.</summary>
+    public Dictionary<string, ulong> LogEnds { get; init; } = [];
 }
 
 /// <summary>What a process remembers of its disks, in its data folder. No sliver depends on it.</summary>
@@ -38,6 +44,11 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
 
     /// <summary>The nodes that have lost slivers, and have not been seen to hold everything since.</summary>
     public string[] Healing { get; set; } = [];
+
+    /// <summary>
+    /// The epoch of the last start with <c>--disks-were-replaced</c>, or zero. It is the largest number until a node has seen the ledger.
+    /// </summary>
+    public uint ReplacedInEpoch { get; set; }
 
     public static string FileIn(string data) => Path.Combine(data, "disks.json");
 

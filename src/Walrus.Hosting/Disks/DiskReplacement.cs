@@ -27,9 +27,13 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
             return;
         string names = string.Join(", ", gone.Select(static disk => $"disk-{disk.Number} ({disk.Folder})"));
         string healing = record.Healing is [] ? "" : $" These nodes have not healed yet: {string.Join(", ", record.Healing)}.";
+        string earlier = gone.Any(IsReplacedByUsedDisk)
+            ? " That flag also brings back earlier disks or copies, but blobs that were stored since their last use are then lost."
+            : "";
         throw new OptionException(
-            $"--disks: these disks are blank, missing or different from the last start: {names}.{healing} That leaves {left} of {total} "
-            + $"shards, and a read needs {needed}. Mount the right disks. If they are lost for good, start once with {Flag}.");
+            $"--disks: these disks are blank, missing, older or different from the last start: {names}.{healing} That leaves {left} of "
+            + $"{total} shards, and a read needs {needed}. Mount the disks of the last start. If they are lost for good, start once with "
+            + $"{Flag}.{earlier}");
     }
 
     /// <summary>Requires that a copy which takes the place of a disk has everything, as long as the original is there to compare.</summary>
@@ -50,15 +54,24 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Whether the disk is only missing. It keeps its nodes, and nothing takes its place.</summary>
     private bool IsAwaited(KnownDisk known) => FindSuccessor(known) is { IsListed: true, Absence: not null };
 
+    private bool IsReplacedByUsedDisk(KnownDisk known) =>
+        FindSuccessor(known) is { HadLabel: true } now && record.Rosters.Keys.Any(node => DiskFolders.HasStore(now.Folder, node));
+
     private Disk? FindSuccessor(KnownDisk known) =>
         found.FirstOrDefault(disk => disk.Known.Id == known.Id) ?? found.FirstOrDefault(disk => disk.Known.Number == known.Number);
 
-    /// <summary>A disk that has only lost its label is still the same disk.</summary>
+    /// <summary>A disk that has only lost its label is still the same disk. An older copy of a store counts as no store.</summary>
     private IEnumerable<string> ListNodesWithoutStore(KnownDisk known)
     {
-        IEnumerable<string> nodes = known.Nodes.Where(record.Rosters.ContainsKey);
         Disk? now = FindSuccessor(known);
         bool isSame = now is { Absence: null } && (now.Known.Id == known.Id || !now.HadLabel);
-        return isSame ? nodes.Where(node => !DiskFolders.HasStore(now!.Folder, node)) : nodes;
+
+        // A start deletes an emptied store before it saves the record, so the label alone vouches for the stores that were leaving.
+        string[] leaving = isSame && now!.HadLabel ? [] : known.Leaving;
+        IEnumerable<string> nodes = known.Nodes.Union(leaving).Where(record.Rosters.ContainsKey);
+        return isSame ? nodes.Where(node => !HasCurrentStore(now!.Folder, node)) : nodes;
+
+        bool HasCurrentStore(string folder, string node) => DiskFolders.HasStore(folder, node)
+            && !DiskFolders.EndsBefore(DiskFolders.Store(folder, node), known.LogEnds.GetValueOrDefault(node));
     }
 }

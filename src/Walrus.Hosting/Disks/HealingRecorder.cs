@@ -1,22 +1,34 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
-using Walrus.Node.Healing;
+using Walrus.Storage;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>Records which nodes are still healing, so that the next start does not count their disks as redundancy.</summary>
-internal sealed partial class HealingRecorder(ProcessDisks disks, LocalNodes nodes, NodeHealers healers, ILogger<HealingRecorder> logger)
+/// <summary>
+/// Records which nodes are still healing and how long their logs are, so that the next start counts neither their disks nor older copies
+/// as redundancy. It also tells the healing when the operator last accepted a loss of disks.
+/// </summary>
+internal sealed partial class HealingRecorder(
+    ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, ILogger<HealingRecorder> logger)
     : IJob, IHostedService
 {
+    private static readonly TimeSpan GrowthInterval = TimeSpan.FromMinutes(1);
+
+    private long _growthNotedAt = Stopwatch.GetTimestamp();
+
     public JobOptions Options { get; } = new("disk_record");
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        Record();
+        bool isGrowthDue = Stopwatch.GetElapsedTime(_growthNotedAt) >= GrowthInterval;
+        Record(isGrowthDue);
+        if (isGrowthDue)
+            _growthNotedAt = Stopwatch.GetTimestamp();
         return Task.FromResult(StepResult.Done);
     }
 
@@ -27,9 +39,9 @@ internal sealed partial class HealingRecorder(ProcessDisks disks, LocalNodes nod
     {
         try
         {
-            Record();
+            Record(includesGrowth: true);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
         {
             LogNotSaved(logger, error.Message);
         }
@@ -37,16 +49,26 @@ internal sealed partial class HealingRecorder(ProcessDisks disks, LocalNodes nod
         return Task.CompletedTask;
     }
 
-    private void Record()
+    /// <summary>A backlog alone does not count: every node has one under load, and while it checks blobs that turn out complete.</summary>
+    private static bool LacksSlivers(LocalNode node, NodeHealer healer) =>
+        !healer.Repair.IsComplete
+        || !healer.Repair.Cursor.Lacking.IsEmpty
+        || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
+
+    private void Record(bool includesGrowth)
     {
         foreach (LocalNode node in nodes.All)
         {
             // A node has no plan until it has compared its store with that of the last start.
-            NodeRepair repair = healers.For(node).Repair;
-            if (!repair.Plan.Owned.IsEmpty)
-                disks.RecordHealing(node.Name, isHealing: !repair.IsComplete);
+            NodeHealer healer = healers.For(node);
+            if (healer.Repair.Plan.Owned.IsEmpty)
+                continue;
+            disks.RecordHealing(node.Name, LacksSlivers(node, healer));
+            rebuilder.DisksReplacedIn = disks.DateReplacement(healer.Repair.Cursor.Epoch);
         }
 
+        foreach (Disk disk in disks.All)
+            disk.NoteLogEnds(includesGrowth);
         disks.Save();
     }
 

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
@@ -46,7 +47,11 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         _record = DiskRecord.Read(_data);
         _disks = new DiskSearch(options, _record.Disks).Run();
         DiskReplacement replacement = new(_record, _disks);
-        if (!options.DisksWereReplaced)
+        if (options.DisksWereReplaced)
+        {
+            _record.ReplacedInEpoch = uint.MaxValue;
+        }
+        else
         {
             replacement.RequireCurrentCopies();
             replacement.RequireEnoughShards(shards, totalShards);
@@ -98,6 +103,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     {
         _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });
         _disks.ForEach(static disk => disk.Check());
+        _disks.ForEach(static disk => disk.NoteLogEnds(includesGrowth: true));
         Save();
         foreach (string folder in Directory.GetDirectories(IndexesFolder))
         {
@@ -113,11 +119,21 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Healing = isHealing ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
     }
 
+    /// <summary>Returns the epoch of the last start with <c>--disks-were-replaced</c>, or zero. The first call after it sets it.</summary>
+    public Epoch DateReplacement(Epoch now)
+    {
+        lock (_lock)
+        {
+            _record.ReplacedInEpoch = Math.Min(_record.ReplacedInEpoch, now.Value);
+            return new Epoch(_record.ReplacedInEpoch);
+        }
+    }
+
     public void Save()
     {
         lock (_lock)
         {
-            _record = _record with { Disks = [.. _disks.Select(static disk => disk.Known)] };
+            _record = _record with { Disks = [.. _disks.Select(static disk => disk.ToRecord())] };
             foreach ((string node, MultiDiskStore store) in _stores)
                 _record.Rosters[node] = store.Disks.TakeRoster();
             _record.Save(_data);
@@ -151,6 +167,22 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             if (disk.Absence is not null && nodes.Except(disk.Known.Nodes).Any())
                 throw new OptionException($"--disks: this change would move a node to a missing disk. {disk.Absence}");
             disk.Known = disk.Known with { Nodes = nodes };
+        }
+    }
+
+    /// <summary>Asks the log, because a wrong index must not delete a store. Closes the store if that fails.</summary>
+    private static async Task<bool> IsEmptyAsync(EmbeddedSliverStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return store.GetStatistics() is { Blobs: 0, Unwritable: null }
+                && await ((ILocalStore)store).VerifyIndexAsync(cancellationToken)
+                && store.GetStatistics() is { Blobs: 0, Unwritable: null };
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
         }
     }
 
@@ -200,7 +232,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         {
             MonitoredDevice device = new(options.Hardware.Open(folder), disk.Monitor);
             EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, index, null, cancellationToken);
-            if (!isLeaving || store.GetStatistics() is not { Blobs: 0, Unwritable: null })
+            if (!isLeaving || !await IsEmptyAsync(store, cancellationToken))
                 return new DiskStore(folder, store, TimeProvider.System) { IsLeaving = isLeaving, Monitor = disk.Monitor };
             await store.DisposeAsync();
             DiskFolders.DeleteStore(folder, index);

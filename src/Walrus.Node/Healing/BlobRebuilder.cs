@@ -42,6 +42,9 @@ public sealed partial class BlobRebuilder(
 
     internal UnreadableBlobs Unreadable { get; } = new();
 
+    /// <summary>The epoch in which the operator last accepted the loss of disks, or zero.</summary>
+    internal Epoch DisksReplacedIn { get; set; }
+
     /// <summary>Without it, the slivers of gained shards are recovered like lost ones.</summary>
     internal BundleTransfer? Transfer { get; init; }
 
@@ -99,14 +102,24 @@ public sealed partial class BlobRebuilder(
     internal long CountHealed(LocalNode node) => _healed.GetValueOrDefault(node);
 
     /// <summary>
-    /// Whether the blob is older than a restore of the ledger, and a quorum of its holders has said that it lacks it. Without a restore,
+    /// Whether the blob is older than a restore of the ledger or an accepted loss of disks, and a quorum of its holders lacks it. Otherwise
     /// their disks may only be unmounted. A holder that has not attested does not count: it knows nothing about the old copies.
     /// </summary>
-    internal bool ShowsLoss(Exception failure, Epoch restored)
+    internal bool ShowsLoss(Exception failure, Epoch restored, LocalNode? healing = null)
     {
         if (failure is not BlobUnavailableException unavailable)
             return false;
         HashSet<Uri> lacking = [.. unavailable.NodesRefusing(StorageNodeReason.MetadataNotFound)];
+        Epoch? certified = replica.Read(machine => machine.FindBlob(unavailable.BlobId)?.InitialCertifiedEpoch);
+        bool wasOnReplacedDisks = certified <= DisksReplacedIn;
+        if (wasOnReplacedDisks)
+        {
+            // One surviving disk is enough to give every node the metadata again.
+            lacking.UnionWith(unavailable.NodesRefusing(StorageNodeReason.SliverNotFound));
+            if (healing is not null && committees.Find(healing.Name) is { } self)
+                lacking.Add(self.Url);
+        }
+
         CommitteeSnapshot current = committees.Current;
         return replica.Read(machine =>
         {
@@ -114,8 +127,7 @@ public sealed partial class BlobRebuilder(
             int shards = holders.Members
                 .Where(member => lacking.Contains(member.Url) && machine.FindNode(member.NodeId)?.LastSyncDone >= holders.Epoch)
                 .Sum(static member => member.Shards.Length);
-            bool isRestored = machine.FindBlob(unavailable.BlobId)?.InitialCertifiedEpoch <= restored;
-            return isRestored && ShardWeights.IsQuorum(shards, holders.Parameters.Shards);
+            return (wasOnReplacedDisks || certified <= restored) && ShardWeights.IsQuorum(shards, holders.Parameters.Shards);
         });
     }
 

@@ -28,7 +28,8 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         NodeRepair repair = healers.For(first).Repair;
         string names = others is [] ? first.Name : $"{first.Name} and {RoundText.Count(others.Length, "other node")}";
         string lost = RoundText.Count(repair.Cursor.Left, "blob");
-        string state = $"The restored ledger lists {lost} that most nodes lack, such as {repair.NextBlob}.";
+        string ledger = repair.Restored.Value == 0 ? "ledger" : "restored ledger";
+        string state = $"The {ledger} lists {lost} that most nodes lack, such as {repair.NextBlob}.";
         return new OutlookEntry(OutlookKind.Repair, first.Name, $"The repair of {names}", state)
         {
             IsAtRisk = true,

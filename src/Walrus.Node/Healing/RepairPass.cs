@@ -99,7 +99,7 @@ internal sealed partial class RepairPass(
             if (IsInterrupted)
                 return outcome with { Failure = failure };
             return IsCertified(blob)
-                ? outcome with { Failure = failure, IsLost = rebuilder.ShowsLoss(failure, repair.Restored) }
+                ? outcome with { Failure = failure, IsLost = rebuilder.ShowsLoss(failure, repair.Restored, node) }
                 : new BlobOutcome(certified.Position);
         }
     }

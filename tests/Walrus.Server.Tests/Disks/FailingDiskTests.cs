@@ -35,7 +35,7 @@ public sealed class FailingDiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_disk_whose_reads_fail_is_no_redundancy_although_nobody_reads()
+    public async Task A_disk_whose_file_system_has_shut_down_is_no_redundancy_although_nobody_reads()
     {
         SimulatedDisk[] disks = await StartAsync();
         disks[0].Failing = DiskCalls.Reads;

@@ -70,9 +70,76 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
         await _server.StopAsync();
         Array.ForEach(blank, static disk => disk.Unplug());
         Array.ForEach(_disks, static disk => disk.PlugIn());
+        Assert.Contains("also brings back earlier disks", await _server.RefusalAsync(_disks), StringComparison.Ordinal);
         await _server.RestartAsync(_disks, Flag);
         await _server.WaitUntilHealthyAsync();
         await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task Epochs_go_on_after_a_start_with_the_flag_has_lost_blobs(int replaced)
+    {
+        Array.ForEach(_disks[..replaced], disk => Replace(disk));
+        await _server.RestartAsync(_disks, Flag);
+        await _server.RestartAsync(_disks);
+
+        // Each call returns only after a quorum has attested the new epoch.
+        await DevelopmentControls.AdvanceAsync(_server.Gateway, epochs: 1);
+        await DevelopmentControls.AdvanceAsync(_server.Gateway, epochs: 1);
+    }
+
+    [Fact]
+    public async Task Older_copies_of_more_disks_than_reads_survive_are_refused()
+    {
+        SimulatedDisk[] snapshots = _server.AddDisks("old-a", "old-b", "old-c");
+        for (int i = 0; i < snapshots.Length; i++)
+            snapshots[i].CopyFrom(_disks[i]);
+        await _server.RestartAsync(_disks);
+        await StoreAndStopAsync();
+
+        for (int i = 0; i < snapshots.Length; i++)
+        {
+            snapshots[i].Unplug();
+            _disks[i].Unplug();
+            snapshots[i].PlugIn(_disks[i].Folder);
+        }
+
+        Assert.Contains(Flag, await _server.RefusalAsync(_disks), StringComparison.Ordinal);
+
+        snapshots[0].Unplug();
+        _disks[0].PlugIn();
+        await _server.RestartAsync(_disks);
+        await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task A_disk_that_has_missed_uploads_does_not_count_for_a_replacement()
+    {
+        _disks[0].Fill(leaving: 1 << 20);
+        await _server.RestartAsync(_disks);
+        await _server.StoreAsync(1);
+        await _server.Gateway.WaitForAsync(
+            "the full node lacks the blob", static status => status.Nodes.Any(static node => node is { Repairs: > 0, Problems: not null }));
+        await _server.StopAsync();
+
+        Replace(_disks[1]);
+        Replace(_disks[2]);
+        Assert.Contains("have not healed yet", await _server.RefusalAsync(_disks), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Unplugging_disks_before_they_are_emptied_is_refused()
+    {
+        // The new disks have no room, so nothing moves.
+        SimulatedDisk[] full = _server.AddDisks("e", "f", "g", "h");
+        Array.ForEach(full, static disk => disk.Fill(leaving: 1 << 20));
+        await _server.RestartAsync(full);
+        await _server.StopAsync();
+
+        Array.ForEach(_disks[..3], static disk => disk.Unplug());
+        Assert.Contains($"disk-1 ({_disks[0].Folder})", await _server.RefusalAsync(full), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -49,6 +49,10 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
         return new DiskSpace(disk.Size, disk.MeasureFree());
     }
 
+    /// <summary>
+    /// Models a file system that has shut down, which refuses even cached reads. The real probe does not notice a medium that fails
+    /// under a working file system.
+    /// </summary>
     public void Probe(string store)
     {
         Find(store)?.Require(DiskCalls.Listing);
