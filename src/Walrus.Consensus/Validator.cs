@@ -1,17 +1,18 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// One node's part in ordering the ledger, as a function from inputs to outputs (consensus 2). It has no I/O, clock or thread, and
-/// takes one input at a time. A node outside the committee runs one too, and only follows.
+/// Implements one node's role in ordering the ledger, as a function from inputs to outputs (consensus 2). It uses no I/O, clocks or
+/// threads, and handles one input at a time. A node outside the committee also runs a validator, but only follows the decisions.
 /// </summary>
 /// <param name="parts">The node's identity, key and ledger.</param>
-/// <param name="record">The last record that was synced, or null if it is lost.</param>
-/// <param name="startedAtMs">The wall clock when the node started.</param>
+/// <param name="record">The last persisted signing record, or null if it was lost.</param>
+/// <param name="startedAtMs">The wall-clock time at which the node started.</param>
 internal sealed class Validator(ValidatorParts parts, SigningRecord? record, long startedAtMs)
 {
     private readonly List<Output> _outputs = [];
 
-    // Unverified messages that overtook the commit certificate: the latest of each type from each member.
+    // Unverified messages for the next height that arrived before the commit certificate. Only the latest message of each type from each
+    // member is kept.
     private readonly Dictionary<(NodeId From, Type Type), Message> _nextHeight = [];
     private SigningRecord? _record = record;
     private SigningRecord? _synced = record;
@@ -34,7 +35,7 @@ internal sealed class Validator(ValidatorParts parts, SigningRecord? record, lon
 
     private CatchUp CatchUp => _catchUp ??= new CatchUp(parts.Self, _outputs);
 
-    /// <summary>Handles one input. <paramref name="clockMs"/> is the wall clock, without the ledger's offset.</summary>
+    /// <summary>Handles one input. <paramref name="clockMs"/> is the wall-clock time, without the ledger's offset.</summary>
     public Output[] Handle(Input input, long clockMs)
     {
         _outputs.Clear();
@@ -87,7 +88,7 @@ internal sealed class Validator(ValidatorParts parts, SigningRecord? record, lon
         else if (context.Height <= _runner.Context.Height)
             throw new InvalidOperationException($"Height {context.Height} has started before.");
 
-        // A block with this date was proposed after the node started, so the node cannot have voted at any later height.
+        // A block with this timestamp was proposed after the node started, so the node cannot have voted at any later height.
         if (_record is null && context.PreviousTimestampMs - context.ClockOffsetMs > startedAtMs + parts.Timing.LostRecordToleranceMs)
             _record = new SigningRecord(context.Height);
         (_previous, _runner) = (_runner, new HeightRunner(parts, context, _record, _outputs));

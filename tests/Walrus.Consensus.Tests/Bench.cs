@@ -1,6 +1,8 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>One real validator among four of equal weight. The test plays the other three, and the host.</summary>
+/// <summary>
+/// Runs one real validator in a committee of four equally weighted members. The test acts as the host and the other three members.
+/// </summary>
 internal sealed class Bench
 {
     public const long SkewMs = 1000;
@@ -9,7 +11,7 @@ internal sealed class Bench
     private readonly FakeLedger _ledger = new();
     private readonly List<Output> _outputs = [];
 
-    /// <summary>At height 1 the rounds belong to the members 0, 3, 2 and 1.</summary>
+    /// <summary>Creates the bench. At height 1, the proposers of successive rounds are members 0, 3, 2 and 1.</summary>
     public Bench(int self = 1, bool hasRecord = true)
     {
         (Self, Signatures, Context) = (self, new FakeSignatures(self), _scenario.After(null, null));
@@ -78,7 +80,7 @@ internal sealed class Bench
 
     public Vote Vote(int voter, Step step, Candidate? block, int round = 0) => SignerOf(voter).SignVote(round, step, block?.Id, voter);
 
-    /// <summary>A certificate of the three other members.</summary>
+    /// <summary>Creates a certificate that is signed by the three other members.</summary>
     public QuorumCertificate Certificate(Step step, Candidate? block, int round = 0) =>
         SignerOf(0).Combine([.. Enumerable.Range(0, 4).Where(voter => voter != Self).Select(voter => Vote(voter, step, block, round))])!;
 

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Consensus;
 
-/// <summary>The paper's message log for one height. It keeps a few rounds, and to the algorithm the others are lost messages.</summary>
+/// <summary>
+/// The paper's message log for one height. It keeps only a few rounds, and the algorithm treats the messages of other rounds as lost.
+/// </summary>
 internal sealed class MessageLog(ValidatorSet validators)
 {
     public const int PastRounds = 3;
@@ -12,7 +14,7 @@ internal sealed class MessageLog(ValidatorSet validators)
 
     public ReadOnlySpan<RoundLog> Rounds => CollectionsMarshal.AsSpan(_rounds);
 
-    /// <summary>The log of a round, which is created if needed.</summary>
+    /// <summary>Gets the log of a round, creating it if necessary.</summary>
     public RoundLog this[int round]
     {
         get
@@ -37,7 +39,9 @@ internal sealed class MessageLog(ValidatorSet validators)
 
     public bool IsTooOld(int round) => round < Math.Max(0, _current - PastRounds);
 
-    /// <summary>Whether one member's message for this round is kept. A later round needs a certificate or a vote set.</summary>
+    /// <summary>
+    /// Returns whether a single member's message for this round is kept. A later round requires a certificate or a vote set.
+    /// </summary>
     public bool Keeps(int round) => !IsTooOld(round) && round <= _current + 1;
 
     public void MoveTo(int round)
@@ -47,7 +51,7 @@ internal sealed class MessageLog(ValidatorSet validators)
     }
 }
 
-/// <summary>A signed proposal, with the paper's valid(v), and whether it arrived on time.</summary>
+/// <summary>A signed proposal, together with the result of the paper's valid(v) and whether the proposal arrived on time.</summary>
 internal sealed record LoggedProposal(Proposal Proposal, bool IsValid, bool IsTimely);
 
 /// <summary>The messages of one round.</summary>
@@ -55,7 +59,7 @@ internal sealed class RoundLog(int number, ValidatorSet validators)
 {
     public int Number => number;
 
-    /// <summary>The first proposal. If the proposer signed several, also the one that has a certificate.</summary>
+    /// <summary>The first proposal and, if the proposer signed several, also the proposal that has a certificate.</summary>
     public List<LoggedProposal> Proposals { get; } = [];
 
     public LoggedProposal? FirstProposal => Proposals.Count > 0 ? Proposals[0] : null;
@@ -64,11 +68,11 @@ internal sealed class RoundLog(int number, ValidatorSet validators)
 
     public Tally Precommits { get; } = new(validators);
 
-    /// <summary>Whether the paper's f + 1 have voted in this round.</summary>
+    /// <summary>Whether members with a total weight of at least f + 1 have voted in this round.</summary>
     public bool HasHonestVoter =>
         Prevotes.HasQuorum || Precommits.HasQuorum || Votes.Sum(vote => validators.Members[vote.Voter].Weight) > validators.MaxFaulty;
 
-    /// <summary>One verified vote of each member that has voted.</summary>
+    /// <summary>One verified vote from each member that has voted.</summary>
     public IEnumerable<Vote> Votes => Precommits.Votes.Zip(Prevotes.Votes, static (second, first) => second ?? first).OfType<Vote>();
 
     public Tally this[Step step] => step == Step.Prevote ? Prevotes : Precommits;
@@ -96,16 +100,16 @@ internal sealed class Tally(ValidatorSet validators)
     /// <summary>Verified votes, by voter.</summary>
     public Vote?[] Votes { get; } = new Vote?[validators.Count];
 
-    /// <summary>Votes that wait in case <see cref="VoteCollector"/> needs them. The algorithm does not see them.</summary>
+    /// <summary>Unverified votes, kept in case <see cref="VoteCollector"/> needs them. The algorithm does not see these votes.</summary>
     public Vote?[] Unverified { get; } = new Vote?[validators.Count];
 
-    /// <summary>The paper's 2f + 1 votes for one value.</summary>
+    /// <summary>The certificate of 2f + 1 votes for the same value, if there is one.</summary>
     public QuorumCertificate? Certificate { get; set; }
 
-    /// <summary>The paper's 2f + 1 votes for any values.</summary>
+    /// <summary>Whether there are 2f + 1 votes, regardless of their values.</summary>
     public bool HasQuorum => Certificate is not null || _weight >= validators.Quorum;
 
-    /// <summary>Counts a verified vote, unless its voter already has one.</summary>
+    /// <summary>Counts a verified vote, unless a vote from the same member has already been counted.</summary>
     public void Add(Vote vote)
     {
         if (Votes[vote.Voter] is not null)

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <summary>The variables of lines 3 to 9. A null lock or valid value stands for nil and round -1.</summary>
+/// <summary>The variables in lines 3 to 9 of the paper's algorithm. A null lock or valid value represents nil and round -1.</summary>
 internal readonly record struct RoundState(int Round, Step Step, CertifiedProposal? Locked, CertifiedProposal? Valid);
 
 /// <summary>A valid proposal, and a quorum's votes for it in the same round.</summary>
@@ -11,7 +11,7 @@ internal sealed record CertifiedProposal(Proposal Proposal, QuorumCertificate Ce
     public Candidate Block => Proposal.Block;
 }
 
-/// <summary>An action that <see cref="Tendermint"/> asks of its caller.</summary>
+/// <summary>An action that <see cref="Tendermint"/> requires its caller to perform.</summary>
 internal abstract record Effect
 {
     /// <summary>A round after the first has started.</summary>

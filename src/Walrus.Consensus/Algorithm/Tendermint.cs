@@ -1,8 +1,9 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// One height of algorithm 1 in Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (arXiv 1807.04938). The line numbers
-/// are the paper's. It reads verified messages from the log and queues effects. Signing, sending and timing are the caller's.
+/// Implements one height of algorithm 1 in Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (arXiv 1807.04938). Line
+/// numbers refer to that paper. This class reads verified messages from the log and queues effects. The caller is responsible for signing,
+/// sending and timing.
 /// </summary>
 internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, RoundState state)
 {
@@ -16,14 +17,16 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
 
     public Queue<Effect> Effects { get; } = new();
 
-    /// <summary>Line 10. After a restart, it continues in the round and step that were synced.</summary>
+    /// <summary>Implements line 10 of the paper. After a restart, continues from the persisted round and step.</summary>
     public void Start()
     {
         if (_step == Step.Propose)
             AwaitProposal();
     }
 
-    /// <summary>Applies rules until none is enabled. The paper allows any order; this one avoids needless votes and timers.</summary>
+    /// <summary>
+    /// Applies rules until none is enabled. The paper allows any order, and this order avoids unnecessary votes and timers.
+    /// </summary>
     public void ApplyRules()
     {
         bool applied = true;
@@ -34,7 +37,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         }
     }
 
-    /// <summary>Lines 57 to 60, 61 to 64, and 65 to 67.</summary>
+    /// <summary>Implements the timeout handlers in lines 57 to 67 of the paper.</summary>
     public void OnTimeout(Step step, int round)
     {
         if (round != _round || _decided)
@@ -45,7 +48,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
             Cast(step == Step.Propose ? Step.Prevote : Step.Precommit, null);
     }
 
-    /// <summary>Lines 11 to 13.</summary>
+    /// <summary>Implements lines 11 to 13 of the paper.</summary>
     private void StartRound(int round)
     {
         (_round, _step) = (round, Step.Propose);
@@ -54,7 +57,9 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         AwaitProposal();
     }
 
-    /// <summary>Lines 14 to 21. The proposer starts the timer too, because getValue() takes time here and can fail.</summary>
+    /// <summary>
+    /// Implements lines 14 to 21 of the paper. The proposer also starts the timer, because here getValue() takes time and can fail.
+    /// </summary>
     private void AwaitProposal()
     {
         if (isProposer(_round))
@@ -62,7 +67,9 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         Effects.Enqueue(new Effect.StartTimer(Step.Propose, _round));
     }
 
-    /// <summary>Lines 22 to 27. Proposer-based timestamps add the condition that a new block arrived on time.</summary>
+    /// <summary>
+    /// Implements lines 22 to 27 of the paper. With proposer-based timestamps, a new block must also have arrived on time.
+    /// </summary>
     private bool PrevoteOnNewProposal()
     {
         if (_step != Step.Propose || log.Find(_round)?.FirstProposal is not { Proposal: { ValidRound: -1 } proposal } entry)
@@ -72,7 +79,9 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 28 to 33. The 2f + 1 prevotes of the valid round came with the proposal, and were verified with it.</summary>
+    /// <summary>
+    /// Implements lines 28 to 33 of the paper. The 2f + 1 prevotes of the valid round were received and verified with the proposal.
+    /// </summary>
     private bool PrevoteOnRepeatedProposal()
     {
         if (_step != Step.Propose || log.Find(_round)?.FirstProposal is not { Proposal: { ValidRound: >= 0 } proposal } entry)
@@ -82,7 +91,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 34 and 35.</summary>
+    /// <summary>Implements lines 34 and 35 of the paper.</summary>
     private bool StartPrevoteTimer()
     {
         if (_step != Step.Prevote || _prevoteTimerStarted || log.Find(_round) is not { Prevotes.HasQuorum: true })
@@ -92,7 +101,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 36 to 43. The valid round shows whether the rule has already run in this round.</summary>
+    /// <summary>Implements lines 36 to 43 of the paper. The valid round shows whether the rule has already run in this round.</summary>
     private bool LockOnPrevotes()
     {
         if (_step == Step.Propose || _valid?.Round == _round || log.Find(_round)?.FindCertified(Step.Prevote) is not { } certified)
@@ -107,7 +116,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 44 to 46.</summary>
+    /// <summary>Implements lines 44 to 46 of the paper.</summary>
     private bool PrecommitOnNilPrevotes()
     {
         if (_step != Step.Prevote || log.Find(_round) is not { Prevotes.Certificate.Value: null })
@@ -116,7 +125,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 47 and 48.</summary>
+    /// <summary>Implements lines 47 and 48 of the paper.</summary>
     private bool StartPrecommitTimer()
     {
         if (_precommitTimerStarted || log.Find(_round) is not { Precommits.HasQuorum: true })
@@ -126,7 +135,9 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Lines 49 to 51. The next height gets a new instance, which covers lines 52 to 54.</summary>
+    /// <summary>
+    /// Implements lines 49 to 51 of the paper. Lines 52 to 54 are covered by creating a new instance for the next height.
+    /// </summary>
     private bool Decide()
     {
         foreach (RoundLog round in log.Rounds)
@@ -141,7 +152,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return false;
     }
 
-    /// <summary>Lines 55 and 56.</summary>
+    /// <summary>Implements lines 55 and 56 of the paper.</summary>
     private bool SkipRound()
     {
         foreach (RoundLog round in log.Rounds)

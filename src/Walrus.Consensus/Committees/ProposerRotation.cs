@@ -3,12 +3,12 @@ using System.Numerics;
 
 namespace Walrus.Consensus;
 
-/// <summary>A member that failed to propose, and the ledger time until which it is passed over.</summary>
+/// <summary>A member that failed to propose, and the ledger time until which that member is skipped.</summary>
 internal readonly record struct Absence(int Member, long UntilMs);
 
 /// <summary>
-/// The paper's proposer(h, round) for one height (consensus 5). It depends only on the blocks that were decided in this epoch, so all
-/// nodes agree on it. A host can store its four parts with a snapshot, or replay the epoch's envelopes.
+/// Implements the paper's proposer(h, round) for one height (consensus 5). The result depends only on the blocks that were decided in this
+/// epoch, so all nodes agree on it. A host can either store the four properties in a snapshot or replay the epoch's envelopes.
 /// </summary>
 internal sealed class ProposerRotation
 {
@@ -32,7 +32,7 @@ internal sealed class ProposerRotation
         while (listed[turns[Turn]])
             Turn = (Turn + 1) % turns.Length;
 
-        // Absent members come last, but they do come: liveness must not depend on who was passed over.
+        // Absent members are moved to the end rather than removed, because liveness must not depend on which members are skipped.
         List<int> order = new(validators.Count);
         for (int i = 0; i < turns.Length; i++)
         {
@@ -51,19 +51,22 @@ internal sealed class ProposerRotation
 
     public long TurnStartedMs { get; }
 
-    /// <summary>The members that are passed over, oldest failure first.</summary>
+    /// <summary>The members that are currently skipped, ordered from the oldest failure to the newest.</summary>
     public ImmutableArray<Absence> Absences { get; }
 
-    /// <summary>The rotation for an epoch's first height. <paramref name="timestampMs"/> is the date of the block before it.</summary>
+    /// <summary>
+    /// Creates the rotation for the first height of an epoch. <paramref name="timestampMs"/> is the timestamp of the previous block.
+    /// </summary>
     public static ProposerRotation Start(ValidatorSet validators, long timestampMs) =>
         new(validators, (int)(validators.Epoch % validators.TotalWeight), timestampMs, []);
 
     public int ProposerOf(int round) => _order[round % _order.Length];
 
-    /// <summary>The rotation for the next height of the same epoch.</summary>
+    /// <summary>Returns the rotation for the next height of the same epoch.</summary>
     public ProposerRotation After(Envelope decided, long timestampMs, bool duringChallenge)
     {
-        // Turns are counted, not derived from the date, so a proposer cannot skip another member's turn by dating its block.
+        // Turns are counted rather than derived from the timestamp, so that a proposer cannot choose a timestamp that skips another
+        // member's turn.
         bool turnEnds = duringChallenge || decided.Round > 0 || timestampMs - TurnStartedMs >= TurnMs;
         return turnEnds ? new ProposerRotation(Validators, _turns, Turn + 1, timestampMs, AbsencesAfter(decided, timestampMs)) : this;
     }
@@ -76,7 +79,8 @@ internal sealed class ProposerRotation
         absences.AddRange(failed.Select(member => new Absence(member, timestampMs + AbsenceMs)));
         absences.RemoveAll(absence => absence.Member == proposer || WeightOf(absence) > Validators.MaxFaulty);
 
-        // A bad network also fails honest proposers. With less than a third passed over, some honest members always keep their turns.
+        // Network problems also make honest proposers fail. Skipping less than a third of the weight ensures that some honest members
+        // always keep their turns.
         while (absences.Sum(WeightOf) > Validators.MaxFaulty)
             absences.RemoveAt(0);
         return [.. absences];
@@ -84,7 +88,7 @@ internal sealed class ProposerRotation
 
     private int WeightOf(Absence absence) => Validators.Members[absence.Member].Weight;
 
-    /// <summary>One turn for each shard. A stride near the golden ratio spreads each member's turns evenly.</summary>
+    /// <summary>Assigns one turn per shard. A stride close to the golden ratio spreads each member's turns evenly.</summary>
     private static int[] DealTurns(ValidatorSet validators)
     {
         int[] owners = [.. validators.Members.SelectMany(static (member, position) => Enumerable.Repeat(position, member.Weight))];

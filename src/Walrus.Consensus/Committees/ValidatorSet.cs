@@ -8,7 +8,7 @@ internal readonly record struct NodeId(Digest Value);
 /// <summary>A node of the committee, and the number of its shards.</summary>
 internal readonly record struct Member(NodeId Id, int Weight);
 
-/// <summary>The committee of one epoch, in the order of the ledger's certificates.</summary>
+/// <summary>The committee of one epoch, with the members in the same order as in the ledger's certificates.</summary>
 internal sealed class ValidatorSet
 {
     private readonly Dictionary<NodeId, int> _positions = [];
@@ -45,10 +45,12 @@ internal sealed class ValidatorSet
     /// <summary>The paper's f: the largest weight below a third.</summary>
     public int MaxFaulty { get; }
 
-    /// <summary>The node's position, or -1 if it is not a member.</summary>
+    /// <summary>Returns the node's position, or -1 if the node is not a member.</summary>
     public int PositionOf(NodeId node) => _positions.GetValueOrDefault(node, -1);
 
-    /// <summary>The weight of the members at these positions. It is 0 unless the positions exist and ascend.</summary>
+    /// <summary>
+    /// Returns the total weight of the members at these positions, or 0 if the positions are out of range or not in ascending order.
+    /// </summary>
     public int WeightOf(ReadOnlySpan<int> positions)
     {
         int weight = 0, previous = -1;

@@ -1,11 +1,11 @@
 namespace Walrus.Consensus;
 
-/// <summary>Asks peers for the decisions that this node has missed, and limits how often it answers them (consensus 8).</summary>
+/// <summary>Requests missed decisions from peers, and limits how often this node responds to such requests (consensus 8).</summary>
 internal sealed class CatchUp(NodeId self, List<Output> outputs)
 {
     public const int BatchSize = 16, MaxStrangers = 256;
 
-    // Both are cleared at each tick.
+    // Both collections are cleared on every tick.
     private readonly Dictionary<NodeId, ulong> _sentUpTo = [];
     private readonly HashSet<NodeId> _sentProposal = [];
     private NodeId? _peerAhead;
@@ -13,7 +13,10 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
     private ulong _batchEnd;
     private int _nextMember;
 
-    /// <summary>Notes a message of a later height. One height ahead is normal, because the commit certificate may be on its way.</summary>
+    /// <summary>
+    /// Records that a peer sent a message for a later height. It is normal for a peer to be one height ahead, because the commit
+    /// certificate may still be in transit.
+    /// </summary>
     public void OnPeerAhead(NodeId peer, ulong peerHeight, ulong height)
     {
         _peerAhead = peer;
@@ -21,7 +24,7 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
             Ask(peer, height);
     }
 
-    /// <summary>Asks for more after the last decision of a full batch.</summary>
+    /// <summary>Requests the next batch when the last decision of a full batch arrives.</summary>
     public void OnDecisionFrom(NodeId peer, ulong height)
     {
         if (height + 1 == _batchEnd)
@@ -37,7 +40,7 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
         if (!mayBeBehind)
             return;
 
-        // A peer can lie about its height, so the members are asked in turn as well. Each node starts at a different one.
+        // A peer can lie about its height, so the members are also queried round-robin. Each node starts with a different member.
         ValidatorSet validators = context.Validators;
         _nextMember = (_nextMember + 1) % validators.Count;
         NodeId member = validators.Members[(Math.Max(0, validators.PositionOf(self)) + _nextMember) % validators.Count].Id;
@@ -48,7 +51,9 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
         _askedSinceTick = false;
     }
 
-    /// <summary>Between two ticks, a peer gets each decision at most once, and at most one proposal.</summary>
+    /// <summary>
+    /// Responds to a peer's request. Between two ticks, a peer receives each decision at most once, and at most one proposal.
+    /// </summary>
     public void Answer(NodeId peer, Request request, HeightRunner runner)
     {
         (ulong height, ValidatorSet validators) = (runner.Context.Height, runner.Context.Validators);

@@ -1,6 +1,8 @@
 namespace Walrus.Consensus;
 
-/// <summary>Runs <see cref="Tendermint"/> for one height: signs what it asks for, routes the votes, and resends (consensus 4).</summary>
+/// <summary>
+/// Runs <see cref="Tendermint"/> for one height. Signs its proposals and votes, routes the votes, and resends messages (consensus 4).
+/// </summary>
 internal sealed class HeightRunner
 {
     private readonly ValidatorParts _parts;
@@ -15,7 +17,10 @@ internal sealed class HeightRunner
     private bool _signed;
     private int _fallbackRound = -1;
 
-    /// <summary>Without a <paramref name="record"/> for this height or an earlier one, the node follows but signs nothing.</summary>
+    /// <summary>
+    /// Creates a runner. Without a <paramref name="record"/> for this height or an earlier one, the node follows consensus but does not
+    /// sign.
+    /// </summary>
     public HeightRunner(ValidatorParts parts, HeightContext context, SigningRecord? record, List<Output> outputs)
     {
         (_parts, Context, _outputs) = (parts, context, outputs);
@@ -42,10 +47,10 @@ internal sealed class HeightRunner
 
     public Decision? Decision { get; private set; }
 
-    /// <summary>Whether only further votes can end the current step. No timeout will.</summary>
+    /// <summary>Whether the current step can be ended only by more votes, and not by a timeout.</summary>
     public bool LacksQuorum => State.Step != Step.Propose && !_log[State.Round][State.Step].HasQuorum;
 
-    /// <summary>Ends the idle wait, if it has not ended yet.</summary>
+    /// <summary>Starts the algorithm if the node is still idle.</summary>
     public void Start()
     {
         if (IsIdle)
@@ -63,13 +68,13 @@ internal sealed class HeightRunner
 
         if (!_intake.Add(from, message, State.Round, clockMs))
             return;
-        // A faulty member may wake everyone but the proposer, which would then seem to have failed.
+        // A faulty member could wake every node except the proposer, which would make the proposer appear to have failed.
         if (IsIdle && message is Vote && ProposerOf(State.Round) != _parts.Self)
             _outputs.Add(new Output.Send(ProposerOf(State.Round), new Request(Context.Height, State.Round)));
         Start();
     }
 
-    /// <summary>Takes a vote that arrives after the decision. It can still be evidence.</summary>
+    /// <summary>Accepts a vote that arrives after the decision, because it can still be evidence of double voting.</summary>
     public void ReceiveLate(NodeId from, Vote vote) => _intake.AddVote(from, vote, State.Round);
 
     public void OnTimer(TimerId timer)
@@ -90,7 +95,7 @@ internal sealed class HeightRunner
             Propose(request.Round, new Candidate(envelope, request.TimestampMs, built.Body), null);
     }
 
-    /// <summary>Applies the rules and their effects until nothing more follows. The node's own votes can enable further rules.</summary>
+    /// <summary>Applies the rules and their effects until no rule is enabled. The node's own votes can enable further rules.</summary>
     public void Run(long clockMs)
     {
         while (!IsIdle && Decision is null)
@@ -109,7 +114,7 @@ internal sealed class HeightRunner
         }
     }
 
-    /// <summary>The record to sync, if something was signed since the last call.</summary>
+    /// <summary>Returns the record to persist, or null if nothing was signed since the last call.</summary>
     public SigningRecord? TakeRecord()
     {
         SigningRecord? record = _signed ? _own with { State = State } : null;
@@ -117,7 +122,7 @@ internal sealed class HeightRunner
         return record;
     }
 
-    /// <summary>Sends every member what it needs to reach this node's round and step. Blocks are sent only on request.</summary>
+    /// <summary>Sends every member the messages needed to reach this node's round and step. Blocks are sent only on request.</summary>
     public void Resend()
     {
         if (IsIdle || !IsVoting)
@@ -136,10 +141,14 @@ internal sealed class HeightRunner
             _outputs.Add(new Output.Send(ProposerOf(round), new Request(Context.Height, round)));
     }
 
-    /// <summary>The valid proposal of a round. If the proposer signed several, the one with a certificate.</summary>
+    /// <summary>
+    /// Returns the valid proposal of a round. If the proposer signed several, returns the proposal that has a certificate.
+    /// </summary>
     public Proposal? FindProposal(int round) => _log.Find(round)?.Proposals.FindLast(static entry => entry.IsValid)?.Proposal;
 
-    /// <summary>Sends the commit certificate to the next proposer. A faulty proposer could withhold it to make that one fail.</summary>
+    /// <summary>
+    /// Sends the commit certificate to the next proposer. Otherwise, a faulty proposer could make its successor fail by withholding it.
+    /// </summary>
     public void HandOver(NodeId nextProposer)
     {
         if (IsVoting && !IsIdle && Decision?.Commit is { } commit && !IsProposer(commit.Round)
@@ -192,7 +201,7 @@ internal sealed class HeightRunner
         (_own, _signed) = (vote.Step == Step.Prevote ? _own with { Prevote = vote } : _own with { Precommit = vote }, true);
         _votes.AddVerified(vote);
 
-        // After a nil vote or a fallback the round is not a good one, and waiting for its proposer again would only lose time.
+        // A nil vote or a fallback means that the round is not going well. Waiting for its proposer again would only waste time.
         if (vote.Value is null || vote.Round == _fallbackRound)
             _outputs.Add(new Output.Broadcast(vote));
         else if (!IsProposer(vote.Round))
@@ -200,7 +209,9 @@ internal sealed class HeightRunner
         Schedule(TimerKind.Fallback, vote.Round, vote.Step, _parts.Timing.FallbackMs);
     }
 
-    /// <summary>The messages that enabled line 55 for this round, or else line 47 for the round before.</summary>
+    /// <summary>
+    /// Returns the messages that enabled line 55 of the paper for this round or, failing that, line 47 for the previous round.
+    /// </summary>
     private Message ProofOf(int round)
     {
         if (_log.Find(round) is { HasHonestVoter: true } log)
@@ -209,7 +220,9 @@ internal sealed class HeightRunner
         return precommits.Certificate ?? (Message)new VoteSet(Context.Height, round - 1, [.. precommits.Votes.OfType<Vote>()]);
     }
 
-    /// <summary>Puts the record's messages back after a restart. A node that has signed at this height is not idle.</summary>
+    /// <summary>
+    /// Restores the record's messages to the log after a restart. A node that has already signed at this height is not idle.
+    /// </summary>
     private void RestoreLog()
     {
         if (_own is { Proposal: null, LastVote: null, State.Round: 0 })

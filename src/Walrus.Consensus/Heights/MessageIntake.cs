@@ -1,12 +1,14 @@
 namespace Walrus.Consensus;
 
-/// <summary>Decides which messages of one height enter the log. It verifies them, and bounds what peers can make a node keep.</summary>
+/// <summary>
+/// Decides which messages of one height are added to the log. Verifies the messages, and limits how much peers can make a node store.
+/// </summary>
 internal sealed class MessageIntake(
     ValidatorParts parts, HeightContext context, MessageLog log, MessageSigner signer, VoteCollector votes, List<Output> outputs)
 {
     private ValidatorSet Validators => context.Validators;
 
-    /// <summary>Returns whether the message was taken, which shows that a member has started this height.</summary>
+    /// <summary>Returns true if the message was accepted, which shows that a member has started this height.</summary>
     public bool Add(NodeId from, Message message, int currentRound, long clockMs) => message switch
     {
         Proposal proposal => AddProposal(from, proposal, clockMs),
@@ -16,7 +18,9 @@ internal sealed class MessageIntake(
         _ => throw new ArgumentException($"A {message.GetType().Name} does not belong in the message log.", nameof(message)),
     };
 
-    /// <summary>Lines 49 and 50 for a block that another node decided. The certificate shows that it was proposed.</summary>
+    /// <summary>
+    /// Implements lines 49 and 50 of the paper for a block that another node decided. The certificate proves that the block was proposed.
+    /// </summary>
     public bool Verify(NodeId from, Decision decision)
     {
         if (!Certifies(decision.Commit, Step.Precommit, decision.Block))
@@ -58,7 +62,7 @@ internal sealed class MessageIntake(
             return false;
         }
 
-        // The signature does not cover the body. An invalid one counts against the proposal only if the proposer itself sent it.
+        // The signature does not cover the body, so an invalid body counts against the proposal only if it came from the proposer.
         bool isValid = IsValid(block);
         List<LoggedProposal> proposals = log[proposal.Round].Proposals;
         if (!isValid)
@@ -103,7 +107,7 @@ internal sealed class MessageIntake(
         bool wellFormed = set.Votes.All(vote => vote.Round == set.Round && signer.IsWellFormed(vote))
             && Validators.WeightOf([.. set.Votes.Select(static vote => vote.Voter)]) > Validators.MaxFaulty;
 
-        // All or nothing: a single genuine vote must not open a distant round.
+        // Accept all of the votes or none, so that a single genuine vote cannot create the log of a far-future round.
         if (!wellFormed || !set.Votes.All(vote => votes.Has(vote) || signer.Verify(vote)))
             return Reject(from, "The vote set is invalid.");
         foreach (Vote vote in set.Votes)

@@ -1,17 +1,19 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Turns the votes of one height into certificates and evidence. A vote is verified only once it matters, and a quorum of equal votes
-/// costs one check of their aggregate.
+/// Builds certificates and double-vote evidence from the votes of one height. Votes are verified only when necessary, and a quorum of
+/// matching votes needs only one check of the aggregate signature.
 /// </summary>
 internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, MessageSigner signer, List<Output> outputs)
 {
     private readonly bool[] _reported = new bool[validators.Count];
 
-    /// <summary>The certificates that were made here and have not been taken yet.</summary>
+    /// <summary>The locally created certificates that the caller has not dequeued yet.</summary>
     public Queue<QuorumCertificate> Certificates { get; } = new();
 
-    /// <summary>Takes a vote that came from its voter, so that a bad signature can only block that member's own slot.</summary>
+    /// <summary>
+    /// Adds a vote that was received directly from its voter, so an invalid signature can block only that member's own slot.
+    /// </summary>
     public void AddUnverified(Vote vote)
     {
         Tally tally = log[vote.Round][vote.Step];
@@ -38,10 +40,10 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
         Certify(tally, vote.Value);
     }
 
-    /// <summary>Whether the log already has a verified vote like this one.</summary>
+    /// <summary>Returns whether the log already contains an equivalent verified vote.</summary>
     public bool Has(Vote vote) => log.Find(vote.Round)?[vote.Step].Votes[vote.Voter] is { } known && known.Value == vote.Value;
 
-    /// <summary>Verifies a vote that came from its voter.</summary>
+    /// <summary>Verifies a vote that was received directly from its voter.</summary>
     public bool VerifyOrReject(Vote vote)
     {
         if (signer.Verify(vote))
@@ -50,7 +52,7 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
         return false;
     }
 
-    /// <summary>The weight of the members whose votes for this step have arrived, in total and for one value.</summary>
+    /// <summary>Returns the weight of the votes received for this step, both in total and for the given value.</summary>
     private (int Total, int ForValue) Weigh(Tally tally, Digest? value)
     {
         int total = 0, forValue = 0;
@@ -73,7 +75,7 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
         if (total < validators.Quorum || (forValue >= validators.Quorum && TryAggregate(tally, value)))
             return;
 
-        // The votes differ, or one is forged. Each must be verified before it counts.
+        // The votes differ or one of them is forged, so each vote must be verified individually before it counts.
         for (int voter = 0; voter < validators.Count; voter++)
         {
             if (tally.Unverified[voter] is { } vote && VerifyOrReject(vote))
@@ -104,7 +106,10 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
         return true;
     }
 
-    /// <summary>One report for each member and height is proof enough, and bounds what a faulty member can make the host store.</summary>
+    /// <summary>
+    /// Reports a double vote once per member and height. That is sufficient proof, and limits how much a faulty member can make the host
+    /// store.
+    /// </summary>
     private void Report(Vote first, Vote second)
     {
         if (!_reported[first.Voter])

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Consensus;
 
-/// <summary>A block that is proposed or decided. Only the host can read its body.</summary>
+/// <summary>A proposed or decided block. Its body is opaque to everything except the host.</summary>
 /// <param name="Envelope">The part that votes refer to.</param>
 /// <param name="TimestampMs">The ledger time in the block's header.</param>
 /// <param name="Body">The encoded block.</param>

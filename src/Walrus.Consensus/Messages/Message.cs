@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus;
 
-/// <summary>The steps of a round. The numbers are signed.</summary>
+/// <summary>The steps of a round. The numeric values are part of the signed bytes.</summary>
 internal enum Step : byte
 {
     Propose = 0,
@@ -13,29 +13,31 @@ internal enum Step : byte
 /// <summary>A message between nodes (consensus 4).</summary>
 internal abstract record Message(ulong Height, int Round);
 
-/// <summary>The paper's PROPOSAL. A block that is proposed again brings the <paramref name="Prevotes"/> of its valid round.</summary>
+/// <summary>The paper's PROPOSAL message. A re-proposed block includes the <paramref name="Prevotes"/> of its valid round.</summary>
 internal sealed record Proposal(ulong Height, int Round, Candidate Block, QuorumCertificate? Prevotes, byte[] Signature)
     : Message(Height, Round)
 {
     public int ValidRound => Prevotes?.Round ?? -1;
 }
 
-/// <summary>The paper's PREVOTE or PRECOMMIT. A null value is nil, and the voter is a position in the committee.</summary>
+/// <summary>The paper's PREVOTE or PRECOMMIT message. A null value represents nil, and the voter is a position in the committee.</summary>
 internal sealed record Vote(ulong Height, int Round, Step Step, Digest? Value, int Voter, byte[] Signature) : Message(Height, Round);
 
-/// <summary>Equal votes of a quorum, with one aggregate signature. The signers ascend.</summary>
+/// <summary>Matching votes from a quorum, with one aggregate signature. The signers are in ascending order.</summary>
 internal sealed record QuorumCertificate(ulong Height, int Round, Step Step, Digest? Value, ImmutableArray<int> Signers, byte[] Signature)
     : Message(Height, Round);
 
-/// <summary>Votes of one round, by ascending voter, that weigh at least f + 1. They let a late node reach that round.</summary>
+/// <summary>
+/// Votes from one round, sorted by voter, with a total weight of at least f + 1. They allow a lagging node to skip to that round.
+/// </summary>
 internal sealed record VoteSet(ulong Height, int Round, ImmutableArray<Vote> Votes) : Message(Height, Round);
 
-/// <summary>A final block and its commit certificate, as journals keep them.</summary>
+/// <summary>A final block and its commit certificate, as stored in the journal.</summary>
 internal sealed record Decision(Candidate Block, QuorumCertificate Commit) : Message(Commit.Height, Commit.Round);
 
-/// <summary>Asks for the decisions from a height on. A node that is still at that height answers with the round's proposal.</summary>
+/// <summary>Requests the decisions starting at a height. A node that is still at that height responds with the round's proposal.</summary>
 internal sealed record Request(ulong Height, int Round) : Message(Height, Round)
 {
-    /// <summary>The round of a request that wants no proposal.</summary>
+    /// <summary>The round number that indicates that no proposal is requested.</summary>
     public const int DecisionsOnly = -1;
 }

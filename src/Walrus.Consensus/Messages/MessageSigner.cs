@@ -5,7 +5,8 @@ namespace Walrus.Consensus;
 /// <summary>Signs and verifies the messages of one height, and defines the bytes that are signed (consensus 3).</summary>
 internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, ValidatorSet validators, ulong height)
 {
-    // A node's key signs other things too. They all begin with a type, a version and an application, and no other has this type.
+    // A node's key also signs other messages. All of them begin with a type, a version and an application id, and this type is unique to
+    // consensus.
     private const byte IntentType = 10, IntentVersion = 0, ApplicationId = 3;
     private const int MaxLength = 89;
 
@@ -18,7 +19,7 @@ internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, Val
     public Vote SignVote(int round, Step step, Digest? value, int voter) =>
         new(height, round, step, value, voter, scheme.Sign(Write(stackalloc byte[MaxLength], round, step, value)));
 
-    /// <summary>Aggregates equal votes, given by ascending voter. Returns null if one of their signatures is malformed.</summary>
+    /// <summary>Aggregates matching votes, which must be sorted by voter. Returns null if one of their signatures is malformed.</summary>
     public QuorumCertificate? Combine(List<Vote> votes)
     {
         if (scheme.Aggregate(votes.ConvertAll(static vote => vote.Signature)) is not { } signature)
@@ -46,7 +47,7 @@ internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, Val
         return scheme.Verify(validators, signers, bytes, certificate.Signature);
     }
 
-    /// <summary>Checks everything but the signature.</summary>
+    /// <summary>Checks everything except the signature.</summary>
     public bool IsWellFormed(Vote vote) => IsVotingStep(vote, vote.Step) && vote.Voter >= 0 && vote.Voter < validators.Count;
 
     private bool IsVotingStep(Message message, Step step) =>

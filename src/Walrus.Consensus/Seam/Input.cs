@@ -4,8 +4,8 @@ namespace Walrus.Consensus;
 internal abstract record Input
 {
     /// <summary>
-    /// The first input after a start, and the next one after each <see cref="Output.Decide"/>. It also comes when the host's journal has
-    /// got a decision from another node of its operator.
+    /// Starts a height. This is the first input after startup, and follows every <see cref="Output.Decide"/>. The host also sends it when
+    /// its journal receives a decision from another node of the same operator.
     /// </summary>
     public sealed record StartHeight(HeightContext Context) : Input;
 
@@ -14,13 +14,15 @@ internal abstract record Input
 
     public sealed record TimerFired(TimerId Timer) : Input;
 
-    /// <summary>A valid transaction is waiting, or an empty block is due. The host repeats this at each height that has work.</summary>
+    /// <summary>
+    /// A valid transaction is waiting, or an empty block is due. The host sends this input at every height that has work.
+    /// </summary>
     public sealed record WorkPending : Input;
 
-    /// <summary>The answer to <see cref="Output.BuildBlock"/>: the header's hash and the encoded block.</summary>
+    /// <summary>The response to <see cref="Output.BuildBlock"/>. It contains the header's hash and the encoded block.</summary>
     public sealed record BlockBuilt(Output.BuildBlock Request, Digest Header, ReadOnlyMemory<byte> Body) : Input;
 
-    /// <summary>The operator lets a node without a signing record vote now, at the risk that it votes twice.</summary>
+    /// <summary>The operator allows a node without a signing record to vote immediately, and accepts the risk of a double vote.</summary>
     public sealed record OverrideLostRecord : Input;
 }
 
@@ -29,12 +31,12 @@ internal enum TimerKind
     /// <summary>One of the paper's three timeouts.</summary>
     Timeout,
 
-    /// <summary>A vote went to the proposer, and its certificate is due.</summary>
+    /// <summary>Expires when the proposer should have sent the certificate for this node's vote.</summary>
     Fallback,
 
     /// <summary>The periodic check for progress.</summary>
     Resend,
 }
 
-/// <summary>Identifies a timer. The host never cancels one: a stale timer is ignored.</summary>
+/// <summary>Identifies a timer. The host never cancels timers, because stale timers are ignored.</summary>
 internal readonly record struct TimerId(TimerKind Kind, ulong Height = 0, int Round = 0, Step Step = Step.Propose);

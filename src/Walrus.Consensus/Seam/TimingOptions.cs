@@ -1,28 +1,30 @@
 namespace Walrus.Consensus;
 
-/// <summary>The waits of one node. Nodes need not agree on them.</summary>
+/// <summary>The timeouts of one node. Different nodes may use different values.</summary>
 internal sealed record TimingOptions
 {
-    /// <summary>The wait for a proposal in round 0. It covers forwarding a transaction and building the block.</summary>
+    /// <summary>How long to wait for a proposal in round 0. This includes the time to forward a transaction and build the block.</summary>
     public long ProposeMs { get; init; } = 1500;
 
-    /// <summary>The wait for more votes after a quorum, in round 0.</summary>
+    /// <summary>How long to wait for more votes in round 0 after a quorum has voted.</summary>
     public long VoteMs { get; init; } = 500;
 
-    /// <summary>Each round adds this to the timeouts, and to the time that a new block may be late.</summary>
+    /// <summary>The amount by which the timeouts, and the allowed delay of a new block, increase with each round.</summary>
     public long GrowthMs { get; init; } = 500;
 
-    /// <summary>The wait for the proposer's certificate, before a vote goes to every member.</summary>
+    /// <summary>How long to wait for the proposer's certificate before sending a vote to every member.</summary>
     public long FallbackMs { get; init; } = 500;
 
-    /// <summary>A node that made no progress for this long sends its state again, and asks for decisions.</summary>
+    /// <summary>How long a node may make no progress before it resends its state and requests decisions.</summary>
     public long ResendMs { get; init; } = 1000;
 
-    /// <summary>The margin for a lost signing record (consensus 7). It must be at least four times the largest permitted skew.</summary>
+    /// <summary>
+    /// The safety margin after a signing record is lost (consensus 7). It must be at least four times the largest permitted clock skew.
+    /// </summary>
     public long LostRecordToleranceMs { get; init; } = 60_000;
 
     public long TimeoutMs(Step step, int round) => (step == Step.Propose ? ProposeMs : VoteMs) + (round * GrowthMs);
 
-    /// <summary>The time that a new block may take from its date to its arrival.</summary>
+    /// <summary>Returns the maximum time between a new block's timestamp and its arrival.</summary>
     public long AllowanceMs(int round) => TimeoutMs(Step.Propose, round);
 }

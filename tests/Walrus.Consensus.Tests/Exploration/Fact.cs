@@ -5,21 +5,21 @@ internal enum FactKind
     NewProposal,
     RepeatedProposal,
 
-    /// <summary>Three equal votes.</summary>
+    /// <summary>Three votes for the same value.</summary>
     Certificate,
 
-    /// <summary>Three votes of one step that are not all equal.</summary>
+    /// <summary>Three votes in one step that are not all for the same value.</summary>
     MixedQuorum,
 
-    /// <summary>Votes of two nodes in round 1.</summary>
+    /// <summary>Votes from two nodes in round 1.</summary>
     TwoVoters,
 
     Timeout,
 }
 
 /// <summary>
-/// A timeout, or a smallest set of messages that a rule can react to. Value 0 is nil. Round 0 brings the blocks 1 to 3 and round 1 the
-/// blocks 4 to 6, and the last of each is invalid.
+/// A timeout, or a minimal set of messages that can trigger a rule. Value 0 is nil. Blocks 1 to 3 are first proposed in round 0, and blocks
+/// 4 to 6 in round 1. Blocks 3 and 6 are invalid.
 /// </summary>
 internal readonly record struct Fact(FactKind Kind, int Round, Step Step, int Value = 0)
 {
@@ -43,12 +43,12 @@ internal readonly record struct Fact(FactKind Kind, int Round, Step Step, int Va
         yield return new Fact(FactKind.Timeout, round, Step.Propose);
         yield return new Fact(FactKind.Timeout, round, Step.Prevote);
 
-        // The last timeout of round 1 would start a third round.
+        // The precommit timeout of round 1 is omitted, because it would start a third round.
         yield return round == 0 ? new Fact(FactKind.Timeout, 0, Step.Precommit) : new Fact(FactKind.TwoVoters, 1, Step.Prevote);
     }
 }
 
-/// <summary>Everything that a node has signed and decided, four bits for each.</summary>
+/// <summary>Everything that a node has signed and decided, packed into four bits per value.</summary>
 internal readonly record struct History(uint Bits)
 {
     public const int Nothing = -1;

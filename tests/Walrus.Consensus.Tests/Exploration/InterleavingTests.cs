@@ -1,6 +1,9 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>Four nodes, one of them faulty, one height and two rounds. Consensus 10 says what the search covers.</summary>
+/// <summary>
+/// Explores one height and two rounds with four nodes, one of which is faulty. Section 10 of the consensus specification describes what the
+/// search covers.
+/// </summary>
 [Suite(Suite.Simulations)]
 public sealed class InterleavingTests(ITestOutputHelper output)
 {
@@ -13,14 +16,16 @@ public sealed class InterleavingTests(ITestOutputHelper output)
         (HashSet<int> decided, bool forks) = Explore(faulty, forgetsLock: false);
         Assert.False(forks);
 
-        // Every valid block that can be proposed is decided in some run, so the search does reach the end of both rounds.
+        // Every valid block that can be proposed is decided in some run, which shows that the search reaches the end of both rounds.
         Assert.Equal(faulty switch { 0 => [1, 2, 4], 1 => [1, 4, 5], _ => new[] { 1, 4 } }, decided.Order());
     }
 
     [Fact]
     public void Without_the_lock_an_interleaving_forks() => Assert.True(Explore(faulty: 2, forgetsLock: true).Forks);
 
-    /// <summary>The facts that the honest nodes' messages allow, if the faulty node signs everything.</summary>
+    /// <summary>
+    /// Returns the facts that can be formed from the honest nodes' messages, assuming that the faulty node signs anything.
+    /// </summary>
     private static ulong Available(History[] honest, int faulty)
     {
         ulong available = 0;

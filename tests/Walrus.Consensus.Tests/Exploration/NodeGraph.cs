@@ -17,12 +17,12 @@ internal sealed class NodeGraph
     private readonly Dictionary<StateKey, int> _ids = [];
     private readonly Dictionary<ulong, Dictionary<History, HashSet<History>>> _steps = [];
 
-    /// <summary>Node 0 proposes in round 0, and node 1 in round 1.</summary>
+    /// <summary>Creates the graph for a node. Node 0 proposes in round 0, and node 1 in round 1.</summary>
     public NodeGraph(int node, bool forgetsLock)
     {
         (_node, _forgetsLock) = (node, forgetsLock);
 
-        // Index 0 stays unused, so that it can stand for an unknown edge.
+        // Index 0 is reserved to represent an unknown edge.
         _states.Add(null!);
         Intern(new Replay(this), []);
     }
@@ -31,7 +31,9 @@ internal sealed class NodeGraph
 
     public int Count => _ids.Count;
 
-    /// <summary>Every way in which a history can grow in one step, when the facts in the mask arrive in any order or not at all.</summary>
+    /// <summary>
+    /// Returns every way in which a history can grow in one step, if the facts in the mask can arrive in any order or not at all.
+    /// </summary>
     public Dictionary<History, HashSet<History>> StepsWith(ulong available)
     {
         if (_steps.TryGetValue(available, out Dictionary<History, HashSet<History>>? steps))
@@ -100,7 +102,7 @@ internal sealed class NodeGraph
             Run();
         }
 
-        /// <summary>Two states with equal keys behave alike. A node that has decided does nothing more at this height.</summary>
+        /// <summary>States with equal keys behave identically. A node that has decided does nothing more at this height.</summary>
         public StateKey Key
         {
             get
@@ -135,7 +137,7 @@ internal sealed class NodeGraph
         private static QuorumCertificate CertificateOf(int round, Step step, int value) =>
             new(1, round, step, value == 0 ? null : Blocks[value].Id, [], []);
 
-        /// <summary>Of a past round, the rules read only the proposals and the precommits.</summary>
+        /// <summary>Packs the log of a round. For a past round, the rules read only the proposals and the precommits.</summary>
         private long Pack(int round, int current)
         {
             RoundLog log = _log[round];
@@ -151,7 +153,9 @@ internal sealed class NodeGraph
             return started;
         }
 
-        /// <summary>As the intake does it: the first proposal of a round, and another only if it has a certificate.</summary>
+        /// <summary>
+        /// Mirrors the message intake: accepts the first proposal of a round, and accepts another only if it has a certificate.
+        /// </summary>
         private bool AddProposal(Fact fact)
         {
             (RoundLog log, Candidate block) = (_log[fact.Round], Blocks[fact.Value]);

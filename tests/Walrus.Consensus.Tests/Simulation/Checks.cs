@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>An event that the seeds must reach, or they would prove nothing about it.</summary>
+/// <summary>An event that must occur for some seeds. Otherwise, the simulation would not cover that case.</summary>
 internal enum Sighting
 {
     CrashBeforeSync,
@@ -14,7 +14,7 @@ internal enum Sighting
     LateRoundDecided,
 }
 
-/// <summary>Watches everything that nodes send and decide.</summary>
+/// <summary>Checks every message that the nodes send and every block that they decide.</summary>
 internal sealed class Checks(Scenario scenario)
 {
     private readonly List<Digest> _chain = [];

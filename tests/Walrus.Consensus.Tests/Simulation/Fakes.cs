@@ -2,12 +2,15 @@ using System.Buffers.Binary;
 
 namespace Walrus.Consensus.Tests;
 
-/// <summary>Cheap signatures that aggregate as BLS does: a signature is a hash of key and message, and an aggregate is a sum.</summary>
+/// <summary>
+/// Cheap signatures that can be aggregated like BLS signatures. A signature is a hash of the key and the message, and an aggregate is a
+/// sum.
+/// </summary>
 internal sealed class FakeSignatures(int key) : ISignatureScheme
 {
     public int Checks { get; private set; }
 
-    /// <summary>The next signatures are wrong.</summary>
+    /// <summary>Whether to produce invalid signatures.</summary>
     public bool Garbles { get; set; }
 
     public static NodeId IdOf(int key) => new(new Digest(0, (uint)key));
@@ -48,7 +51,7 @@ internal sealed class FakeSignatures(int key) : ISignatureScheme
             : null;
 }
 
-/// <summary>A ledger whose headers commit to the previous header, the date and the body.</summary>
+/// <summary>A ledger whose headers commit to the previous header, the timestamp and the body.</summary>
 internal sealed class FakeLedger : IBlockValidator
 {
     public Digest Head { get; set; }

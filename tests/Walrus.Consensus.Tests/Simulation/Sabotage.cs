@@ -10,20 +10,20 @@ public enum Weakening
     /// <summary>Nodes forget their lock after every input.</summary>
     Lock,
 
-    /// <summary>The disk acknowledges the record, and a crash loses the last two seconds of writes.</summary>
+    /// <summary>The disk acknowledges writes of the signing record, but a crash loses the last two seconds of writes.</summary>
     Sync,
 
-    /// <summary>A quorum is one shard smaller.</summary>
+    /// <summary>The quorum is one shard too small.</summary>
     Quorum,
 
-    /// <summary>A node that lost its record takes itself for a new one.</summary>
+    /// <summary>A node that lost its signing record behaves like a new node.</summary>
     LostRecord,
 
-    /// <summary>Nodes never send anything a second time.</summary>
+    /// <summary>Nodes never resend a message.</summary>
     Resend,
 }
 
-/// <summary>Reaches into private fields, so that the product needs no switch that weakens it.</summary>
+/// <summary>Accesses private fields, so that the product code does not need a switch that weakens it.</summary>
 internal static class Sabotage
 {
     public static void LowerQuorum(ValidatorSet validators) => QuorumOf(validators)--;

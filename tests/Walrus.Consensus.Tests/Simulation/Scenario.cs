@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>The fate of the faulty nodes once the other faults end.</summary>
+/// <summary>What happens to the faulty nodes after the other faults end.</summary>
 internal enum TwinsEnding
 {
     Silent,
@@ -8,7 +8,10 @@ internal enum TwinsEnding
     OneTurnsHonest,
 }
 
-/// <summary>The nodes and committees of one run. The first keys are twins, the next may lose their record, and the last is plain.</summary>
+/// <summary>
+/// The nodes and committees of one run. The first keys belong to twins (faulty nodes that run as two copies), the following keys to nodes
+/// that may lose their record, and the last key to an ordinary node.
+/// </summary>
 internal sealed record Scenario(int Seed, int Keys)
 {
     private readonly Dictionary<uint, ValidatorSet> _committees = [];
@@ -57,7 +60,7 @@ internal sealed record Scenario(int Seed, int Keys)
 
     public bool IsForgetful(int key) => key >= Twins && key < Twins + Forgetful;
 
-    /// <summary>The context of the height after a decided block, as a host derives it.</summary>
+    /// <summary>Returns the context of the height after a decided block, in the same way as a real host.</summary>
     public HeightContext After(HeightContext? context, Candidate? block)
     {
         ulong height = (context?.Height ?? 0) + 1;
@@ -81,7 +84,9 @@ internal sealed record Scenario(int Seed, int Keys)
         return _committees[epoch] = committee;
     }
 
-    /// <summary>Leaves some nodes out, and gives the twins as much weight as the promise allows.</summary>
+    /// <summary>
+    /// Chooses random weights that leave some nodes out of the committee, and give the twins the largest tolerable weight.
+    /// </summary>
     private int[] DrawWeights(Random random)
     {
         int[] weights = [.. Enumerable.Range(0, Keys).Select(_ => random.Next(1, MaxWeight + 1))];
@@ -98,7 +103,10 @@ internal sealed record Scenario(int Seed, int Keys)
         return weights;
     }
 
-    /// <summary>A node without its record does not count against safety. It does against progress, until it votes again.</summary>
+    /// <summary>
+    /// Checks the weights against the fault threshold. A node that lost its record cannot violate safety, but it counts as faulty for
+    /// liveness until it votes again.
+    /// </summary>
     private bool IsTolerable(int[] weights)
     {
         int twins = weights[..Twins].Sum(), forgetful = weights[Twins..(Twins + Forgetful)].Sum();

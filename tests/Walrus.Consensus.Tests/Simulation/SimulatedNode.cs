@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>The host of one real <see cref="Validator"/>: a disk, a clock, a ledger and timers, all simulated.</summary>
+/// <summary>Hosts one real <see cref="Validator"/> with a simulated disk, clock, ledger and timers.</summary>
 internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
 {
     private const long WriteBackMs = 2000;
@@ -26,7 +26,7 @@ internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
 
     public bool IsRetired { get; set; }
 
-    /// <summary>The node sometimes builds invalid blocks and garbles its signatures.</summary>
+    /// <summary>Whether the node sometimes builds invalid blocks and corrupts its signatures.</summary>
     public bool Misbehaves { get; set; }
 
     public long ClockErrorMs { get; set; }
@@ -53,7 +53,7 @@ internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
         foreach (Decision decision in _journal)
             Execute(decision);
 
-        // The smallest tolerance that the rule for a lost record is safe with.
+        // This is the smallest tolerance for which the lost-record rule is safe.
         TimingOptions timing = new() { LostRecordToleranceMs = 4 * Scenario.SkewMs };
         _validator = new Validator(new ValidatorParts(Id, default, Signatures, _ledger, timing), _records[^1].Record, ClockMs);
         StartHeight();
@@ -68,7 +68,7 @@ internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
 
     public void LoseRecord() => _records.Add((world.NowMs, Scenario.Weakening == Weakening.LostRecord ? SigningRecord.New : null));
 
-    /// <summary>Goes back to an older backup of the journal.</summary>
+    /// <summary>Simulates restoring an older backup of the journal.</summary>
     public void Truncate(int blocks) => _journal.RemoveRange(blocks, _journal.Count - blocks);
 
     public void Handle(Input input)
@@ -82,7 +82,7 @@ internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
         if (outputs is [.., Output.Decide decide])
             world.BeforeDeciding(this, decide.Decision);
 
-        // A crash can come before the sync, between the sync and a send, or before the journal has the decision.
+        // A crash can occur before the sync, between the sync and a send, or before the decision is written to the journal.
         int crashAt = outputs is [Output.Persist, ..] && world.DrawsCrash() ? world.Random.Next(outputs.Length) : -1;
         for (int i = 0; i < outputs.Length; i++)
         {

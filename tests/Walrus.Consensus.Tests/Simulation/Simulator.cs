@@ -55,7 +55,7 @@ internal sealed class Simulator
 
     public void After(long delayMs, Action action) => _events.Enqueue(action, ((NowMs + delayMs) << 32) + _sequence++);
 
-    /// <summary>Sends messages that stay together and in order.</summary>
+    /// <summary>Sends a batch of messages that are delivered together and in order.</summary>
     public void Send(SimulatedNode from, NodeId to, Message[] messages)
     {
         if (to == from.Id)
@@ -72,7 +72,7 @@ internal sealed class Simulator
         }
     }
 
-    /// <summary>The worst moment for a fault: one node has decided, and no other knows it.</summary>
+    /// <summary>May inject a fault at the worst moment, when one node has decided and no other node knows the decision yet.</summary>
     public void BeforeDeciding(SimulatedNode node, Decision decision)
     {
         if (!_faulty || (int)decision.Height <= Checks.Decided || !Happens(15))
@@ -86,7 +86,10 @@ internal sealed class Simulator
 
     public long DrawBuildTime() => !Scenario.HasFaults ? 0 : Random.Next(_faulty && Happens(5) ? 4000 : 30);
 
-    /// <summary>Most heights have work at once. Some are idle for a while, and some nodes hear of the work late.</summary>
+    /// <summary>
+    /// Returns the delay until a node has work. Most heights have work immediately, some are idle for a while, and some nodes learn of the
+    /// work late.
+    /// </summary>
     public long DrawWorkDelay(ulong height) =>
         !Scenario.HasFaults ? 0 : (FakeSignatures.Mix((ulong)Scenario.Seed, height) % 8 == 0 ? 3000 : 0) + Random.Next(500);
 
@@ -142,7 +145,7 @@ internal sealed class Simulator
     {
         foreach (SimulatedNode node in Nodes)
         {
-            // A node that garbled its own vote cannot replace it, so it could not turn honest.
+            // A node that corrupted its own vote cannot replace that vote, so it could not become honest later.
             node.Misbehaves = node.IsTwin && Scenario.Ending != TwinsEnding.OneTurnsHonest && Happens(40);
             node.ClockErrorMs = node.IsTwin && Happens(40) ? Random.Next(-5000, 5000) : Random.Next(-2, 3) * Scenario.SkewMs / 2;
         }

@@ -9,7 +9,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [Fact]
     public void A_thousand_seeds_neither_fork_nor_stall() => RunSeeds(0, GateSeeds);
 
-    /// <summary>WALRUS_SEEDS=FIRST+COUNT runs another range, for example the one seed that failed.</summary>
+    /// <summary>Set WALRUS_SEEDS=FIRST+COUNT to run a different range of seeds, such as a single seed that failed.</summary>
     [Fact]
     [Suite(Suite.Simulations)]
     public void A_hundred_thousand_seeds_neither_fork_nor_stall()
@@ -47,7 +47,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     {
         const int ProposalBytes = 1190, VoteBytes = 145;
 
-        // The proposer changes with every block, so each node proposes once, and all others hand over to it.
+        // The proposer changes with every block, so each node proposes once and receives the previous commit certificate from the others.
         int bytes = ((nodes - 1) * (ProposalBytes + (2 * VoteBytes) + (2 * certificateBytes))) + ((nodes - 2) * certificateBytes);
         Simulator run = new Simulator(new Scenario(0, nodes) { Heights = nodes, BodyBytes = 1000 }).Run();
         Assert.Null(run.Checks.Failure);

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>The sizes of messages with fixed-width fields, BLS signatures and bitmaps of signers. Framing is not counted.</summary>
+/// <summary>Computes message sizes, assuming fixed-width fields, BLS signatures and signer bitmaps. Framing is not counted.</summary>
 internal static class Traffic
 {
     private const int Head = 1 + 8 + 4, Signature = 96, Envelope = 32 + 32 + 4;

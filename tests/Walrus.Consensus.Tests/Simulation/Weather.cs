@@ -7,13 +7,13 @@ internal enum Partition
     /// <summary>Two sides that cannot reach each other.</summary>
     Sides,
 
-    /// <summary>One side hears the other, but is not heard.</summary>
+    /// <summary>Messages between the two sides are delivered in only one direction.</summary>
     OneWay,
 
-    /// <summary>Different sides for each step of each round. This finds the schedules that locks exist for.</summary>
+    /// <summary>The sides change for each step of each round. This produces the schedules in which locks are necessary.</summary>
     PerStep,
 
-    /// <summary>Only twins are cut off: each of the two reaches half of the nodes.</summary>
+    /// <summary>Only twins are partitioned. Each of a twin's two copies can reach half of the nodes.</summary>
     Twins,
 }
 
@@ -23,10 +23,10 @@ internal sealed record Weather(int MinDelayMs, int MaxDelayMs, int LossPercent, 
     private static readonly Partition[] Partitions =
         [Partition.None, Partition.Sides, Partition.Sides, Partition.OneWay, Partition.PerStep, Partition.PerStep, Partition.Twins];
 
-    /// <summary>A round trip of 100 ms.</summary>
+    /// <summary>A fault-free network with a round-trip time of 100 ms.</summary>
     public static Weather Perfect { get; } = new(50, 50, 0, 0, Partition.None, 0);
 
-    /// <summary>Decisions are lost, so nodes that missed one continue with further rounds.</summary>
+    /// <summary>Whether decision messages are dropped, so that nodes that missed a decision continue with further rounds.</summary>
     public bool DropsDecisions { get; init; }
 
     public static Weather Draw(Random random) => new(
@@ -52,7 +52,9 @@ internal sealed record Weather(int MinDelayMs, int MaxDelayMs, int LossPercent, 
         };
     }
 
-    /// <summary>The two copies of a twin are always on opposite sides. The sides are even or uneven, by the salt.</summary>
+    /// <summary>
+    /// Returns the side of a node. The two copies of a twin are always on opposite sides. The salt determines how balanced the sides are.
+    /// </summary>
     private static bool SideOf(SimulatedNode node, ulong salt) =>
         (FakeSignatures.Mix(salt, (ulong)node.Key + 1) % (2 + (salt % 3)) == 0) != node.IsSecondCopy;
 
