@@ -1,6 +1,6 @@
 namespace Walrus.Core;
 
-/// <summary>Base of every error that bad input can cause: what came in does not follow the protocol.</summary>
+/// <summary>The base class for all exceptions that are caused by input that violates the protocol.</summary>
 public abstract class ProtocolException : Exception
 {
     /// <summary>Creates the exception with a message.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Core.Bcs;
 
-/// <summary>Bytes are not the canonical BCS form of the expected type.</summary>
+/// <summary>Thrown when bytes are not the canonical BCS encoding of the expected type.</summary>
 public sealed class BcsException : ProtocolException
 {
-    /// <summary>With a message that says what was wrong, and where.</summary>
+    /// <summary>Creates the exception with a message that describes the error and its position.</summary>
     public BcsException(string message) : base(message) { }
 }

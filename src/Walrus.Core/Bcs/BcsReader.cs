@@ -5,8 +5,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Bcs;
 
 /// <summary>
-/// Reads Binary Canonical Serialization and accepts nothing else: lengths are checked against
-/// what is there before anything is allocated, so that hostile bytes cost no more memory than they occupy.
+/// Reads Binary Canonical Serialization (BCS) and rejects non-canonical input. Lengths are checked against the remaining input before
+/// anything is allocated, so memory use is bounded by the size of the input even if it is malicious.
 /// </summary>
 public ref struct BcsReader
 {
@@ -14,26 +14,29 @@ public ref struct BcsReader
     private readonly ReadOnlySpan<byte> _bytes;
     private int _position;
 
-    /// <summary>A reader at the start of <paramref name="bytes"/>.</summary>
+    /// <summary>Creates a reader that is positioned at the start of <paramref name="bytes"/>.</summary>
     public BcsReader(ReadOnlySpan<byte> bytes) => _bytes = bytes;
 
-    /// <summary>How many bytes were read.</summary>
+    /// <summary>The number of bytes that have been read.</summary>
     public readonly int Position => _position;
 
-    /// <summary>How many bytes are left.</summary>
+    /// <summary>The number of bytes that have not been read yet.</summary>
     public readonly int Remaining => _bytes.Length - _position;
 
-    /// <summary>The bytes read since <paramref name="position"/>, not copied: the canonical form of the values they hold.</summary>
+    /// <summary>
+    /// Returns the bytes read since <paramref name="position"/>, without copying. They are the canonical encoding of the values that were
+    /// read.
+    /// </summary>
     public readonly ReadOnlySpan<byte> Since(int position) => _bytes[position.._position];
 
-    /// <summary>Requires that every byte was read.</summary>
+    /// <summary>Throws if any bytes have not been read.</summary>
     public readonly void End()
     {
         if (Remaining != 0)
             throw new BcsException($"{Remaining} bytes follow the value.");
     }
 
-    /// <summary>One byte that must be 0 or 1.</summary>
+    /// <summary>Reads a Boolean, which is one byte that must be 0 or 1.</summary>
     public bool Bool() => U8() switch
     {
         0 => false,
@@ -41,19 +44,19 @@ public ref struct BcsReader
         byte other => throw new BcsException($"{other} is not a boolean, at byte {_position - 1}."),
     };
 
-    /// <summary>One byte.</summary>
+    /// <summary>Reads one byte.</summary>
     public byte U8() => Fixed(1)[0];
 
-    /// <summary>Two bytes, little-endian.</summary>
+    /// <summary>Reads a little-endian 16-bit unsigned integer.</summary>
     public ushort U16() => BinaryPrimitives.ReadUInt16LittleEndian(Fixed(2));
 
-    /// <summary>Four bytes, little-endian.</summary>
+    /// <summary>Reads a little-endian 32-bit unsigned integer.</summary>
     public uint U32() => BinaryPrimitives.ReadUInt32LittleEndian(Fixed(4));
 
-    /// <summary>Eight bytes, little-endian.</summary>
+    /// <summary>Reads a little-endian 64-bit unsigned integer.</summary>
     public ulong U64() => BinaryPrimitives.ReadUInt64LittleEndian(Fixed(8));
 
-    /// <summary>A length or variant in the shortest ULEB128 form, at most 2^31 - 1.</summary>
+    /// <summary>Reads a length or variant index, which must be in the shortest ULEB128 form and at most 2^31 - 1.</summary>
     public int Uleb()
     {
         ulong value = 0;
@@ -73,7 +76,7 @@ public ref struct BcsReader
         throw new BcsException($"A length exceeds 2^31 - 1, at byte {_position - 1}.");
     }
 
-    /// <summary>The next <paramref name="length"/> bytes, not copied.</summary>
+    /// <summary>Reads the next <paramref name="length"/> bytes without copying them.</summary>
     public ReadOnlySpan<byte> Fixed(int length)
     {
         if (length > Remaining)
@@ -83,13 +86,13 @@ public ref struct BcsReader
         return bytes;
     }
 
-    /// <summary>Thirty-two bytes.</summary>
+    /// <summary>Reads a 32-byte value.</summary>
     public Bytes32 Bytes32() => new(Fixed(Identifiers.Bytes32.Length));
 
-    /// <summary>A length and that many bytes, not copied.</summary>
+    /// <summary>Reads a length-prefixed byte sequence without copying it.</summary>
     public ReadOnlySpan<byte> Bytes() => Fixed(Uleb());
 
-    /// <summary>A length and that many bytes of UTF-8.</summary>
+    /// <summary>Reads a length-prefixed UTF-8 string.</summary>
     public string String()
     {
         ReadOnlySpan<byte> bytes = Bytes();
@@ -103,13 +106,13 @@ public ref struct BcsReader
         }
     }
 
-    /// <summary>A value of a type that knows its form.</summary>
+    /// <summary>Reads a value of a type that implements its own BCS encoding.</summary>
     public T Value<T>() where T : IBcs<T> => T.Read(ref this);
 
     /// <summary>Reads one element of a vector or an option.</summary>
     public delegate T ElementReader<out T>(ref BcsReader reader);
 
-    /// <summary>A count and that many values; each value must take at least <paramref name="minimumSize"/> bytes.</summary>
+    /// <summary>Reads a length-prefixed vector. Each element must occupy at least <paramref name="minimumSize"/> bytes.</summary>
     public T[] Vector<T>(ElementReader<T> read, int minimumSize = 1)
     {
         int count = Uleb();
@@ -121,9 +124,9 @@ public ref struct BcsReader
         return values;
     }
 
-    /// <summary>A count and that many values.</summary>
+    /// <summary>Reads a length-prefixed vector.</summary>
     public T[] Vector<T>() where T : IBcs<T> => Vector<T>(static (ref BcsReader r) => T.Read(ref r));
 
-    /// <summary>Nothing, or one value.</summary>
+    /// <summary>Reads an optional value. Returns null if the value is absent.</summary>
     public T? Option<T>(ElementReader<T> read) where T : struct => Bool() ? read(ref this) : null;
 }

@@ -1,17 +1,17 @@
 namespace Walrus.Core.Bcs;
 
-/// <summary>A type with one canonical BCS form.</summary>
+/// <summary>A type that has a single canonical BCS encoding.</summary>
 public interface IBcs<TSelf> where TSelf : IBcs<TSelf>
 {
     /// <summary>Appends the canonical bytes.</summary>
     void Write(BcsWriter writer);
 
-    /// <summary>Reads one value and leaves the reader behind it.</summary>
+    /// <summary>Reads one value and advances the reader past it.</summary>
     /// <exception cref="BcsException">The bytes are not the canonical form of a value.</exception>
     static abstract TSelf Read(ref BcsReader reader);
 }
 
-/// <summary>Whole values to bytes and back.</summary>
+/// <summary>Converts complete values to and from BCS bytes.</summary>
 public static class BcsFormat
 {
     private const int LargestKeptBuffer = 64 * 1024;
@@ -19,10 +19,10 @@ public static class BcsFormat
     [ThreadStatic]
     private static BcsWriter? _idle;
 
-    /// <summary>The canonical bytes of <paramref name="value"/>.</summary>
+    /// <summary>Returns the canonical encoding of <paramref name="value"/>.</summary>
     public static byte[] ToBytes<T>(T value) where T : IBcs<T>
     {
-        // While it is in use the thread has no idle writer: a value may call this method for one of its parts.
+        // Take the cached writer out of its slot while it is in use, because a value may call this method recursively for a nested value.
         BcsWriter writer = _idle ?? new BcsWriter();
         _idle = null;
         value.Write(writer);
@@ -33,8 +33,8 @@ public static class BcsFormat
         return bytes;
     }
 
-    /// <summary>The value whose canonical form <paramref name="bytes"/> is, to the last byte.</summary>
-    /// <exception cref="BcsException">The bytes are truncated, not canonical, or followed by others.</exception>
+    /// <summary>Decodes a value from its canonical encoding. The value must occupy all of <paramref name="bytes"/>.</summary>
+    /// <exception cref="BcsException">The input is truncated, is not canonical, or has trailing bytes.</exception>
     public static T FromBytes<T>(ReadOnlySpan<byte> bytes) where T : IBcs<T>
     {
         BcsReader reader = new(bytes);

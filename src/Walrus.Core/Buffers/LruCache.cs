@@ -1,8 +1,10 @@
 namespace Walrus.Core.Buffers;
 
 /// <summary>Keeps the most recently used values, up to a total weight. Safe for concurrent use.</summary>
-/// <param name="capacity">The maximum total weight: a count when every value weighs 1, otherwise usually bytes.</param>
-/// <param name="removed">Is called with each value that leaves the cache, under the cache's lock.</param>
+/// <param name="capacity">
+/// The maximum total weight. This is a count if every value has weight 1, and otherwise usually a size in bytes.
+/// </param>
+/// <param name="removed">Called for each value that is removed from the cache, while the cache's lock is held.</param>
 internal sealed class LruCache<TKey, TValue>(long capacity, Action<TValue>? removed = null)
     where TKey : notnull
     where TValue : class
@@ -12,10 +14,10 @@ internal sealed class LruCache<TKey, TValue>(long capacity, Action<TValue>? remo
     private readonly Dictionary<TKey, LinkedListNode<Entry>> _byKey = [];
     private long _weight;
 
-    /// <summary>The total weight of the values that are kept.</summary>
+    /// <summary>The total weight of the cached values.</summary>
     public long Weight => Volatile.Read(ref _weight);
 
-    /// <summary>The value of a key, which counts as a use; null when there is none.</summary>
+    /// <summary>Returns the value for a key and marks it as recently used, or returns null if the key is not cached.</summary>
     public TValue? Find(TKey key)
     {
         lock (_gate)
@@ -28,7 +30,10 @@ internal sealed class LruCache<TKey, TValue>(long capacity, Action<TValue>? remo
         }
     }
 
-    /// <summary>The value that the key has already, or else this one. A value heavier than the capacity is not kept.</summary>
+    /// <summary>
+    /// Returns the existing value for the key, or adds and returns the given value. A value whose weight exceeds the capacity is not
+    /// cached.
+    /// </summary>
     public TValue GetOrAdd(TKey key, TValue value, long weight = 1)
     {
         lock (_gate)
@@ -45,7 +50,7 @@ internal sealed class LruCache<TKey, TValue>(long capacity, Action<TValue>? remo
         }
     }
 
-    /// <summary>Removes a key if it still has this value.</summary>
+    /// <summary>Removes a key if it still maps to this value.</summary>
     public void Remove(TKey key, TValue value)
     {
         lock (_gate)

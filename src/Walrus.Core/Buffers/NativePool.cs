@@ -5,20 +5,20 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.Buffers;
 
 /// <summary>
-/// The pool of native memory for the codec, encoded slivers and request bodies. It keeps blocks for the next user, because touching
-/// fresh pages costs more than filling them, and returns to the system what has not been used for a while.
+/// A pool of native memory for the codec, encoded slivers and request bodies. Blocks are reused because faulting in new pages costs more
+/// than filling them. Blocks that stay unused for a while are released to the operating system.
 /// </summary>
-/// <param name="maxBytes">Idle blocks are freed when they, or a new block, would take the pool beyond this size.</param>
-/// <param name="time">The clock of <see cref="IdleTimeout"/>.</param>
+/// <param name="maxBytes">Idle blocks are freed when keeping them, or allocating a new block, would grow the pool beyond this size.</param>
+/// <param name="time">The clock that is used to measure <see cref="IdleTimeout"/>.</param>
 internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time)
 {
-    /// <summary>Blocks start at a multiple of this many bytes: a cache line and the widest vector.</summary>
+    /// <summary>The alignment of every block in bytes. This is the size of a cache line and of the widest vector.</summary>
     public const int Alignment = 64;
 
-    /// <summary>A block is freed when it has been idle for between one and two times this.</summary>
+    /// <summary>A block is freed after it has been idle for between one and two of these intervals.</summary>
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>On Linux, blocks of at least this size start at a multiple of it, and ask for huge pages.</summary>
+    /// <summary>On Linux, blocks of at least this size are aligned to it and request huge pages.</summary>
     public const int HugePage = 2 << 20;
 
     private const int AdviseUnneeded = 4, AdviseHugePages = 14;
@@ -28,18 +28,18 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 
     private readonly Lock _gate = new();
 
-    // By capacity, each list in the order of return.
+    // The idle blocks, keyed by capacity. Each list is in the order in which its blocks were returned.
     private readonly Dictionary<long, List<IdleBlock>> _idle = [];
     private long _rentedBytes;
     private ITimer? _sweep;
 
-    /// <summary>Bytes that wait for a user.</summary>
+    /// <summary>The total size of the idle blocks in bytes.</summary>
     public long IdleBytes { get; private set; }
 
-    /// <summary>A block from the pool of the process, with whatever its last user left in it.</summary>
+    /// <summary>Rents a block from the process-wide pool. The block is not cleared, so it may contain old data.</summary>
     public static NativeMemoryBlock Rent(long length) => Shared.Take(length);
 
-    /// <summary>A block from this pool.</summary>
+    /// <summary>Rents a block from this pool.</summary>
     public NativeMemoryBlock Take(long length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
@@ -48,7 +48,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         {
             IdleBlock? idle = TakeIdle(capacity);
 
-            // A small block is not worth a large one that is about to be used again.
+            // Do not make room for a small block by freeing a large one that may be reused soon.
             if (idle is null && capacity >= HugePage)
                 TrimTo(maxBytes - _rentedBytes - capacity);
             byte* address = idle is { } block ? (byte*)block.Address : Allocate(capacity);
@@ -90,7 +90,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         return null;
     }
 
-    // Eight classes per power of two, so that at most an eighth is wasted and similar sizes share blocks.
+    // There are eight size classes per power of two, so that at most an eighth of a block is wasted and similar sizes share blocks.
     private static long CapacityFor(long length)
     {
         length = Math.Max(length, 4096);
@@ -100,7 +100,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 
     private ITimer StartSweeping()
     {
-        // The timer outlives the request that happens to start it.
+        // Do not capture the execution context, because the timer outlives the request that happens to start it.
         using (ExecutionContext.SuppressFlow())
             return time.CreateTimer(static pool => ((NativePool)pool!).Sweep(), this, IdleTimeout, IdleTimeout);
     }
@@ -140,7 +140,8 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     {
         bool isLarge = OperatingSystem.IsLinux() && capacity >= HugePage;
         byte* address = (byte*)NativeMemory.AlignedAlloc((nuint)capacity, (nuint)(isLarge ? HugePage : Alignment));
-        // Only advice. A fault for every 4 KiB of an upload's slivers can take longer than encoding and sending them.
+        // This is only a hint. Without huge pages, the page faults for every 4 KiB of an upload's slivers can take longer than encoding and
+        // sending the slivers.
         if (isLarge)
             _ = Advise((nuint)address, (nuint)(capacity / HugePage * HugePage), AdviseHugePages);
         return address;
@@ -167,16 +168,16 @@ internal sealed unsafe class NativeMemoryBlock(NativePool pool, byte* address, l
 {
     private nint _address = (nint)address;
 
-    /// <summary>The first byte, at a multiple of <see cref="NativePool.Alignment"/>.</summary>
+    /// <summary>The address of the first byte, which is a multiple of <see cref="NativePool.Alignment"/>.</summary>
     public byte* Address => _address is not 0 and nint first ? (byte*)first : throw new ObjectDisposedException(nameof(NativeMemoryBlock));
 
-    /// <summary>Bytes that may be used.</summary>
+    /// <summary>The number of usable bytes.</summary>
     public long Length => length;
 
-    /// <summary>Some of the bytes as memory.</summary>
+    /// <summary>Returns a range of the block as memory.</summary>
     public Memory<byte> Slice(long offset, int count) => new View(AddressOf(offset, count), count).Memory;
 
-    /// <summary>Some of the bytes.</summary>
+    /// <summary>Returns a range of the block as a span.</summary>
     public Span<byte> Span(long offset, int count) => new(AddressOf(offset, count), count);
 
     /// <inheritdoc/>

@@ -4,13 +4,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>The hash of the values of two shards.</summary>
+/// <summary>Defines a challenge answer, which is the hash of the values that two shards have in common.</summary>
 public static class AnswerFormat
 {
-    /// <summary>Bytes of the message before the values.</summary>
+    /// <summary>The length in bytes of the header that precedes the values.</summary>
     internal const int HeaderLength = 16 + Bytes32.Length + 2 * sizeof(ushort);
 
-    /// <summary>The answer that both shards give, whichever comes first.</summary>
+    /// <summary>Computes the answer for a pair of shards. The result does not depend on the order of the shards.</summary>
     public static Bytes32 Answer(Bytes32 seed, ShardIndex one, ShardIndex other, ReadOnlySpan<byte> values)
     {
         Span<byte> header = stackalloc byte[HeaderLength];

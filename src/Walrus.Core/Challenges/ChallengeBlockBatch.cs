@@ -6,12 +6,12 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Challenges;
 
 /// <summary>
-/// The challenged blocks of a shard's slivers of one axis, extended together: a run of the code costs the same for one block of 64
-/// bytes as for sixteen.
+/// Collects the challenged blocks of a shard's slivers on one axis so that they can be erasure-encoded together. Encoding sixteen 64-byte
+/// blocks costs the same as encoding one.
 /// </summary>
 internal sealed unsafe class ChallengeBlockBatch : IDisposable
 {
-    /// <summary>The largest sum of the blobs' block lengths.</summary>
+    /// <summary>The maximum sum of the blobs' block lengths.</summary>
     public const int Capacity = LinePacking.TargetBytes;
 
     private readonly RedStuffParameters _parameters;
@@ -22,7 +22,7 @@ internal sealed unsafe class ChallengeBlockBatch : IDisposable
     private readonly BlockLine[] _lines = new BlockLine[Capacity / 2];
     private int _count;
 
-    /// <summary>An empty batch.</summary>
+    /// <summary>Creates an empty batch.</summary>
     public ChallengeBlockBatch(RedStuffParameters parameters, Axis axis, ShardIndex shard)
     {
         _parameters = parameters;
@@ -32,18 +32,18 @@ internal sealed unsafe class ChallengeBlockBatch : IDisposable
         _sources = NativePool.Rent((long)Sources * Capacity);
     }
 
-    /// <summary>Most bytes that the values of two shards grow by in one batch.</summary>
+    /// <summary>The maximum number of bytes that one batch adds to the values of a pair of shards.</summary>
     public static int MaxValuesLength => 2 * Capacity;
 
-    /// <summary>Bytes of one block of every sliver.</summary>
+    /// <summary>The sum of the block lengths of the slivers in the batch.</summary>
     public int Length { get; private set; }
 
     private int Sources => _encoder.Shape.Sources;
 
-    /// <summary>Whether there is room for the sliver of another blob.</summary>
+    /// <summary>Returns whether the batch has room for the sliver of another blob.</summary>
     public bool HasRoomFor(ChallengedBlob blob) => Length + blob.BlockLength <= Capacity;
 
-    /// <summary>Adds the blocks of a sliver; none, if they count as zeros.</summary>
+    /// <summary>Adds the blocks of a sliver. An empty span is treated as all zeros.</summary>
     public void Add(ChallengedBlob blob, ReadOnlySpan<byte> blocks)
     {
         Span<byte> target = new(_sources.Address + (nint)Length * Sources, blob.BlockLength * Sources);
@@ -55,10 +55,12 @@ internal sealed unsafe class ChallengeBlockBatch : IDisposable
         Length += blob.BlockLength;
     }
 
-    /// <summary>Writes all n blocks of every sliver to where the messages with the n shards end, and empties the batch.</summary>
+    /// <summary>
+    /// Expands every sliver to n blocks, appends each block to the message for the corresponding shard, and empties the batch.
+    /// </summary>
     public void MoveTo(PairMessages messages)
     {
-        // Sliver by sliver, as in the loops below: neighbours go to the same cache lines of the messages.
+        // Iterate sliver by sliver, as in the loops below, because adjacent slivers write to the same cache lines of the messages.
         foreach (ref readonly BlockLine line in _lines.AsSpan(0, _count))
         {
             byte* block = _sources.Address + (nint)line.Offset * Sources;
@@ -92,26 +94,28 @@ internal sealed unsafe class ChallengeBlockBatch : IDisposable
         }
     }
 
-    /// <summary>The place of a block in the message with the shard whose sliver crosses there.</summary>
+    /// <summary>Returns the address for a block in the message for the shard whose sliver intersects this sliver at that symbol.</summary>
     private byte* TargetOf(int symbol, in BlockLine line, PairMessages messages)
     {
         int pair = _axis == Axis.Primary ? _parameters.Shards - 1 - symbol : symbol;
         int other = pair + line.Rotation;
         if (other >= _parameters.Shards)
             other -= _parameters.Shards;
-        // The row of the lesser shard comes first.
+        // The row of the shard with the lower index comes first.
         bool isFirst = _axis == Axis.Primary ? _shard.Value <= other : other < _shard.Value;
         return messages.EndOf(other) + 2 * line.Offset + (isFirst ? 0 : line.Size);
     }
 }
 
 /// <summary>The blocks of one sliver in a batch.</summary>
-/// <param name="Offset">Bytes of the slivers before it at each place.</param>
-/// <param name="Size">Bytes of a block.</param>
+/// <param name="Offset">The sum of the block lengths of the preceding slivers in the batch.</param>
+/// <param name="Size">The length of a block in bytes.</param>
 /// <param name="Rotation">The shard of the blob's first pair of slivers.</param>
 internal readonly record struct BlockLine(int Offset, int Size, int Rotation);
 
-/// <summary>The blocks as the code takes them in: those of one place after another, whatever their sizes.</summary>
+/// <summary>
+/// Presents the blocks to the encoder. Each source symbol is the concatenation of all slivers' blocks at that index, whatever their sizes.
+/// </summary>
 internal readonly unsafe struct BlockSymbols(byte* blocks, int symbols, BlockLine[] lines, int count, int size) : ISourceSymbols
 {
     public int Size => size;

@@ -4,13 +4,13 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>The question that a round of challenges asks of every shard. Immutable.</summary>
+/// <summary>The question that every shard must answer in a round of storage challenges. This type is immutable.</summary>
 public sealed class ChallengeQuestion
 {
-    /// <summary>The question that a seed asks about some blobs.</summary>
+    /// <summary>Derives the question for a set of blobs from a seed.</summary>
     /// <param name="parameters">The network's parameters.</param>
-    /// <param name="seed">R.</param>
-    /// <param name="blobs">C, ascending, each with the size of its symbols.</param>
+    /// <param name="seed">The seed of the round (R in the specification).</param>
+    /// <param name="blobs">The challenged blobs (C in the specification) in ascending order of id, each with its symbol size.</param>
     /// <exception cref="ArgumentException">The blobs are out of order.</exception>
     public ChallengeQuestion(RedStuffParameters parameters, Bytes32 seed, IEnumerable<(BlobId Id, int SymbolSize)> blobs)
     {
@@ -29,16 +29,18 @@ public sealed class ChallengeQuestion
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters { get; }
 
-    /// <summary>R.</summary>
+    /// <summary>The seed of the round (R in the specification).</summary>
     public Bytes32 Seed { get; }
 
-    /// <summary>C, ascending.</summary>
+    /// <summary>The challenged blobs (C in the specification), in ascending order of id.</summary>
     public ImmutableArray<ChallengedBlob> Blobs { get; }
 
-    /// <summary>Bytes of the values of any two shards.</summary>
+    /// <summary>The total length in bytes of the values for any pair of shards.</summary>
     public int ValuesLength { get; }
 
-    /// <summary>The parts of the values of two shards, in order: for each blob, the row of the lower shard first.</summary>
+    /// <summary>
+    /// Enumerates the cells that make up the values for a pair of shards. For each blob, the row of the lower shard comes first.
+    /// </summary>
     public IEnumerable<ChallengedCell> CellsOf(ShardIndex one, ShardIndex other)
     {
         (ShardIndex low, ShardIndex high) = one < other ? (one, other) : (other, one);

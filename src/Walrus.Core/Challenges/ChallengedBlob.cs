@@ -3,17 +3,17 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>A challenged blob, and the block of its symbols that is asked for.</summary>
-/// <param name="Id">The blob.</param>
-/// <param name="SymbolSize">Bytes of each of its symbols.</param>
-/// <param name="BlockOffset">Where the block begins in every symbol.</param>
-/// <param name="BlockLength">Bytes of the block: 64, or what is left of the symbol.</param>
+/// <summary>A challenged blob, and the block within each of its symbols that the challenge selects.</summary>
+/// <param name="Id">The id of the blob.</param>
+/// <param name="SymbolSize">The size of each symbol in bytes.</param>
+/// <param name="BlockOffset">The offset of the block within every symbol.</param>
+/// <param name="BlockLength">The length of the block in bytes: 64, or the rest of the symbol if that is shorter.</param>
 public readonly record struct ChallengedBlob(BlobId Id, int SymbolSize, int BlockOffset, int BlockLength)
 {
-    /// <summary>Most bytes of a block, the unit of the erasure code.</summary>
+    /// <summary>The maximum length of a block in bytes. A block is the unit on which the erasure code operates.</summary>
     public const int MaxBlockLength = 64;
 
-    /// <summary>The block that <paramref name="seed"/> picks.</summary>
+    /// <summary>Selects the challenged block of a blob from <paramref name="seed"/>.</summary>
     public static ChallengedBlob Of(Bytes32 seed, BlobId blob, int symbolSize)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(symbolSize);
@@ -27,12 +27,12 @@ public readonly record struct ChallengedBlob(BlobId Id, int SymbolSize, int Bloc
         return new ChallengedBlob(blob, symbolSize, offset, Math.Min(MaxBlockLength, symbolSize - offset));
     }
 
-    /// <summary>The block of one symbol.</summary>
+    /// <summary>Returns the challenged block of one symbol.</summary>
     public ReadOnlySpan<byte> BlockOf(ReadOnlySpan<byte> symbol) => symbol.Slice(BlockOffset, BlockLength);
 
-    /// <summary>Copies the block of every symbol of a sliver, one after another.</summary>
+    /// <summary>Copies the challenged block of every symbol of a sliver into a contiguous buffer.</summary>
     /// <param name="sliver">The data of the sliver.</param>
-    /// <param name="blocks">As many blocks as the sliver has symbols.</param>
+    /// <param name="blocks">The destination, which must have room for one block per symbol.</param>
     public void Gather(ReadOnlySpan<byte> sliver, Span<byte> blocks)
     {
         for (; !sliver.IsEmpty; sliver = sliver[SymbolSize..], blocks = blocks[BlockLength..])

@@ -2,12 +2,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>Receives the values of a shard with every shard, piece by piece while they are computed.</summary>
+/// <summary>Receives the values that a shard has in common with each shard, incrementally as they are computed.</summary>
 public interface IPairValuesSink
 {
-    /// <summary>Takes the next values with <paramref name="other"/>; they are valid during the call only.</summary>
+    /// <summary>Receives the next values shared with <paramref name="other"/>. The span is valid only during the call.</summary>
     /// <param name="other">The other shard.</param>
-    /// <param name="offset">Bytes of their values before these.</param>
+    /// <param name="offset">The offset of these bytes within all values for this pair of shards.</param>
     /// <param name="values">The values.</param>
     void Write(ShardIndex other, int offset, ReadOnlySpan<byte> values);
 }

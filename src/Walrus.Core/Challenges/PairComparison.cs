@@ -7,10 +7,10 @@ namespace Walrus.Core.Challenges;
 /// <summary>The result of comparing the answers that two shards give for each other.</summary>
 public enum PairVerdict
 {
-    /// <summary>They are the same, or differ only in blobs that do not count.</summary>
+    /// <summary>The answers are equal, or differ only in excused blobs.</summary>
     Agreement,
 
-    /// <summary>The other shard proved its values: the own slivers that cross there are damaged, or the blob is inconsistent.</summary>
+    /// <summary>The other shard proved its values, so either the local shard's slivers are damaged or the blob is inconsistent.</summary>
     OwnSliverWrong,
 
     /// <summary>The other shard did not prove its values.</summary>
@@ -18,34 +18,36 @@ public enum PairVerdict
 }
 
 /// <summary>The evidence that a shard gives for one of its values.</summary>
-/// <param name="Symbol">The whole symbol, with a proof along the shard's own sliver.</param>
-/// <param name="Metadata">Metadata of the blob.</param>
+/// <param name="Symbol">The whole symbol, with a Merkle proof against the shard's own sliver.</param>
+/// <param name="Metadata">The metadata of the blob.</param>
 public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
 
-/// <summary>Compares another shard's commitment with a local shard's result, without any request.</summary>
-/// <param name="question">What was asked.</param>
-/// <param name="own">The own shard.</param>
+/// <summary>Compares another shard's commitment with a local shard's result. This class sends no requests.</summary>
+/// <param name="question">The challenge question.</param>
+/// <param name="own">The local shard.</param>
 /// <param name="other">The other shard.</param>
-/// <param name="isExcused">Whether to ignore a blob's differences: it is now invalid, or was on either node's deny list.</param>
+/// <param name="isExcused">
+/// Returns whether to ignore differences in a blob, because it is now invalid or was on either node's deny list.
+/// </param>
 public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, ShardIndex other, Func<BlobId, bool> isExcused)
 {
-    /// <summary>Whether values are those that the other shard's answer was computed from.</summary>
+    /// <summary>Returns whether the other shard's answer was computed from the given values.</summary>
     public bool AreCommitted(Bytes32 theirAnswer, ReadOnlySpan<byte> theirValues) =>
         theirValues.Length == question.ValuesLength && AnswerFormat.Answer(question.Seed, own, other, theirValues) == theirAnswer;
 
-    /// <summary>The cells that the other shard has to prove.</summary>
+    /// <summary>Returns the cells that differ and are not excused. The other shard must prove these cells.</summary>
     public IReadOnlyList<ChallengedCell> FindDifferences(ReadOnlyMemory<byte> ownValues, ReadOnlyMemory<byte> theirValues) =>
     [
         .. question.CellsOf(own, other)
             .Where(cell => !cell.In(ownValues.Span).SequenceEqual(cell.In(theirValues.Span)) && !isExcused(cell.Blob.Id)),
     ];
 
-    /// <summary>The verdict.</summary>
-    /// <param name="ownAnswer">What the own shard answers with the other.</param>
-    /// <param name="theirAnswer">What the other shard answers with the own, as it committed to it.</param>
-    /// <param name="ownValues">What the own answer was computed from; asked for only if the answers differ.</param>
-    /// <param name="theirValues">What the other shard says its answer was computed from; null if it says nothing.</param>
-    /// <param name="findProof">What it shows for a cell; null if it shows nothing.</param>
+    /// <summary>Compares the two shards' answers and returns the verdict.</summary>
+    /// <param name="ownAnswer">The local shard's answer for the other shard.</param>
+    /// <param name="theirAnswer">The other shard's committed answer for the local shard.</param>
+    /// <param name="ownValues">Returns the values from which the local answer was computed. Called only if the answers differ.</param>
+    /// <param name="theirValues">The values from which the other shard claims to have computed its answer, or null if it sent none.</param>
+    /// <param name="findProof">Returns the other shard's proof for a cell, or null if it provided none.</param>
     public PairVerdict Judge(
         Bytes32 ownAnswer, Bytes32 theirAnswer, Func<ReadOnlyMemory<byte>> ownValues,
         ReadOnlyMemory<byte>? theirValues, Func<ChallengedCell, CellProof?> findProof)

@@ -5,7 +5,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Challenges;
 
 /// <summary>
-/// One message for each pair of shards, all of one length, hashed side by side while they grow. Only what is not hashed yet is in memory.
+/// Incrementally hashes one message per pair of shards. The messages all have the same length and are hashed in parallel SIMD lanes. Only
+/// the bytes that have not been hashed yet are kept in memory.
 /// </summary>
 internal sealed unsafe class PairMessages : IDisposable
 {
@@ -17,7 +18,7 @@ internal sealed unsafe class PairMessages : IDisposable
     private long _hashed;
     private int _waiting;
 
-    /// <summary>Empty messages, which grow by at most <paramref name="maxAtOnce"/> bytes at a time.</summary>
+    /// <summary>Creates empty messages that can grow by at most <paramref name="maxAtOnce"/> bytes at a time.</summary>
     public PairMessages(int count, int maxAtOnce)
     {
         _count = count;
@@ -26,7 +27,7 @@ internal sealed unsafe class PairMessages : IDisposable
         _states = NativePool.Rent(LeafStateLayout.Size(count));
     }
 
-    /// <summary>Changes by how many bytes the messages can grow at a time.</summary>
+    /// <summary>Changes the maximum number of bytes that can be appended at a time.</summary>
     public void Resize(int maxAtOnce)
     {
         int stride = StrideFor(maxAtOnce);
@@ -37,10 +38,10 @@ internal sealed unsafe class PairMessages : IDisposable
         (_memory, _stride) = (resized, stride);
     }
 
-    /// <summary>Where the next bytes of a message go.</summary>
+    /// <summary>Returns the address at which to write the next bytes of a message.</summary>
     public byte* EndOf(int message) => _memory.Address + (nint)message * _stride + _waiting;
 
-    /// <summary>Takes <paramref name="length"/> bytes that were written to the end of every message.</summary>
+    /// <summary>Commits <paramref name="length"/> bytes that the caller has written to the end of every message.</summary>
     public void Append(int length)
     {
         _waiting += length;
@@ -57,7 +58,7 @@ internal sealed unsafe class PairMessages : IDisposable
         }
     }
 
-    /// <summary>The digests of the messages, none of which is empty.</summary>
+    /// <summary>Returns the digests of the messages. The messages must not be empty.</summary>
     public Bytes32[] Finish()
     {
         for (int i = 0; i < _count; i++)
@@ -75,7 +76,8 @@ internal sealed unsafe class PairMessages : IDisposable
         _states.Dispose();
     }
 
-    // A block waits until more follows, and the last is padded with zeros. The odd cache line avoids power-of-two strides.
+    // A block stays buffered until more data follows, and the last block is padded with zeros. The extra cache line avoids power-of-two
+    // strides.
     private static int StrideFor(int maxAtOnce) => (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
 
     private SymbolBatch Waiting(int length) => new(_memory.Address, (long)_count * _stride, length, _count, _stride);

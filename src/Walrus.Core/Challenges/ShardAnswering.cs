@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Challenges;
 
 /// <summary>
-/// Computes the answers of one shard from the challenged blocks of its slivers, blob by blob.
-/// The memory in use does not depend on how many blobs are challenged: about 6 MB with 1000 shards. One thread at a time.
+/// Computes the answers of one shard from the challenged blocks of its slivers, one blob at a time. Memory use is about 6 MB with 1000
+/// shards, regardless of how many blobs are challenged. This type is not thread-safe.
 /// </summary>
 public sealed unsafe class ShardAnswering : IDisposable
 {
@@ -16,10 +16,10 @@ public sealed unsafe class ShardAnswering : IDisposable
     private int _added;
     private int _valuesLength;
 
-    /// <summary>Before the first blob.</summary>
-    /// <param name="question">What is asked.</param>
-    /// <param name="shard">Who answers.</param>
-    /// <param name="sink">Optionally receives the values that are hashed.</param>
+    /// <summary>Starts the computation, with no blobs added yet.</summary>
+    /// <param name="question">The challenge question.</param>
+    /// <param name="shard">The shard whose answers are computed.</param>
+    /// <param name="sink">An optional sink that receives the values as they are hashed.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such shard.</exception>
     public ShardAnswering(ChallengeQuestion question, ShardIndex shard, IPairValuesSink? sink = null)
     {
@@ -33,11 +33,11 @@ public sealed unsafe class ShardAnswering : IDisposable
         _messages.Append(AnswerFormat.HeaderLength);
     }
 
-    /// <summary>Takes the blocks of the next blob, in the order of the question.</summary>
-    /// <param name="primary">Those of the k2 symbols of the shard's primary sliver; none for a sliver that counts as zeros.</param>
-    /// <param name="secondary">Those of the k1 symbols of its secondary sliver; none for a sliver that counts as zeros.</param>
-    /// <exception cref="ArgumentException">These are not the blocks that are asked for.</exception>
-    /// <exception cref="InvalidOperationException">There is no other blob.</exception>
+    /// <summary>Adds the blocks of the next blob. Blobs must be added in the order in which the question lists them.</summary>
+    /// <param name="primary">The blocks of the k2 symbols of the shard's primary sliver. An empty span is treated as all zeros.</param>
+    /// <param name="secondary">The blocks of the k1 symbols of the shard's secondary sliver. An empty span is treated as all zeros.</param>
+    /// <exception cref="ArgumentException">The blocks do not have the expected length.</exception>
+    /// <exception cref="InvalidOperationException">All blobs have already been added.</exception>
     public void Add(ReadOnlySpan<byte> primary, ReadOnlySpan<byte> secondary)
     {
         if (_added == _question.Blobs.Length)
@@ -53,7 +53,10 @@ public sealed unsafe class ShardAnswering : IDisposable
         _added++;
     }
 
-    /// <summary>Hashes what was added, and frees most of the memory until the next blob. So a node's shards can take turns.</summary>
+    /// <summary>
+    /// Hashes the pending blocks and frees most of the memory until the next blob is added, so that a node can alternate between its
+    /// shards.
+    /// </summary>
     internal void Suspend()
     {
         if (_batches is null)
@@ -64,8 +67,8 @@ public sealed unsafe class ShardAnswering : IDisposable
         _messages.Resize(0);
     }
 
-    /// <summary>The answers, when all blobs have been added.</summary>
-    /// <exception cref="InvalidOperationException">Blobs are missing.</exception>
+    /// <summary>Returns the answers. Call this after all blobs have been added.</summary>
+    /// <exception cref="InvalidOperationException">Some blobs have not been added.</exception>
     public ShardAnswers Finish()
     {
         if (_added < _question.Blobs.Length)

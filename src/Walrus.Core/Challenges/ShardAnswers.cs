@@ -4,15 +4,15 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>A shard's answer: one hash with every shard, itself included.</summary>
-/// <param name="Shard">s.</param>
-/// <param name="Answers">answer(s, 0) … answer(s, n − 1).</param>
+/// <summary>The answers of a shard: one hash for every shard, including itself.</summary>
+/// <param name="Shard">The answering shard, s.</param>
+/// <param name="Answers">The hashes answer(s, 0) to answer(s, n − 1).</param>
 public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)
 {
-    /// <summary>The answer with another shard; that one's answer with this shard is the same.</summary>
+    /// <summary>Gets the answer for another shard. It equals that shard's answer for this shard.</summary>
     public Bytes32 this[ShardIndex other] => Answers[other.Value];
 
-    /// <summary>The shard's commitment on the ledger.</summary>
+    /// <summary>Computes the commitment that the shard records on the ledger.</summary>
     public Bytes32 ComputeCommitment()
     {
         Blake2b256Hasher hasher = new();

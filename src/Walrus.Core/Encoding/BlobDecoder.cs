@@ -5,21 +5,20 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Puts a blob together from verified slivers of one axis: any k1 primary or any k2 secondary ones. One
-/// instance serves all threads.
+/// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. This type is thread-safe.
 /// </summary>
 /// <param name="metadata">The blob's metadata.</param>
 public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
 {
     /// <summary>
-    /// Decodes the blob. Duplicates and slivers beyond the needed number are not used; systematic ones are preferred, as those cost
-    /// nothing. What <paramref name="target"/> holds after an exception is not the blob.
+    /// Decodes the blob. Duplicate and surplus slivers are ignored. Systematic slivers are preferred, because they need no decoding. If
+    /// this method throws, the contents of <paramref name="target"/> must not be used.
     /// </summary>
     /// <param name="slivers">Slivers of one axis that <see cref="SliverVerifier"/> accepted.</param>
-    /// <param name="target">Takes the blob; exactly as long as it.</param>
-    /// <param name="check">How the result is checked.</param>
-    /// <param name="options">How the work is carried out.</param>
-    /// <exception cref="ArgumentException">The slivers are of both axes, or the target has another length than the blob.</exception>
+    /// <param name="target">Receives the blob. Its length must equal the blob's length.</param>
+    /// <param name="check">The consistency check to apply to the result.</param>
+    /// <param name="options">The parallelism, progress and cancellation options.</param>
+    /// <exception cref="ArgumentException">The slivers mix both axes, or the target's length differs from the blob's.</exception>
     /// <exception cref="InvalidSliverException">A sliver does not have the shape of this blob's slivers.</exception>
     /// <exception cref="NotEnoughSliversException">There are too few distinct slivers.</exception>
     /// <exception cref="InconsistentBlobException">The blob was not encoded correctly.</exception>
@@ -37,9 +36,9 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
         new DecodedBlobCheck(metadata, target, options).Require(check, chosen);
     }
 
-    /// <summary>Decodes the blob into new memory.</summary>
+    /// <summary>Decodes the blob into a new array.</summary>
     /// <inheritdoc cref="Decode(IReadOnlyCollection{Sliver}, IBlobTarget, ConsistencyCheck, EncodingOptions?)"/>
-    /// <exception cref="OverflowException">The blob does not fit an array.</exception>
+    /// <exception cref="OverflowException">The blob is too large for an array.</exception>
     public byte[] Decode(IReadOnlyCollection<Sliver> slivers, ConsistencyCheck check, EncodingOptions? options = null)
     {
         byte[] blob = new byte[checked((int)metadata.UnencodedLength)];
@@ -65,10 +64,10 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
     }
 }
 
-/// <summary>Fewer distinct slivers than decoding takes.</summary>
+/// <summary>Thrown when there are too few distinct slivers to decode a blob.</summary>
 public sealed class NotEnoughSliversException : ProtocolException
 {
-    /// <summary>With how many distinct slivers there were and how many it takes.</summary>
+    /// <summary>Creates the exception from the numbers of available and required slivers.</summary>
     public NotEnoughSliversException(int available, int required)
         : base($"Decoding takes {required} distinct slivers of one axis; there are {available}.")
     {
@@ -76,9 +75,9 @@ public sealed class NotEnoughSliversException : ProtocolException
         Required = required;
     }
 
-    /// <summary>Distinct slivers there were.</summary>
+    /// <summary>The number of distinct slivers that were available.</summary>
     public int Available { get; }
 
-    /// <summary>Distinct slivers it takes.</summary>
+    /// <summary>The number of distinct slivers that decoding requires.</summary>
     public int Required { get; }
 }

@@ -5,8 +5,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Encodes blobs: slivers, their Merkle roots and the blob id. Reads every byte of the blob at most twice.
-/// Memory use stays below about 300 MB plus a few megabytes a thread, whatever the blob's size. Immutable and thread-safe.
+/// Encodes a blob into slivers, and computes their Merkle roots and the blob id. Every byte of the blob is read at most twice. Memory use
+/// stays below about 300 MB plus a few megabytes per thread, regardless of the blob's size. This type is immutable and thread-safe.
 /// </summary>
 /// <param name="parameters">The network's parameters.</param>
 public sealed class BlobEncoder(RedStuffParameters parameters)
@@ -15,12 +15,13 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     public RedStuffParameters Parameters => parameters;
 
     /// <summary>
-    /// Most bytes of parity columns that are kept at a time while metadata are computed; with fewer, the blob is read in smaller pieces.
+    /// The maximum number of bytes of parity columns to keep in memory while computing metadata. A lower limit causes the blob to be read
+    /// in smaller pieces.
     /// </summary>
     public long MaxParity { get; init; } = Slab.MaxParity;
 
-    /// <summary>The blob's metadata and id alone.</summary>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <summary>Computes the blob's metadata and id without producing slivers.</summary>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata ComputeMetadata(IBlobSource source, EncodingOptions? options = null)
     {
@@ -28,8 +29,8 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
         return EncodeAndHash(matrix, SliverOutput.None(matrix), options ?? EncodingOptions.Default);
     }
 
-    /// <summary>The blob's metadata; all slivers of all pairs go to <paramref name="sink"/>.</summary>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <summary>Encodes the blob, writes all of its slivers to <paramref name="sink"/>, and returns its metadata.</summary>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata Encode(IBlobSource source, ISliverSink sink, EncodingOptions? options = null)
     {
@@ -38,10 +39,10 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     }
 
     /// <summary>
-    /// The slivers of some pairs go to <paramref name="sink"/>; nothing is hashed, and little memory is used besides the sink's own.
+    /// Writes the slivers of the selected pairs to <paramref name="sink"/>. Nothing is hashed, and little memory is used outside the sink.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is no such pair.</exception>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public void EncodeSlivers(IBlobSource source, IEnumerable<SliverPairIndex> pairs, ISliverSink sink, EncodingOptions? options = null)
     {
@@ -56,7 +57,7 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     private VerifiedBlobMetadata EncodeAndHash(BlobMatrix matrix, SliverOutput output, EncodingOptions options)
     {
         Slab[] slabs = Slab.Of(matrix, MaxParity);
-        // A sink in memory keeps the parity columns itself.
+        // No separate buffer is needed if the parity columns can be read back from an in-memory sink.
         using ParityColumns? parity = ColumnPass.CanReadSlivers(matrix, output)
             ? null
             : new(matrix.Rows, parameters.MaxFaulty, slabs[0].Size);

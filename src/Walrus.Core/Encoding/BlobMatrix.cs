@@ -4,7 +4,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// The message matrix of a blob: its bytes by row, column and place within the symbol, zeros behind the end (data plane 3.1).
+/// The message matrix of a blob (data plane 3.1). Bytes are addressed by row, column and offset within the symbol. Bytes past the end of
+/// the blob are zero.
 /// </summary>
 internal sealed class BlobMatrix(RedStuffParameters parameters, IBlobSource source)
 {
@@ -12,21 +13,21 @@ internal sealed class BlobMatrix(RedStuffParameters parameters, IBlobSource sour
 
     public long Length { get; } = source.Length;
 
-    /// <summary>s.</summary>
+    /// <summary>The symbol size s, in bytes.</summary>
     public int SymbolSize { get; } = parameters.SymbolSize(source.Length);
 
-    /// <summary>k1.</summary>
+    /// <summary>The number of source rows, k1.</summary>
     public int Rows => parameters.PrimarySymbols;
 
-    /// <summary>k2.</summary>
+    /// <summary>The number of source columns, k2.</summary>
     public int Columns => parameters.SecondarySymbols;
 
-    /// <summary>Bytes of a row.</summary>
+    /// <summary>The size of a row in bytes.</summary>
     public int RowSize => Columns * SymbolSize;
 
     public int SliverLength(Axis axis) => parameters.SymbolsPerSliver(axis) * SymbolSize;
 
-    /// <summary>Reads on from byte <paramref name="offset"/> of symbol (row, column).</summary>
+    /// <summary>Reads consecutive bytes, starting at byte <paramref name="offset"/> of the symbol at (row, column).</summary>
     public void Read(int row, int column, int offset, Span<byte> destination)
     {
         long start = ((long)row * Columns + column) * SymbolSize + offset;

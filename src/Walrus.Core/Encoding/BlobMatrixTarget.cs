@@ -2,26 +2,26 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A matrix of symbols that is being decoded, row after row. What lies behind the end of the target is dropped.</summary>
+/// <summary>A row-major matrix of symbols that receives decoded data. Bytes past the end of the target are discarded.</summary>
 internal sealed class BlobMatrixTarget(RedStuffParameters parameters, IBlobTarget target)
 {
     public RedStuffParameters Parameters => parameters;
 
     public long Length => target.Length;
 
-    /// <summary>By default, that of a blob as long as the target.</summary>
+    /// <summary>The symbol size. Defaults to the symbol size of a blob with the target's length.</summary>
     public int SymbolSize { get; init; } = parameters.SymbolSize(target.Length);
 
-    /// <summary>By default k1.</summary>
+    /// <summary>The number of rows. Defaults to k1.</summary>
     public int Rows { get; init; } = parameters.PrimarySymbols;
 
-    /// <summary>By default k2.</summary>
+    /// <summary>The number of columns. Defaults to k2.</summary>
     public int Columns { get; init; } = parameters.SecondarySymbols;
 
-    /// <summary>Bytes of a row.</summary>
+    /// <summary>The size of a row in bytes.</summary>
     public int RowSize => Columns * SymbolSize;
 
-    /// <summary>Writes from byte <paramref name="offset"/> of symbol (row, column) on.</summary>
+    /// <summary>Writes consecutive bytes, starting at byte <paramref name="offset"/> of the symbol at (row, column).</summary>
     public void Write(int row, int column, int offset, ReadOnlySpan<byte> bytes)
     {
         long start = ((long)row * Columns + column) * SymbolSize + offset;

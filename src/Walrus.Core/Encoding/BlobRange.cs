@@ -1,6 +1,6 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Guards of ranges within a blob.</summary>
+/// <summary>Validates byte ranges within a blob.</summary>
 internal static class BlobRange
 {
     public static void Require(long offset, int count, long length)

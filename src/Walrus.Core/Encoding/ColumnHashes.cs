@@ -7,7 +7,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Roots of all slivers from the leaf digests of all columns, which arrive in any order.</summary>
+/// <summary>Computes the Merkle roots of all slivers from the leaf digests of all columns. The columns can be added in any order.</summary>
 internal sealed unsafe class ColumnHashes : IDisposable
 {
     private readonly RedStuffParameters _parameters;
@@ -16,7 +16,9 @@ internal sealed unsafe class ColumnHashes : IDisposable
     private readonly NativeMemoryBlock? _states;
     private readonly int _statesSize;
 
-    /// <summary>Takes columns whole, or slab by slab if there are several.</summary>
+    /// <summary>
+    /// Creates an instance that receives whole columns or, if there are several slabs, one slab of each column at a time.
+    /// </summary>
     public ColumnHashes(RedStuffParameters parameters, int slabs)
     {
         _parameters = parameters;
@@ -27,13 +29,15 @@ internal sealed unsafe class ColumnHashes : IDisposable
         _columnRoots = NativePool.Rent((long)parameters.Shards * Bytes32.Length);
     }
 
-    /// <summary>Keeps the unfinished leaves of a column from slab to slab; empty, if there is but one slab.</summary>
+    /// <summary>
+    /// Returns the buffer that holds a column's partial leaf hashes between slabs. It is empty if there is only one slab.
+    /// </summary>
     public Span<byte> StatesOf(int column) =>
         _states is null ? default : new Span<byte>(_states.Address + (nint)column * _statesSize, _statesSize);
 
     /// <summary>
-    /// Takes the leaf digests of neighbouring columns from <paramref name="firstColumn"/> on, whole blocks of the row trees but for the
-    /// last columns. The digests serve as scratch and are lost.
+    /// Adds the leaf digests of consecutive columns, starting at <paramref name="firstColumn"/>. Except at the end of the matrix, the
+    /// columns must form whole blocks of the row trees. The digests are used as scratch space and are overwritten.
     /// </summary>
     public void Add(int firstColumn, int columns, LineLeaves leaves)
     {
@@ -47,7 +51,7 @@ internal sealed unsafe class ColumnHashes : IDisposable
         }
     }
 
-    /// <summary>Metadata of the blob, once all columns were added.</summary>
+    /// <summary>Returns the blob's metadata. Call this after all columns have been added.</summary>
     public BlobMetadata ToMetadata(long unencodedLength, EncodingOptions options)
     {
         ReadOnlySpan<byte> rowRoots = _rows.Roots(options);

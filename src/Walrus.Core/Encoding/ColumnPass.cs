@@ -4,12 +4,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// The second pass over a slab: reads the source symbols of every column, extends them to all rows (data plane 3.2, step 2), hands out
-/// the recovered primary slivers and, if asked, hashes everything.
+/// The second pass over a slab. It reads the source symbols of every column, extends them to all rows (data plane 3.2, step 2), writes the
+/// non-systematic primary slivers, and optionally hashes all symbols.
 /// </summary>
 internal sealed class ColumnPass
 {
-    // With short symbols one run could take hundreds of columns. Fewer keep their digests in the cache and leave units for every thread.
+    // With short symbols, one encoder run could cover hundreds of columns. Using fewer keeps their digests in the cache and leaves enough
+    // work units for every thread.
     private const int MinUnits = 15;
     private const int MinRunColumns = 32;
 
@@ -20,11 +21,15 @@ internal sealed class ColumnPass
     private readonly LinePacking _packing;
     private readonly int _columns;
 
-    /// <summary>A pass over all columns if <paramref name="hashes"/> are wanted, otherwise over those of primary slivers.</summary>
+    /// <summary>
+    /// Creates a pass over all columns if <paramref name="hashes"/> is given, and otherwise over only the source columns.
+    /// </summary>
     /// <param name="matrix">The blob.</param>
-    /// <param name="parity">What the first pass kept; needed for hashes, unless <see cref="CanReadSlivers"/>.</param>
-    /// <param name="hashes">Takes the hashes of all symbols.</param>
-    /// <param name="output">Takes the recovered primary slivers.</param>
+    /// <param name="parity">
+    /// The parity columns from the first pass. Required for hashing, unless <see cref="CanReadSlivers"/> is true.
+    /// </param>
+    /// <param name="hashes">Receives the hashes of all symbols.</param>
+    /// <param name="output">Receives the non-systematic primary slivers.</param>
     public ColumnPass(BlobMatrix matrix, ParityColumns? parity, ColumnHashes? hashes, SliverOutput output)
     {
         _matrix = matrix;
@@ -35,14 +40,14 @@ internal sealed class ColumnPass
         _packing = PackingOf(matrix, _columns);
     }
 
-    /// <summary>Steps that can be done at the same time; none, if the results of this pass are not needed.</summary>
+    /// <summary>The number of work units that can run in parallel, or 0 if this pass is not needed.</summary>
     public int Units => IsNeeded ? (_columns + ColumnWorker.UnitColumns(_packing) - 1) / ColumnWorker.UnitColumns(_packing) : 0;
 
     private bool IsNeeded => _hashes is not null || _output.EndOfWanted(Axis.Primary, _matrix.Rows) > _matrix.Rows;
 
     /// <summary>
-    /// Whether a pass over all columns can read them in their secondary slivers, where the first pass has written them: if all of those
-    /// lie in memory, and symbols are so long that each column is a run of its own.
+    /// Returns whether a pass over all columns can read them from the secondary slivers that the first pass wrote. This requires that the
+    /// slivers are in memory, and that the symbols are long enough for each column to be encoded in a separate run.
     /// </summary>
     public static bool CanReadSlivers(BlobMatrix matrix, SliverOutput output) =>
         output.IsMemory && PackingOf(matrix, matrix.Parameters.Shards).Lines == 1;
@@ -56,7 +61,7 @@ internal sealed class ColumnPass
         WithWholeBlocks(new LinePacking(
             matrix.SymbolSize, Math.Max(Math.Min(columns, Math.Max(MinRunColumns, columns / MinUnits)), RowForest.BlockColumns)));
 
-    // Either several whole blocks of the row trees make a run, or several runs of about the same size make a block.
+    // Adjust the packing so that either a run covers whole blocks of the row trees, or a block is split into runs of about equal size.
     private static LinePacking WithWholeBlocks(LinePacking packing)
     {
         const int Block = RowForest.BlockColumns;

@@ -4,10 +4,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Works off groups of columns of one slab; the workspace of one thread.</summary>
+/// <summary>Processes groups of columns of one slab. Each thread has its own instance.</summary>
 internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
 {
-    // Rows are read in pieces of about this many bytes: one call for a few columns, all of which stay in the cache until done.
+    // Rows are read in pieces of about this many bytes, so that one call reads a few columns and they stay in the cache until they are
+    // processed.
     private const int StripBytes = 4096;
 
     private readonly ExpandedRows _rows;
@@ -42,13 +43,13 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
             ? [.. Enumerable.Range(0, shape.Symbols).Select(row => row >= shape.Sources && output.Wants(Axis.Primary, row))]
             : [];
         _isAnyWanted = output.EndOfWanted(Axis.Primary, shape.Sources) > shape.Sources;
-        // Hashes take all columns: where no parity columns were kept, they lie in the slivers.
+        // Hashing needs all columns. If the parity columns were not buffered, they are read from the slivers.
         _readsSlivers = hashes is not null && !rows.HasParity;
         _stripColumns = Math.Clamp(StripBytes / slab.Size, packing.Lines, _unitColumns) / packing.Lines * packing.Lines;
         _strip = NativePool.Rent((long)shape.Sources * StripStride);
     }
 
-    /// <summary>How many columns make a unit.</summary>
+    /// <summary>Returns the number of columns in a work unit.</summary>
     public static int UnitColumns(LinePacking packing) => Math.Max(packing.Lines, RowForest.BlockColumns);
 
     /// <inheritdoc/>
@@ -76,7 +77,7 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
 
     private ReadOnlySpan<byte> Strip => new(_strip.Address, _expander.Shape.Sources * StripStride);
 
-    // The first pass wrote each column as a secondary sliver: read there, it is copied nowhere.
+    // The first pass wrote each column as a secondary sliver, so the column can be read in place without copying.
     private void ExpandSlivers(int first, int count)
     {
         for (int column = first; column < first + count; column++)
@@ -147,6 +148,6 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
         }
     }
 
-    /// <summary>Columns of one run of the code, their place within the step, and the slice of their symbols.</summary>
+    /// <summary>The columns of one encoder run, their position within the work unit, and the slice of their symbols.</summary>
     private readonly record struct ColumnGroup(int First, int Count, int Line, int Slice);
 }

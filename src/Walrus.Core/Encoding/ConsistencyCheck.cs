@@ -3,7 +3,7 @@ namespace Walrus.Core.Encoding;
 /// <summary>How thoroughly a decoded blob is checked against its metadata.</summary>
 public enum ConsistencyCheck
 {
-    /// <summary>Not at all: the caller checks, or trusts the blob's writer.</summary>
+    /// <summary>Performs no check. The caller either checks the blob itself or trusts the blob's writer.</summary>
     Skip,
 
     /// <summary>

@@ -4,11 +4,11 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>The consistency checks of a decoded blob (data plane 10.3), on its bytes and zeros behind them.</summary>
+/// <summary>Runs the consistency checks of a decoded blob (data plane 10.3) on the blob's bytes, padded with zeros.</summary>
 internal sealed class DecodedBlobCheck(VerifiedBlobMetadata metadata, IBlobSource blob, EncodingOptions options)
 {
-    /// <summary>Requires that the blob passes.</summary>
-    /// <exception cref="InconsistentBlobException">It does not.</exception>
+    /// <summary>Throws if the blob fails the check.</summary>
+    /// <exception cref="InconsistentBlobException">The blob does not match its metadata.</exception>
     public void Require(ConsistencyCheck check, IReadOnlyList<Sliver> inputs)
     {
         bool isConsistent = check switch
@@ -22,7 +22,7 @@ internal sealed class DecodedBlobCheck(VerifiedBlobMetadata metadata, IBlobSourc
             throw new InconsistentBlobException(metadata.BlobId);
     }
 
-    // An input row is known to match the metadata with its own padding; the blob's row has zeros there.
+    // An input row was verified with its own padding. The decoded row is padded with zeros, so it matches only if that padding is zero too.
     private bool IsPaddingZero(IReadOnlyList<Sliver> inputs)
     {
         foreach (Sliver sliver in inputs.Where(IsSystematicPrimary))
@@ -54,7 +54,7 @@ internal sealed class DecodedBlobCheck(VerifiedBlobMetadata metadata, IBlobSourc
     private bool IsSystematicPrimary(Sliver sliver) =>
         sliver.Axis == Axis.Primary && sliver.Index.Value < metadata.Parameters.PrimarySymbols;
 
-    /// <summary>Rows of the decoded blob as slivers.</summary>
+    /// <summary>Exposes the rows of the decoded blob as slivers.</summary>
     private sealed class RowLines(BlobMatrix matrix, int[] rows) : ISliverLines
     {
         public ReadOnlySpan<byte> Read(int line, Span<byte> scratch)

@@ -1,12 +1,12 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>How an operation on a whole blob is carried out; the result does not depend on it.</summary>
+/// <summary>Options for an operation on a whole blob. They do not affect the result.</summary>
 public sealed record EncodingOptions
 {
-    /// <summary>One thread, no progress, no cancellation.</summary>
+    /// <summary>The default options: a single thread, without progress reporting or cancellation.</summary>
     public static EncodingOptions Default { get; } = new();
 
-    /// <summary>Most threads that work at the same time, the caller's included.</summary>
+    /// <summary>The maximum number of concurrent threads, including the calling thread.</summary>
     public int MaxDegreeOfParallelism
     {
         get;
@@ -17,9 +17,9 @@ public sealed record EncodingOptions
         }
     } = 1;
 
-    /// <summary>Stops the work between two steps of a few milliseconds.</summary>
+    /// <summary>Cancels the operation. The token is checked between steps that take a few milliseconds each.</summary>
     public CancellationToken CancellationToken { get; init; }
 
-    /// <summary>Receives the number of unencoded bytes done so far. The worker threads call it.</summary>
+    /// <summary>Receives the number of unencoded bytes processed so far. It is called on the worker threads.</summary>
     public IProgress<long>? Progress { get; init; }
 }

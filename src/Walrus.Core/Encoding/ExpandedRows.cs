@@ -1,17 +1,17 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>The source rows of a slab with all their columns: those of the blob, then the parity columns of the first pass.</summary>
+/// <summary>The source rows of a slab, consisting of the blob's columns followed by the parity columns from the first pass.</summary>
 internal readonly unsafe struct ExpandedRows(BlobMatrix matrix, ParityColumns? parity, Slab slab)
 {
     public BlobMatrix Matrix => matrix;
 
-    /// <summary>Whether the parity columns were kept.</summary>
+    /// <summary>Whether the parity columns were buffered.</summary>
     public bool HasParity => parity is not null;
 
-    /// <summary>How many of <paramref name="count"/> columns from <paramref name="first"/> on are those of the blob.</summary>
+    /// <summary>Returns how many of the <paramref name="count"/> columns starting at <paramref name="first"/> are source columns.</summary>
     public int SourcesAmong(int first, int count) => Math.Clamp(matrix.Columns - first, 0, count);
 
-    /// <summary>Reads the slab of neighbouring symbols of a row, one after another.</summary>
+    /// <summary>Reads this slab's part of consecutive symbols in a row into a contiguous buffer.</summary>
     public void Read(int row, int firstColumn, int count, Span<byte> destination)
     {
         int sources = SourcesAmong(firstColumn, count);

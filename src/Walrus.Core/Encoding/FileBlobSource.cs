@@ -2,12 +2,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A blob in a file that the caller opens and closes. Reads by position, never through a mapping.</summary>
+/// <summary>Reads a blob from a file with positional reads, never with memory mapping. The caller opens and closes the file.</summary>
 public sealed class FileBlobSource : IBlobSource
 {
     private readonly SafeFileHandle _file;
 
-    /// <summary>The whole file as it is now.</summary>
+    /// <summary>Creates a source for the whole file, at its current length.</summary>
     public FileBlobSource(SafeFileHandle file)
     {
         _file = file;

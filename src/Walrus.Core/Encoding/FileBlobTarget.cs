@@ -2,12 +2,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A file that a blob is decoded into; the caller opens it for reading and writing, and closes it.</summary>
+/// <summary>A file that a blob is decoded into. The caller opens the file for reading and writing, and closes it.</summary>
 public sealed class FileBlobTarget : IBlobTarget
 {
     private readonly SafeFileHandle _file;
 
-    /// <summary>The file, which is cut or extended to <paramref name="length"/> bytes.</summary>
+    /// <summary>Creates a target, and truncates or extends the file to <paramref name="length"/> bytes.</summary>
     public FileBlobTarget(SafeFileHandle file, long length)
     {
         _file = file;

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Whole ranges of files: one call of the system may read less than was asked for.</summary>
+/// <summary>Reads a complete range of a file. A single system call may return fewer bytes than requested.</summary>
 internal static class FileRange
 {
     public static void Read(SafeFileHandle file, long offset, Span<byte> destination)

@@ -1,12 +1,12 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Where the bytes of a blob are read from, by position. Threads read at the same time.</summary>
+/// <summary>Provides random access to the bytes of a blob. Implementations must support concurrent reads.</summary>
 public interface IBlobSource
 {
-    /// <summary>Bytes of the blob; does not change.</summary>
+    /// <summary>The length of the blob in bytes. It must not change.</summary>
     long Length { get; }
 
-    /// <summary>Fills <paramref name="destination"/> with the bytes from <paramref name="offset"/> on.</summary>
+    /// <summary>Fills <paramref name="destination"/> with the bytes starting at <paramref name="offset"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The range lies outside the blob.</exception>
     /// <exception cref="IOException">The bytes cannot be read.</exception>
     void Read(long offset, Span<byte> destination);

@@ -1,9 +1,11 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Where a decoded blob is put together, by position, and read back from to be checked. Threads write at the same time.</summary>
+/// <summary>
+/// A random-access destination for a decoded blob, which is also read back for checking. Implementations must support concurrent writes.
+/// </summary>
 public interface IBlobTarget : IBlobSource
 {
-    /// <summary>Writes <paramref name="bytes"/> from <paramref name="offset"/> on.</summary>
+    /// <summary>Writes <paramref name="bytes"/> starting at <paramref name="offset"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The range lies outside the blob.</exception>
     /// <exception cref="IOException">The bytes cannot be written.</exception>
     void Write(long offset, ReadOnlySpan<byte> bytes);

@@ -2,12 +2,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A sink whose slivers lie in memory: the encoder writes there itself, and reads again what it has written.</summary>
+/// <summary>A sink that keeps its slivers in memory. The encoder writes to that memory directly and reads back from it.</summary>
 public interface ISliverMemory : ISliverSink
 {
-    /// <summary>The data of a wanted sliver, which only the encoder touches until the encoding is done.</summary>
+    /// <summary>Returns the buffer of a requested sliver. Only the encoder may access it until encoding is complete.</summary>
     /// <param name="pair">The pair that the sliver belongs to.</param>
-    /// <param name="axis">Which sliver of the pair.</param>
+    /// <param name="axis">The axis of the sliver within the pair.</param>
     Span<byte> Data(SliverPairIndex pair, Axis axis);
 
     /// <inheritdoc/>

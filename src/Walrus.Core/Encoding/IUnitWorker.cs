@@ -1,8 +1,8 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Works off numbered units that do not depend on each other.</summary>
+/// <summary>Processes numbered work units that are independent of each other.</summary>
 internal interface IUnitWorker
 {
-    /// <summary>Works off one unit.</summary>
+    /// <summary>Processes one work unit.</summary>
     void Process(int unit);
 }

@@ -6,12 +6,12 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Leaf digests of the symbols of a line that are too few in their segment to fill the hasher: copied together from all segments,
-/// slice by slice, they are hashed as one series. The workspace of one thread.
+/// Hashes the symbols that are left over at the end of each segment of a line because they are too few to fill the hasher's lanes. The
+/// leftovers of all segments are copied together, slice by slice, and hashed as one batch. Each thread has its own instance.
 /// </summary>
 internal sealed unsafe class LeftoverLeaves : IDisposable
 {
-    // Two groups of the widest lanes. A group with one message takes as long as with all.
+    // This is two groups of the widest lanes. Hashing a group takes the same time whether it contains one message or is full.
     private const int Series = 16;
 
     private readonly CodeShape _shape;
@@ -20,7 +20,7 @@ internal sealed unsafe class LeftoverLeaves : IDisposable
     private readonly NativeMemoryBlock _memory;
     private int _gathered;
 
-    /// <summary>For slices of at most <paramref name="sliceSize"/> bytes.</summary>
+    /// <summary>Creates an instance for slices of at most <paramref name="sliceSize"/> bytes.</summary>
     public LeftoverLeaves(CodeShape shape, int sliceSize)
     {
         _shape = shape;
@@ -33,13 +33,13 @@ internal sealed unsafe class LeftoverLeaves : IDisposable
 
     private Span<byte> Digests => new(_memory.Address + (nint)_count * _sliceSize, _count * Bytes32.Length);
 
-    /// <summary>How many of a segment's symbols fill the hasher; the ones behind them are left over.</summary>
+    /// <summary>Returns how many of a segment's symbols form full batches for the hasher. The remaining symbols are leftovers.</summary>
     public static int Filling(int symbols) => symbols / Series * Series;
 
-    /// <summary>Bytes that the unfinished leaves of one line take between slices.</summary>
+    /// <summary>Returns the number of bytes needed to hold the partial leaf hashes of one line between slices.</summary>
     public static int StatesSize(CodeShape shape) => LeafStates.Size(CountOf(shape));
 
-    /// <summary>Copies the slices of the symbols that a segment leaves over; the segments of a line come in order.</summary>
+    /// <summary>Copies the current slice of each leftover symbol in a segment. The segments of a line must be passed in order.</summary>
     public void Gather(SymbolSegment segment, int size)
     {
         if (segment.First == 0)
@@ -48,10 +48,10 @@ internal sealed unsafe class LeftoverLeaves : IDisposable
             segment.Symbol(symbol, size).CopyTo(Slices[(_gathered * _sliceSize)..]);
     }
 
-    /// <summary>Takes the slices gathered from all segments, which others will follow.</summary>
+    /// <summary>Hashes the slices gathered from all segments. Use this for every slice except the last.</summary>
     public void Absorb(Span<byte> states, int size, int offset) => new LeafStates(states, _count).Absorb(Slices, size, _sliceSize, offset);
 
-    /// <summary>Takes the slices gathered from all segments, which are the last, and puts the digests among those of the line.</summary>
+    /// <summary>Hashes the last slices gathered from all segments, and stores the digests at their positions in the line.</summary>
     public void Finish(Span<byte> states, int size, int offset, Span<byte> lineDigests)
     {
         new LeafStates(states, _count).Finish(Slices, size, _sliceSize, offset, Digests);
@@ -63,7 +63,7 @@ internal sealed unsafe class LeftoverLeaves : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _memory.Dispose();
 
-    // Sources make one segment, each chunk of recovery symbols another.
+    // The source symbols form one segment, and each chunk of recovery symbols forms another.
     private static int CountOf(CodeShape shape)
     {
         int count = shape.Sources % Series;

@@ -4,8 +4,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Missing source symbols of a few lines that cross the received slivers: columns for primary, rows for secondary slivers. The
-/// workspace of one thread.
+/// Decodes the missing source symbols of a few lines that intersect the received slivers. The lines are columns for primary slivers and
+/// rows for secondary slivers. Each thread has its own instance.
 /// </summary>
 internal sealed unsafe class LineDecoder : IDisposable
 {
@@ -44,11 +44,11 @@ internal sealed unsafe class LineDecoder : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _decoder.Dispose();
 
-    /// <summary>The pattern of the given slivers.</summary>
+    /// <summary>Returns the erasure pattern for the given slivers.</summary>
     public static ErasurePattern PatternOf(CodeShape shape, Sliver[] slivers) =>
         ErasurePatternCache.Get(shape, Array.ConvertAll(slivers, sliver => (int)sliver.Index.Value));
 
-    /// <summary>The same lines and the same bytes of their symbols in every sliver.</summary>
+    /// <summary>Selects the same lines, and the same byte range of their symbols, from every sliver.</summary>
     private readonly struct SliverSymbols(Sliver?[] slivers, int first, int count, int offset, int size) : ISourceSymbols
     {
         public int Size => count * size;

@@ -6,11 +6,12 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Leaf digests of a few expanded lines (rows or columns), symbol by symbol or slice by slice; the workspace of one thread.
+/// Computes the leaf digests of a few expanded lines (rows or columns), either from whole symbols or slice by slice. Each thread has its
+/// own instance.
 /// </summary>
 internal sealed unsafe class LineLeaves : IDisposable
 {
-    // Enough to fill the widest lanes; more would push their digests out of the cache.
+    // This many trees fill the widest lanes. More would evict their digests from the cache.
     private const int TreesAtOnce = 16;
 
     private readonly CodeShape _shape;
@@ -19,7 +20,7 @@ internal sealed unsafe class LineLeaves : IDisposable
     private readonly nint _digestsOffset;
     private readonly LeftoverLeaves? _leftovers;
 
-    /// <summary>For at most <paramref name="lines"/> lines.</summary>
+    /// <summary>Creates an instance for at most <paramref name="lines"/> lines.</summary>
     public LineLeaves(CodeShape shape, LinePacking packing, int lines)
     {
         _shape = shape;
@@ -32,13 +33,15 @@ internal sealed unsafe class LineLeaves : IDisposable
 
     private int LineSize => _shape.Symbols * Bytes32.Length;
 
-    /// <summary>Bytes that the unfinished leaves of one line take between slices.</summary>
+    /// <summary>Returns the number of bytes needed to hold the partial leaf hashes of one line between slices.</summary>
     public static int StatesSize(CodeShape shape) => LeftoversOffset(shape) + Aligned(LeftoverLeaves.StatesSize(shape));
 
-    /// <summary>The digests of the first <paramref name="lines"/> lines, line by line.</summary>
+    /// <summary>Returns the digests of the first <paramref name="lines"/> lines, one line after another.</summary>
     public Span<byte> Digests(int lines) => new(_memory.Address + _digestsOffset, lines * LineSize);
 
-    /// <summary>The Merkle roots of the first lines, once all their slices were added. The digests stay as they are.</summary>
+    /// <summary>
+    /// Writes the Merkle roots of the first lines, after all of their slices have been added. The digests are not modified.
+    /// </summary>
     public void WriteRoots(Span<Bytes32> roots)
     {
         for (int line = 0; line < roots.Length; line += TreesAtOnce)
@@ -48,12 +51,12 @@ internal sealed unsafe class LineLeaves : IDisposable
         }
     }
 
-    /// <summary>Takes one segment of neighbouring lines, in the order of slices.</summary>
+    /// <summary>Adds one segment of consecutive lines. Slices must be added in order.</summary>
     /// <param name="line">The first line.</param>
-    /// <param name="count">How many lines; one, if there are several slices.</param>
-    /// <param name="slice">Which slice.</param>
+    /// <param name="count">The number of lines. It must be 1 if there are several slices.</param>
+    /// <param name="slice">The index of the slice.</param>
     /// <param name="segment">The symbols or slices.</param>
-    /// <param name="states">Keeps the unfinished leaves of the line from slice to slice; if empty, this does.</param>
+    /// <param name="states">Holds the line's partial leaf hashes between slices. If it is empty, an internal buffer is used.</param>
     public void Add(int line, int count, int slice, SymbolSegment segment, Span<byte> states)
     {
         if (_leftovers is not null)
@@ -80,7 +83,7 @@ internal sealed unsafe class LineLeaves : IDisposable
     private Span<byte> Digests(int line, int first, int count) =>
         new(_memory.Address + _digestsOffset + (nint)line * LineSize + first * Bytes32.Length, count * Bytes32.Length);
 
-    // What fills the hasher is hashed where it lies, the rest of all segments at the end of the last one.
+    // Full batches of symbols are hashed in place. The leftovers of all segments are hashed after the last segment.
     private void AddSlice(int line, int slice, SymbolSegment segment, Span<byte> states, LeftoverLeaves leftovers)
     {
         int size = _packing.SizeOf(slice), offset = _packing.OffsetOf(slice);
@@ -102,7 +105,8 @@ internal sealed unsafe class LineLeaves : IDisposable
             leftovers.Absorb(states, size, offset);
     }
 
-    // Sources make one segment, each chunk of recovery symbols another; each starts at a cache line, and so do the leftovers.
+    // The source symbols form one segment, and each chunk of recovery symbols forms another. The states of each segment, and of the
+    // leftovers, are aligned to a cache line.
     private static int StatesOffset(CodeShape shape, int firstSymbol)
     {
         if (firstSymbol == 0)

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Encoding;
 
 /// <summary>Memory that a blob is decoded into.</summary>
-/// <param name="memory">Exactly as long as the blob.</param>
+/// <param name="memory">The destination, whose length must equal the blob's length.</param>
 public sealed class MemoryBlobTarget(Memory<byte> memory) : IBlobTarget
 {
     /// <inheritdoc/>

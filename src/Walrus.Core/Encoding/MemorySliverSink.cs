@@ -4,7 +4,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Keeps whole slivers in memory: for blobs whose expansion is small, and for the few slivers of a chosen selection.</summary>
+/// <summary>Keeps whole slivers in memory. Use it for blobs with a small encoded size, or for a small selection of slivers.</summary>
 public sealed class MemorySliverSink : ISliverMemory
 {
     private readonly RedStuffParameters _parameters;
@@ -12,13 +12,13 @@ public sealed class MemorySliverSink : ISliverMemory
     private readonly byte[]?[] _primary;
     private readonly byte[]?[] _secondary;
 
-    /// <summary>Room for the slivers of all pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
+    /// <summary>Allocates memory for all sliver pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
     public MemorySliverSink(RedStuffParameters parameters, long blobSize)
         : this(parameters, blobSize, Enumerable.Range(0, parameters.Shards).Select(p => new SliverPairIndex(p))) { }
 
-    /// <summary>Room for the slivers of some pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is no such pair.</exception>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <summary>Allocates memory for the selected sliver pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     public MemorySliverSink(RedStuffParameters parameters, long blobSize, IEnumerable<SliverPairIndex> pairs)
     {
         _parameters = parameters;
@@ -36,12 +36,12 @@ public sealed class MemorySliverSink : ISliverMemory
     /// <inheritdoc/>
     Span<byte> ISliverMemory.Data(SliverPairIndex pair, Axis axis) => Data(pair, axis);
 
-    /// <summary>The sliver of a pair, which shares the memory of this.</summary>
-    /// <exception cref="KeyNotFoundException">There is no room for this pair.</exception>
+    /// <summary>Gets one sliver of a pair. The sliver shares its memory with this sink.</summary>
+    /// <exception cref="KeyNotFoundException">The pair was not selected when the sink was created.</exception>
     public Sliver this[SliverPairIndex pair, Axis axis] => new(axis, _parameters.SliverOf(pair, axis), _symbolSize, Data(pair, axis));
 
-    /// <summary>Both slivers of a pair.</summary>
-    /// <exception cref="KeyNotFoundException">There is no room for this pair.</exception>
+    /// <summary>Gets both slivers of a pair.</summary>
+    /// <exception cref="KeyNotFoundException">The pair was not selected when the sink was created.</exception>
     public SliverPair this[SliverPairIndex pair] => new(this[pair, Axis.Primary], this[pair, Axis.Secondary]);
 
     private byte[] Data(SliverPairIndex pair, Axis axis) =>

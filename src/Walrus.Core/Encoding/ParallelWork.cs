@@ -3,11 +3,11 @@ using System.Runtime.ExceptionServices;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Spreads units of work over threads. When one fails, the others take no further units, and the caller gets its exception as it is.
+/// Distributes work units across threads. If a unit fails, no further units are started, and its exception is rethrown unwrapped.
 /// </summary>
 internal static class ParallelWork
 {
-    /// <summary>By workers that each keep one workspace, and so one thread, to the end.</summary>
+    /// <summary>Runs the units with one worker per thread. Each worker keeps its own buffers until the work is done.</summary>
     public static void Run<TWorker>(int units, EncodingOptions options, Func<TWorker> hire, ProgressMeter? progress = null)
         where TWorker : IUnitWorker, IDisposable
     {
@@ -23,7 +23,7 @@ internal static class ParallelWork
         }
     }
 
-    /// <summary>By one worker that needs no workspace and serves all threads.</summary>
+    /// <summary>Runs the units with a single worker that has no per-thread state and is shared by all threads.</summary>
     public static void Run(int units, EncodingOptions options, IUnitWorker worker)
     {
         int threads = Math.Min(units, options.MaxDegreeOfParallelism);
@@ -43,7 +43,7 @@ internal static class ParallelWork
         }
     }
 
-    // Lambdas have methods of their own, as they would be created for a single thread as well.
+    // The lambdas are in separate methods so that their closures are not allocated on the single-threaded path.
     private static void HireForThreads<TWorker>(UnitQueue queue, int threads, EncodingOptions options, Func<TWorker> hire)
         where TWorker : IUnitWorker, IDisposable => RunOnThreads(threads, options, () =>
         {
@@ -68,12 +68,14 @@ internal static class ParallelWork
     }
 }
 
-/// <summary>The unclaimed units of one piece of work. A counter gives them out: no thread waits for another.</summary>
+/// <summary>
+/// The unclaimed work units of one operation. Units are claimed with an atomic counter, so threads never block each other.
+/// </summary>
 internal sealed class UnitQueue(int units, ProgressMeter? progress, CancellationToken cancellationToken)
 {
     private int _taken = -1;
 
-    /// <summary>Takes units until there are none. After a failure no more are handed out.</summary>
+    /// <summary>Claims and processes units until none are left. After a failure, no more units can be claimed.</summary>
     public void WorkOff(IUnitWorker worker)
     {
         try

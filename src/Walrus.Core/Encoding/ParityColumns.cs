@@ -3,14 +3,14 @@ using Walrus.Core.Buffers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Recovery symbols of source rows, which belong to the columns k2 … n - 1 of the matrix, for one slab at a time. The last slab of a
-/// blob may be smaller than the room for it.
+/// Buffers the recovery symbols of the source rows, which form columns k2 to n - 1 of the matrix, for one slab at a time. The last slab of
+/// a blob may not fill the buffer.
 /// </summary>
 internal sealed unsafe class ParityColumns : IDisposable
 {
     private readonly NativeMemoryBlock _memory;
 
-    /// <summary>Room for <paramref name="rows"/> rows of slabs of at most <paramref name="slabSize"/> bytes.</summary>
+    /// <summary>Allocates memory for <paramref name="rows"/> rows, with at most <paramref name="slabSize"/> bytes per symbol.</summary>
     public ParityColumns(int rows, int columns, int slabSize)
     {
         SymbolStride = slabSize;
@@ -18,13 +18,13 @@ internal sealed unsafe class ParityColumns : IDisposable
         _memory = NativePool.Rent(rows * RowStride);
     }
 
-    /// <summary>Bytes from one column to the next.</summary>
+    /// <summary>The distance in bytes between consecutive columns.</summary>
     public int SymbolStride { get; }
 
-    /// <summary>Bytes from one row to the next.</summary>
+    /// <summary>The distance in bytes between consecutive rows.</summary>
     public nint RowStride { get; }
 
-    /// <summary>The slab of a row's symbol, counted from column k2; those of the next columns follow.</summary>
+    /// <summary>Returns the address of a symbol's slab. Columns are counted from k2, and the columns of a row are contiguous.</summary>
     public byte* Symbol(int row, int column) => _memory.Address + row * RowStride + (nint)column * SymbolStride;
 
     /// <inheritdoc/>

@@ -5,10 +5,10 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Decodes a blob from primary slivers: present rows are copied, missing ones recovered column by column.</summary>
+/// <summary>Decodes a blob from primary slivers. Available rows are copied, and missing rows are recovered column by column.</summary>
 internal sealed class PrimaryDecoding : IUnitWorker, IDisposable
 {
-    // A transform of up to four chunks: smaller positions than for encoding keep it in the second-level cache.
+    // The decoding transform spans up to four chunks. Using smaller positions than for encoding keeps it in the L2 cache.
     private const int TargetBytes = LinePacking.TargetBytes / 2;
 
     private readonly BlobMatrixTarget _matrix;

@@ -1,11 +1,11 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Turns finished units of all passes into bytes of the blob.</summary>
+/// <summary>Converts the number of completed work units across all passes into progress in bytes of the blob.</summary>
 internal sealed class ProgressMeter(IProgress<long> progress, long length, int units)
 {
     private int _done;
 
-    /// <summary>A meter that reports progress, or null if there is no listener.</summary>
+    /// <summary>Creates a meter, or returns null if there is no progress listener.</summary>
     public static ProgressMeter? For(EncodingOptions options, long length, int units) =>
         options.Progress is { } progress ? new ProgressMeter(progress, length, units) : null;
 

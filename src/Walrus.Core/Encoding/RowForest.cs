@@ -5,12 +5,12 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// The Merkle trees of all expanded rows while columns are finished in any order: of every eight columns only the nodes that stand
-/// for them are kept, a 32nd of the leaves' memory at 1000 shards.
+/// Builds the Merkle trees of all expanded rows from columns that complete in any order. For each block of eight columns, only the subtree
+/// root of each row is kept. At 1000 shards, this needs an eighth of the memory of the leaves.
 /// </summary>
 internal sealed unsafe class RowForest : IUnitWorker, IDisposable
 {
-    /// <summary>Columns that are reduced to one node of every row.</summary>
+    /// <summary>The number of columns that are reduced to one node per row.</summary>
     public const int BlockColumns = 8;
 
     private const int BlockLevels = 3;
@@ -20,7 +20,7 @@ internal sealed unsafe class RowForest : IUnitWorker, IDisposable
     private readonly int _columns;
     private int _width;
 
-    /// <summary>Trees of <paramref name="rows"/> rows with as many leaves as there are <paramref name="columns"/>.</summary>
+    /// <summary>Creates the trees for <paramref name="rows"/> rows, each with <paramref name="columns"/> leaves.</summary>
     public RowForest(int rows, int columns)
     {
         _rows = rows;
@@ -32,7 +32,9 @@ internal sealed unsafe class RowForest : IUnitWorker, IDisposable
 
     private int Blocks => (_columns + BlockColumns - 1) / BlockColumns;
 
-    /// <summary>Takes the leaf digests of the columns of one block, column by column; they serve as scratch and are lost.</summary>
+    /// <summary>
+    /// Adds the leaf digests of one block, in column-major order. The digests are used as scratch space and are overwritten.
+    /// </summary>
     public void Add(int block, Span<byte> digests)
     {
         int columns = (int)(digests.Length / ColumnSize);
@@ -40,7 +42,9 @@ internal sealed unsafe class RowForest : IUnitWorker, IDisposable
         digests[..(int)ColumnSize].CopyTo(Nodes(block, 1));
     }
 
-    /// <summary>Roots of all rows, once every block was added: 32 bytes a row, valid until this is disposed.</summary>
+    /// <summary>
+    /// Returns the 32-byte root of each row, after every block has been added. The span is valid until this instance is disposed.
+    /// </summary>
     public ReadOnlySpan<byte> Roots(EncodingOptions options)
     {
         for (_width = Blocks; _width > 1; _width = (_width + BlockColumns - 1) / BlockColumns)
@@ -54,7 +58,7 @@ internal sealed unsafe class RowForest : IUnitWorker, IDisposable
         return Nodes(0, 1);
     }
 
-    // One group of neighbouring nodes of the level that is being reduced.
+    // Reduces one group of adjacent nodes on the current level.
     void IUnitWorker.Process(int unit)
     {
         int first = unit * BlockColumns, count = Math.Min(BlockColumns, _width - first);

@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// The first pass over a slab: reads the source rows, extends them to the parity columns (data plane 3.2, step 1), and hands out all
-/// secondary and the systematic primary slivers.
+/// The first pass over a slab. It reads the source rows, extends them to the parity columns (data plane 3.2, step 1), and writes all
+/// secondary slivers and the systematic primary slivers.
 /// </summary>
 internal sealed class RowPass
 {
@@ -14,7 +14,7 @@ internal sealed class RowPass
     private readonly SliverOutput _output;
     private readonly LinePacking _packing;
 
-    /// <summary>A pass that keeps the parity columns for the second one in <paramref name="parity"/>, if there will be one.</summary>
+    /// <summary>Creates the pass. If <paramref name="parity"/> is given, the parity columns are stored there for the second pass.</summary>
     public RowPass(BlobMatrix matrix, ParityColumns? parity, SliverOutput output)
     {
         _matrix = matrix;
@@ -23,7 +23,7 @@ internal sealed class RowPass
         _packing = new LinePacking(matrix.SymbolSize, matrix.Rows);
     }
 
-    /// <summary>Steps that can be done at the same time; none, if the results of this pass are not needed.</summary>
+    /// <summary>The number of work units that can run in parallel, or 0 if this pass is not needed.</summary>
     public int Units => IsNeeded ? (_matrix.Rows + _packing.Lines - 1) / _packing.Lines : 0;
 
     private bool IsNeeded =>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Works off groups of rows of one slab; the workspace of one thread.</summary>
+/// <summary>Processes groups of rows of one slab. Each thread has its own instance.</summary>
 internal sealed unsafe class RowWorker : IUnitWorker, IDisposable
 {
     private readonly BlobMatrix _matrix;

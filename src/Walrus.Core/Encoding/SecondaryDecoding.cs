@@ -6,8 +6,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Decodes a blob from secondary slivers: whole rows are put together from present and recovered columns. The same works for a few
-/// slivers of either axis, from the symbols in which the other axis crosses them.
+/// Decodes a blob from secondary slivers by assembling whole rows from available and recovered columns. The same algorithm also recovers a
+/// few slivers of either axis from the symbols that they share with slivers of the other axis.
 /// </summary>
 internal sealed class SecondaryDecoding : IUnitWorker, IDisposable
 {
@@ -39,11 +39,13 @@ internal sealed class SecondaryDecoding : IUnitWorker, IDisposable
         ParallelWork.Run(units, options, () => new SecondaryDecoding(matrix, pattern, slivers, packing), progress);
     }
 
-    /// <summary>Decodes as many slivers as each crossing has symbols, one after another into <paramref name="target"/>.</summary>
-    /// <param name="parameters">The code.</param>
-    /// <param name="crossings">Symbols of exactly as many slivers of the other axis as it takes, by ascending index.</param>
-    /// <param name="target">Takes the data of the slivers.</param>
-    /// <param name="options">How the work is carried out.</param>
+    /// <summary>
+    /// Decodes one sliver for each symbol in a crossing, and writes the slivers consecutively to <paramref name="target"/>.
+    /// </summary>
+    /// <param name="parameters">The network's parameters.</param>
+    /// <param name="crossings">The symbols from exactly the required number of slivers of the other axis, sorted by index.</param>
+    /// <param name="target">Receives the data of the slivers.</param>
+    /// <param name="options">The parallelism, progress and cancellation options.</param>
     public static void Run(RedStuffParameters parameters, Sliver[] crossings, IBlobTarget target, EncodingOptions options)
     {
         int size = crossings[0].SymbolSize;

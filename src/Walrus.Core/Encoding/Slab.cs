@@ -3,20 +3,21 @@ using Walrus.Core.ErasureCoding;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// The same range of bytes of every symbol of a blob. Blobs whose parity columns would take too much memory are encoded slab by slab;
-/// others in one that covers whole symbols.
+/// The same byte range within every symbol of a blob. A blob whose parity columns would need too much memory is encoded one slab at a time.
+/// Other blobs use a single slab that covers whole symbols.
 /// </summary>
-/// <param name="FirstSlice">First slice of the packing.</param>
-/// <param name="EndSlice">Slice behind the last.</param>
-/// <param name="Offset">Where the slab starts in a symbol.</param>
-/// <param name="Size">Bytes of each symbol in the slab.</param>
+/// <param name="FirstSlice">The index of the first slice.</param>
+/// <param name="EndSlice">The index one past the last slice.</param>
+/// <param name="Offset">The offset of the slab within a symbol.</param>
+/// <param name="Size">The number of bytes of each symbol that the slab covers.</param>
 internal readonly record struct Slab(int FirstSlice, int EndSlice, int Offset, int Size)
 {
-    /// <summary>Most bytes of parity columns that are kept at a time.</summary>
+    /// <summary>The maximum number of bytes of parity columns to keep in memory.</summary>
     public const long MaxParity = 220L << 20;
 
     /// <summary>
-    /// The slabs of a blob, in order; each has at most <paramref name="maxParity"/> bytes of parity columns, or one slice.
+    /// Splits a blob into slabs, in order. Each slab has at most <paramref name="maxParity"/> bytes of parity columns, but always at least
+    /// one slice.
     /// </summary>
     public static Slab[] Of(BlobMatrix matrix, long maxParity)
     {

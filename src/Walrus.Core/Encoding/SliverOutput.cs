@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>The wanted slivers of a blob on their way to the sink, addressed by their place on their axis.</summary>
+/// <summary>Forwards the requested slivers of a blob to the sink. Slivers are addressed by their index on their axis.</summary>
 internal sealed class SliverOutput
 {
     // Below this size, the second-level cache would keep much of the data for the next reader of the slivers.
@@ -15,7 +15,7 @@ internal sealed class SliverOutput
     private readonly bool[]? _wantedPairs;
     private readonly bool _isStreamed;
 
-    // Without a selection, all pairs are wanted if there is a sink.
+    // If there is a sink but no selection, all pairs are written.
     private SliverOutput(BlobMatrix matrix, ISliverSink? sink, bool[]? wantedPairs)
     {
         _parameters = matrix.Parameters;
@@ -27,14 +27,14 @@ internal sealed class SliverOutput
         _isStreamed = _memory is not null && pairs * bytesPerPair >= MinStreamed;
     }
 
-    /// <summary>No sliver at all.</summary>
+    /// <summary>Creates an output that writes no slivers.</summary>
     public static SliverOutput None(BlobMatrix matrix) => new(matrix, sink: null, wantedPairs: null);
 
-    /// <summary>Every sliver.</summary>
+    /// <summary>Creates an output that writes every sliver.</summary>
     public static SliverOutput All(BlobMatrix matrix, ISliverSink sink) => new(matrix, sink, wantedPairs: null);
 
-    /// <summary>Both slivers of the given pairs.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is no such pair.</exception>
+    /// <summary>Creates an output that writes both slivers of the given pairs.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
     public static SliverOutput Of(BlobMatrix matrix, IEnumerable<SliverPairIndex> pairs, ISliverSink sink)
     {
         bool[] wanted = new bool[matrix.Parameters.Shards];
@@ -48,16 +48,17 @@ internal sealed class SliverOutput
     }
 
     /// <summary>
-    /// Whether the wanted slivers lie in memory and can be read there: a secondary one, once all rows were written, is a column.
+    /// Whether the requested slivers are in memory and can be read back. After all rows have been written, each secondary sliver holds a
+    /// column of the matrix.
     /// </summary>
     public bool IsMemory => _memory is not null;
 
-    /// <summary>Whether the sink wants sliver <paramref name="index"/>.</summary>
+    /// <summary>Returns whether sliver <paramref name="index"/> was requested.</summary>
     public bool Wants(Axis axis, int index) => _wantedPairs is null ? _sink is not null : _wantedPairs[Pair(axis, index)];
 
     /// <summary>
-    /// The end of the wanted slivers on <paramref name="axis"/> from <paramref name="first"/> on: one behind the last, or
-    /// <paramref name="first"/>.
+    /// Returns the index one past the last requested sliver on <paramref name="axis"/>, or <paramref name="first"/> if no sliver at or
+    /// after <paramref name="first"/> was requested.
     /// </summary>
     public int EndOfWanted(Axis axis, int first)
     {
@@ -70,10 +71,12 @@ internal sealed class SliverOutput
         return first;
     }
 
-    /// <summary>The data of a wanted sliver that lies in memory.</summary>
+    /// <summary>Returns the data of a requested sliver that is in memory.</summary>
     public Span<byte> Data(Axis axis, int index) => _memory!.Data(new SliverPairIndex(Pair(axis, index)), axis);
 
-    /// <summary>Hands bytes of a wanted sliver to the sink; a unit of work that has done so ends with <see cref="Complete"/>.</summary>
+    /// <summary>
+    /// Writes bytes of a requested sliver to the sink. A work unit that calls this method must end by calling <see cref="Complete"/>.
+    /// </summary>
     public void Write(Axis axis, int index, int offset, ReadOnlySpan<byte> bytes)
     {
         if (_isStreamed)
@@ -82,7 +85,7 @@ internal sealed class SliverOutput
             _sink!.Write(new SliverPairIndex(Pair(axis, index)), axis, offset, bytes);
     }
 
-    /// <summary>Makes what this thread has written visible to those that learn of it afterwards.</summary>
+    /// <summary>Makes this thread's writes visible to any thread that it signals afterwards.</summary>
     public void Complete()
     {
         if (_isStreamed)

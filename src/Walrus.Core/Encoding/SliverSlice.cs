@@ -3,15 +3,17 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Consecutive bytes of a blob where they lie in a systematic primary sliver.</summary>
+/// <summary>The location of a contiguous range of a blob within a systematic primary sliver.</summary>
 /// <param name="Sliver">The primary sliver.</param>
-/// <param name="Offset">Where the bytes start in the sliver's data.</param>
-/// <param name="Length">How many bytes.</param>
+/// <param name="Offset">The offset of the range within the sliver's data.</param>
+/// <param name="Length">The length of the range in bytes.</param>
 public readonly record struct SliverSlice(SliverIndex Sliver, int Offset, int Length)
 {
-    /// <summary>The slices that make up <paramref name="length"/> bytes from <paramref name="offset"/> on of a blob, in order.</summary>
+    /// <summary>
+    /// Returns the slices that cover <paramref name="length"/> bytes of a blob, starting at <paramref name="offset"/>, in order.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The range lies outside the blob.</exception>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     public static IReadOnlyList<SliverSlice> Covering(RedStuffParameters parameters, long blobSize, long offset, long length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);

@@ -3,16 +3,17 @@ using System.Runtime.Intrinsics;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Copies bytes that will not be read soon past the caches: what the target held is not fetched, and what is in use is not driven out.
+/// Copies data that will not be read soon, using non-temporal stores that bypass the CPU caches. This avoids fetching the target's old
+/// contents and evicting data that is in use.
 /// </summary>
 internal static unsafe class StreamingCopy
 {
     private const int Line = 64;
 
-    // With fewer bytes, the lines at the ends, which are copied as usual, outweigh those between.
+    // Below this length, the partial cache lines at both ends, which are copied normally, outweigh the whole lines between them.
     private const int MinLength = 4 * Line;
 
-    /// <summary>Copies all bytes. Other threads may count on them after <see cref="Complete"/> only.</summary>
+    /// <summary>Copies all bytes. They are guaranteed to be visible to other threads only after <see cref="Complete"/>.</summary>
     public static void Copy(ReadOnlySpan<byte> source, Span<byte> target)
     {
         target = target[..source.Length];
@@ -35,7 +36,7 @@ internal static unsafe class StreamingCopy
     }
 
     /// <summary>
-    /// A thread calls this after copying and before signalling others, because such writes are not ordered with later ones.
+    /// Must be called after copying and before signalling other threads, because non-temporal stores are not ordered with later writes.
     /// </summary>
     public static void Complete() => Interlocked.MemoryBarrier();
 

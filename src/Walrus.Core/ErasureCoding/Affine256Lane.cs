@@ -4,7 +4,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Thirty-two field values at a time: bit matrices applied by the affine instruction of GFNI.</summary>
+/// <summary>Processes 32 field elements at a time by applying bit matrices with the GFNI affine instruction.</summary>
 internal readonly unsafe struct Affine256Lane : ILane<Vector256<byte>>
 {
     public static string Name => "gfni-256";
@@ -15,7 +15,10 @@ internal readonly unsafe struct Affine256Lane : ILane<Vector256<byte>>
 
     public static int TableSize => 32;
 
-    /// <summary>Matrices from the low and the high byte to the low byte, then to the high byte.</summary>
+    /// <summary>
+    /// Writes four matrices. The first two map the low and high input bytes to the low output byte, and the last two to the high output
+    /// byte.
+    /// </summary>
     public static void WriteTable(Multiplier multiplier, byte* table)
     {
         ulong* matrices = (ulong*)table;

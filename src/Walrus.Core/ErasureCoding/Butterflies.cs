@@ -3,15 +3,15 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// The butterflies of one, two or three levels of a transform on one group of positions, with the values of 2, 4 or 8 positions in
-/// registers. Positions of a group are <c>step</c> bytes apart; the tables of each level follow one another, as factors of
-/// neighbouring butterflies differ by 2 (data plane 4.5).
+/// Applies the butterflies of one, two or three transform levels to a group of 2, 4 or 8 positions, whose values are held in registers. The
+/// positions of a group are <c>step</c> bytes apart. The tables of each level are contiguous, because the factors of adjacent butterflies
+/// differ by 2 (data plane 4.5).
 /// </summary>
 internal static unsafe class Butterflies<TVector, TLane>
     where TVector : unmanaged
     where TLane : struct, ILane<TVector>
 {
-    /// <summary>One level from coefficients towards values.</summary>
+    /// <summary>Applies one level of the forward transform, from coefficients to values.</summary>
     public static void Evaluate1(byte* source, byte* target, nint step, PlaneLayout layout, byte* level0)
     {
         nint high = layout.Values;
@@ -25,7 +25,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         }
     }
 
-    /// <summary>Two levels from coefficients towards values.</summary>
+    /// <summary>Applies two levels of the forward transform, from coefficients to values.</summary>
     public static void Evaluate2(byte* source, byte* target, nint step, PlaneLayout layout, byte* level1, byte* level0)
     {
         nint high = layout.Values;
@@ -47,7 +47,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         }
     }
 
-    /// <summary>Three levels from coefficients towards values.</summary>
+    /// <summary>Applies three levels of the forward transform, from coefficients to values.</summary>
     public static void Evaluate3(byte* source, byte* target, nint step, PlaneLayout layout, byte* level2, byte* level1, byte* level0)
     {
         nint high = layout.Values;
@@ -85,7 +85,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         }
     }
 
-    /// <summary>One level from values towards coefficients, in place.</summary>
+    /// <summary>Applies one level of the inverse transform, from values to coefficients, in place.</summary>
     public static void Interpolate1(byte* group, nint step, PlaneLayout layout, byte* level0)
     {
         nint high = layout.Values;
@@ -99,7 +99,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         }
     }
 
-    /// <summary>Two levels from values towards coefficients, in place.</summary>
+    /// <summary>Applies two levels of the inverse transform, from values to coefficients, in place.</summary>
     public static void Interpolate2(byte* group, nint step, PlaneLayout layout, byte* level1, byte* level0)
     {
         nint high = layout.Values;
@@ -121,7 +121,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         }
     }
 
-    /// <summary>Three levels from values towards coefficients, in place.</summary>
+    /// <summary>Applies three levels of the inverse transform, from values to coefficients, in place.</summary>
     public static void Interpolate3(byte* group, nint step, PlaneLayout layout, byte* level2, byte* level1, byte* level0)
     {
         nint high = layout.Values;
@@ -173,7 +173,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         TLane.Store(at + high, highs);
     }
 
-    // A += t·B, then B += A.
+    // Computes A += t·B, then B += A.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Evaluate(ref TVector aLow, ref TVector aHigh, ref TVector bLow, ref TVector bHigh, byte* table)
     {
@@ -183,7 +183,7 @@ internal static unsafe class Butterflies<TVector, TLane>
         bHigh = TLane.Xor(bHigh, aHigh);
     }
 
-    // B += A, then A += t·B.
+    // Computes B += A, then A += t·B.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Interpolate(ref TVector aLow, ref TVector aHigh, ref TVector bLow, ref TVector bHigh, byte* table)
     {

@@ -1,16 +1,14 @@
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>
-/// Arithmetic of GF(2^16) on values that are coordinates in the Cantor basis (data plane 4.1). Addition is XOR.
-/// </summary>
+/// <summary>Implements GF(2^16) arithmetic on elements represented in the Cantor basis (data plane 4.1). Addition is XOR.</summary>
 internal static class CantorField
 {
-    /// <summary>Order of the multiplicative group; also the sentinel that stands for the logarithm of 0.</summary>
+    /// <summary>The order of the multiplicative group. It is also the sentinel value for the logarithm of 0.</summary>
     public const int Order = 65535;
 
     /// <summary>
-    /// Values below this, the span of the first half of the basis, are a subfield. The high byte of their product with any value is
-    /// their product with the value's high byte.
+    /// Values below this limit form a subfield, which is spanned by the first half of the basis. For a subfield element s and any value x,
+    /// the high byte of s·x is s times the high byte of x.
     /// </summary>
     public const int SubfieldSize = 256;
 
@@ -24,17 +22,17 @@ internal static class CantorField
     private static readonly ushort[] Logarithms = BuildLogarithms();
     private static readonly ushort[] Powers = BuildPowers();
 
-    /// <summary>Logarithm of every value; that of 0 is the sentinel 65535.</summary>
+    /// <summary>The logarithm table. The entry for 0 is the sentinel 65535.</summary>
     public static ReadOnlySpan<ushort> Log => Logarithms;
 
-    /// <summary>The value for every exponent from 0 to 65535, where 65535 means 0 again.</summary>
+    /// <summary>The exponential table for exponents 0 to 65535. Exponent 65535 is equivalent to exponent 0.</summary>
     public static ReadOnlySpan<ushort> Exp => Powers;
 
-    /// <summary>Product of two values.</summary>
+    /// <summary>Multiplies two field elements.</summary>
     public static ushort Multiply(ushort left, ushort right) =>
         left == 0 || right == 0 ? (ushort)0 : Powers[(Logarithms[left] + Logarithms[right]) % Order];
 
-    /// <summary>Quotient of two values.</summary>
+    /// <summary>Divides one field element by another.</summary>
     /// <exception cref="DivideByZeroException"><paramref name="right"/> is 0.</exception>
     public static ushort Divide(ushort left, ushort right)
     {

@@ -4,14 +4,15 @@ using Walrus.Core.Buffers;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Missing source symbols from exactly k received symbols (data plane 4.6), for as many code words at once as a layout packs. One
-/// thread at a time; threads share the <see cref="ErasurePattern"/>.
+/// Recovers missing source symbols from exactly k received symbols (data plane 4.6), for all code words that are packed into a layout. This
+/// type is not thread-safe, but threads can share an <see cref="ErasurePattern"/>.
 /// </summary>
 /// <remarks>
-/// The transform over the whole domain is one over each of its blocks, and butterflies of whole blocks above. As the derivative is
-/// linear, those collapse: on block i it is the derivative of the block itself plus B_j / (i ^ j) for every other block j, where B_j
-/// are the coefficients of block j alone. A multiple of B_i may be left out, as its values are zero wherever a source is missing.
-/// So blocks in which nothing was received cost nothing, nor do those in which nothing is missing afterwards.
+/// The transform over the whole domain consists of a transform over each block, plus upper levels of butterflies between whole blocks.
+/// Because the derivative is linear, the upper levels collapse: the result for block i is the derivative of that block plus B_j / (i ^ j)
+/// for every other block j, where B_j denotes the coefficients of block j alone. A multiple of B_i can be omitted, because its values are
+/// zero wherever a source is missing. As a result, blocks without received symbols need no interpolation, and blocks without missing
+/// sources need no evaluation.
 /// </remarks>
 internal sealed unsafe class CodeDecoder : IDisposable
 {
@@ -20,7 +21,7 @@ internal sealed unsafe class CodeDecoder : IDisposable
     private readonly NativeMemoryBlock _memory;
     private readonly int _stride;
 
-    /// <summary>For symbols that need no larger a layout than <paramref name="largest"/>.</summary>
+    /// <summary>Creates a decoder for symbols whose layout is no larger than <paramref name="largest"/>.</summary>
     public CodeDecoder(ErasurePattern pattern, PlaneLayout largest)
     {
         _pattern = pattern;
@@ -30,10 +31,10 @@ internal sealed unsafe class CodeDecoder : IDisposable
         _memory = NativePool.Rent(((pattern.Missing.Length + 1L) * pattern.BlockSize + 1) * largest.Stride);
     }
 
-    /// <summary>The layout of what was decoded last.</summary>
+    /// <summary>The layout of the most recently decoded symbols.</summary>
     public PlaneLayout Layout { get; private set; }
 
-    /// <summary>Takes in all received symbols, which are asked for by their code index.</summary>
+    /// <summary>Reads all received symbols by their code index, and decodes the missing source symbols.</summary>
     public void Decode<TSymbols>(TSymbols symbols) where TSymbols : struct, ISourceSymbols
     {
         Layout = new PlaneLayout(symbols.Size / 2);
@@ -61,13 +62,13 @@ internal sealed unsafe class CodeDecoder : IDisposable
         }
     }
 
-    /// <summary>Planes of a missing source, valid until the next is asked for.</summary>
+    /// <summary>Returns the planes of a missing source symbol. They are valid until the next call.</summary>
     public byte* Symbol(int missing)
     {
         byte* symbol = Sum(_pattern.Missing.Length + 1);
         _engine.Scale(
             _memory.Address + (nint)_pattern.PlaceOf(missing) * Layout.Stride, symbol, Layout, count: 1, _pattern.TableOf(missing));
-        // The tables lie in the pattern.
+        // The pattern owns the tables, so it must not be collected while they are in use.
         GC.KeepAlive(_pattern);
         return symbol;
     }
@@ -75,7 +76,7 @@ internal sealed unsafe class CodeDecoder : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _memory.Dispose();
 
-    // Sums, one for each block with missing sources; then the block that is being taken in; then a single position.
+    // The buffer holds one sum for each block with missing sources, then the block being absorbed, and then a single position.
     private byte* Sum(int index) => _memory.Address + (nint)index * _pattern.BlockSize * Layout.Stride;
 
     private byte* Block => Sum(_pattern.Missing.Length);

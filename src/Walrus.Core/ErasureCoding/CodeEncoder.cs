@@ -3,8 +3,8 @@ using Walrus.Core.Buffers;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Recovery symbols from source symbols (data plane 4.5), for as many code words as a layout packs. Both pass in chunks, so that the
-/// memory in use is that of two chunks. One thread at a time.
+/// Computes recovery symbols from source symbols (data plane 4.5), for all code words that are packed into a layout. Input and output are
+/// processed in chunks, so only two chunks of memory are needed. This type is not thread-safe.
 /// </summary>
 internal sealed unsafe class CodeEncoder : IDisposable
 {
@@ -12,7 +12,7 @@ internal sealed unsafe class CodeEncoder : IDisposable
     private readonly NativeMemoryBlock _memory;
     private readonly int _stride;
 
-    /// <summary>For symbols that need no larger a layout than <paramref name="largest"/>.</summary>
+    /// <summary>Creates an encoder for symbols whose layout is no larger than <paramref name="largest"/>.</summary>
     public CodeEncoder(CodeShape shape, PlaneLayout largest, TransformEngine engine)
     {
         Shape = shape;
@@ -24,17 +24,17 @@ internal sealed unsafe class CodeEncoder : IDisposable
 
     public CodeShape Shape { get; }
 
-    /// <summary>The layout of the symbols taken in last.</summary>
+    /// <summary>The layout of the most recently absorbed symbols.</summary>
     public PlaneLayout Layout { get; private set; }
 
-    /// <summary>How many chunks the recovery symbols come in.</summary>
+    /// <summary>The number of chunks of recovery symbols.</summary>
     public int RecoveryChunks => Chunks(Shape.Recoveries);
 
-    /// <summary>Indices of the recovery symbols in a chunk, counted from the first recovery symbol.</summary>
+    /// <summary>Returns the index range of the recovery symbols in a chunk, relative to the first recovery symbol.</summary>
     public (int First, int End) RecoveriesOf(int chunk) =>
         (chunk * Shape.ChunkSize, Math.Min((chunk + 1) * Shape.ChunkSize, Shape.Recoveries));
 
-    /// <summary>Takes in all source symbols.</summary>
+    /// <summary>Reads all source symbols.</summary>
     public void Absorb<TSymbols>(TSymbols symbols) where TSymbols : struct, ISourceSymbols
     {
         Layout = new PlaneLayout(symbols.Size / 2);
@@ -55,7 +55,8 @@ internal sealed unsafe class CodeEncoder : IDisposable
     }
 
     /// <summary>
-    /// Computes the recovery symbols of a chunk up to but not including <paramref name="end"/>; returns the planes of its first.
+    /// Computes the recovery symbols of a chunk, up to but not including <paramref name="end"/>. Returns the planes of the chunk's first
+    /// symbol.
     /// </summary>
     public byte* Produce(int chunk, int end = int.MaxValue)
     {

@@ -4,19 +4,19 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Which symbols lie in the first chunk of the transform domain (data plane 4.3).</summary>
+/// <summary>Determines which symbols occupy the first chunk of the transform domain (data plane 4.3).</summary>
 internal enum CodeRate
 {
-    /// <summary>Recovery symbols come first, sources follow in chunks of pow2(recoveries).</summary>
+    /// <summary>The recovery symbols come first, followed by the source symbols in chunks of pow2(recoveries).</summary>
     High,
 
-    /// <summary>Sources come first, recovery symbols follow in chunks of pow2(sources).</summary>
+    /// <summary>The source symbols come first, followed by the recovery symbols in chunks of pow2(sources).</summary>
     Low,
 }
 
 /// <summary>
-/// One systematic code: how many source and recovery symbols it has and where they lie in the transform domain
-/// (data plane 4.3). Code indices count sources first: k + r is recovery symbol r.
+/// Describes a systematic code: the numbers of source and recovery symbols, and their positions in the transform domain (data plane 4.3).
+/// Code indices start with the source symbols, so index k + r is recovery symbol r.
 /// </summary>
 internal readonly record struct CodeShape
 {
@@ -33,31 +33,33 @@ internal readonly record struct CodeShape
         ChunkSize = (int)(high ? b : a);
     }
 
-    /// <summary>The code that expands slivers of <paramref name="axis"/>: a primary sliver is a word of the secondary code.</summary>
+    /// <summary>
+    /// Returns the code that expands slivers of <paramref name="axis"/>. A primary sliver is expanded with the secondary code.
+    /// </summary>
     public static CodeShape ForSliver(RedStuffParameters parameters, Axis axis)
     {
         int sources = parameters.SymbolsPerSliver(axis);
         return new CodeShape(sources, parameters.Shards - sources);
     }
 
-    /// <summary>k.</summary>
+    /// <summary>The number of source symbols, k.</summary>
     public int Sources { get; }
 
-    /// <summary>r.</summary>
+    /// <summary>The number of recovery symbols, r.</summary>
     public int Recoveries { get; }
 
-    /// <summary>k + r.</summary>
+    /// <summary>The total number of symbols, k + r.</summary>
     public int Symbols => Sources + Recoveries;
 
     public CodeRate Rate { get; }
 
-    /// <summary>c, a power of two.</summary>
+    /// <summary>The chunk size c, which is a power of two.</summary>
     public int ChunkSize { get; }
 
-    /// <summary>First position behind every source and recovery symbol.</summary>
+    /// <summary>The position one past the last source or recovery symbol.</summary>
     public int End => ChunkSize + (Rate == CodeRate.High ? Sources : Recoveries);
 
-    /// <summary>Position of a symbol in the transform domain.</summary>
+    /// <summary>Returns the position of a symbol in the transform domain.</summary>
     public int Position(int codeIndex)
     {
         bool isSource = codeIndex < Sources;

@@ -3,18 +3,20 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// One, two or three levels of a transform where only the first of each 2, 4 or 8 positions counts: because the others are zero
-/// before, or because they are not needed afterwards. Positions are <c>step</c> bytes apart; level 0 joins neighbours, as with
+/// Applies one, two or three transform levels when only the first of every 2, 4 or 8 positions matters, because the other positions are
+/// either zero on input or not needed on output. Positions are <c>step</c> bytes apart. Level 0 combines adjacent positions, as in
 /// <see cref="Butterflies{TVector, TLane}"/>.
 /// </summary>
 internal static unsafe class EdgeButterflies<TVector, TLane>
     where TVector : unmanaged
     where TLane : struct, ILane<TVector>
 {
-    /// <summary>Most levels of a pass. They need few registers: every tier has enough.</summary>
+    /// <summary>
+    /// The maximum number of levels per pass. These butterflies need few registers, so every instruction set supports this many.
+    /// </summary>
     public const int MaxLevels = 3;
 
-    /// <summary>From coefficients towards values: writes the first position and leaves out the others.</summary>
+    /// <summary>Transforms coefficients to values, and writes only the first position.</summary>
     public static void Evaluate(
         int levels, byte* source, byte* target, nint step, PlaneLayout layout, byte* level2, byte* level1, byte* level0)
     {
@@ -34,7 +36,8 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
     }
 
     /// <summary>
-    /// From values, all zero but the first, towards coefficients: adds those of every position to <paramref name="sum"/>.
+    /// Transforms values to coefficients, given that only the first value is non-zero. Adds the coefficients of every position to
+    /// <paramref name="sum"/>.
     /// </summary>
     public static void AddInterpolated(
         int levels, byte* source, byte* sum, nint step, PlaneLayout layout, byte* level2, byte* level1, byte* level0)
@@ -52,7 +55,7 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
         }
     }
 
-    // A + t·B of two positions.
+    // Computes A + t·B for two positions.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Join1(byte* at, nint step, nint high, byte* level0, out TVector l, out TVector h)
     {
@@ -61,7 +64,7 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
         h = TLane.AddHigh(TLane.Load(at + high), bLow, bHigh, level0);
     }
 
-    // Of the four positions the first and the third, and the second and the fourth; then what became of both.
+    // Combines the first position with the third and the second with the fourth, and then combines the two results.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Join2(byte* at, nint step, nint high, byte* level1, byte* level0, out TVector l, out TVector h)
     {
@@ -80,7 +83,7 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
         h = TLane.AddHigh(aHigh, bLow, bHigh, level0);
     }
 
-    // B is zero and becomes A; then A becomes A + t·A.
+    // B starts as zero, so the butterfly reduces to B = A and A = A + t·A.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Spread1(byte* sum, nint step, nint high, TVector l, TVector h, byte* level0)
     {

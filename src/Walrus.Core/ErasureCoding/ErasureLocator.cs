@@ -3,17 +3,17 @@ using System.Numerics;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Values of the erasure polynomial of one pattern of received symbols (data plane 4.6), within the smallest domain that holds every
-/// received symbol. Computed once for a pattern, whatever the number of code words.
+/// Evaluates the erasure locator polynomial for one pattern of received symbols (data plane 4.6), over the smallest domain that contains
+/// every received symbol. It is computed once per pattern, regardless of the number of code words.
 /// </summary>
 internal sealed class ErasureLocator
 {
     private readonly ushort[] _logarithms;
 
-    /// <summary>For exactly k distinct code indices.</summary>
+    /// <summary>Creates the locator from exactly k distinct code indices.</summary>
     public ErasureLocator(CodeShape shape, ReadOnlySpan<int> received)
     {
-        // Parity that was not received may lie outside the domain; sources must lie within.
+        // The domain must contain all source symbols, but may exclude recovery symbols that were not received.
         int last = shape.Position(shape.Sources - 1);
         foreach (int index in received)
             last = Math.Max(last, shape.Position(index));
@@ -21,13 +21,15 @@ internal sealed class ErasureLocator
         _logarithms = SumLogarithms(MarkErased(shape, received));
     }
 
-    /// <summary>Positions of the transform, a power of two.</summary>
+    /// <summary>The number of positions in the transform, which is a power of two.</summary>
     public int DomainSize { get; }
 
-    /// <summary>Factor of a received symbol at <paramref name="position"/> before the transform.</summary>
+    /// <summary>
+    /// Returns the factor by which the received symbol at <paramref name="position"/> is multiplied before the transform.
+    /// </summary>
     public ushort FactorBefore(int position) => CantorField.Exp[_logarithms[position]];
 
-    /// <summary>Factor of an erased symbol at <paramref name="position"/> after the transform.</summary>
+    /// <summary>Returns the factor by which the erased symbol at <paramref name="position"/> is multiplied after the transform.</summary>
     public ushort FactorAfter(int position) => CantorField.Exp[CantorField.Order - _logarithms[position]];
 
     private long[] MarkErased(CodeShape shape, ReadOnlySpan<int> received)
@@ -41,7 +43,7 @@ internal sealed class ErasureLocator
         return erased;
     }
 
-    // For every q the sum of log(q ^ e) over erased positions e other than q: a convolution over XOR.
+    // For every q, computes the sum of log(q ^ e) over all erased positions e other than q. This is an XOR convolution.
     private static ushort[] SumLogarithms(long[] erased)
     {
         int size = erased.Length;
@@ -59,7 +61,7 @@ internal sealed class ErasureLocator
         return sums;
     }
 
-    // Exact in 64 bits: 2048 positions times 2048 sums of at most 2048 logarithms of 16 bits.
+    // 64 bits cannot overflow here: the bound is 2048 positions times 2048 sums of at most 2048 16-bit logarithms.
     private static void Walsh(long[] values)
     {
         for (int distance = 1; distance < values.Length; distance *= 2)

@@ -3,19 +3,20 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Everything about decoding that depends only on which symbols were received: where they lie and the tables of their factors.
-/// Immutable, shared by threads.
+/// The precomputed decoding data that depends only on which symbols were received: their positions and their multiplication tables. This
+/// type is immutable and thread-safe.
 /// </summary>
 internal sealed unsafe class ErasurePattern
 {
-    // Pinned, so that kernels can point into it: a table for each symbol received, each missing, and each difference of blocks.
+    // Holds one table for each received symbol, missing source symbol and block difference. It is pinned so that kernels can use pointers
+    // into it.
     private readonly byte[] _tables;
     private readonly int[] _tableOfSymbol;
     private readonly int[] _tableOfDifference;
     private readonly int[] _symbolAt;
     private readonly int[] _placeOfMissing;
 
-    /// <summary>For exactly k distinct code indices, in any order.</summary>
+    /// <summary>Creates the pattern from exactly k distinct code indices, in any order.</summary>
     public ErasurePattern(CodeShape shape, ReadOnlySpan<int> received, TransformEngine engine)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(received.Length, shape.Sources);
@@ -57,13 +58,15 @@ internal sealed unsafe class ErasurePattern
 
     public TransformEngine Engine { get; }
 
-    /// <summary>Positions of the whole transform.</summary>
+    /// <summary>The number of positions in the whole transform.</summary>
     public int DomainSize { get; }
 
-    /// <summary>Positions of a block, a power of two: of the at most four blocks each is transformed by itself.</summary>
+    /// <summary>
+    /// The number of positions in a block, which is a power of two. There are at most four blocks, and each is transformed separately.
+    /// </summary>
     public int BlockSize { get; }
 
-    /// <summary>Code indices of the sources that were not received, increasing.</summary>
+    /// <summary>The code indices of the source symbols that were not received, in ascending order.</summary>
     public int[] MissingSources { get; }
 
     /// <summary>The blocks that hold received symbols.</summary>
@@ -72,17 +75,20 @@ internal sealed unsafe class ErasurePattern
     /// <summary>The blocks that hold missing sources.</summary>
     public PatternBlock[] Missing { get; }
 
-    /// <summary>Code index of the received symbol at a position; negative where nothing was received.</summary>
+    /// <summary>Returns the code index of the symbol that was received at a position, or a negative value if there is none.</summary>
     public int ReceivedAt(int position) => _symbolAt[position];
 
-    /// <summary>Place of a missing source when the blocks of <see cref="Missing"/> lie one behind another.</summary>
+    /// <summary>Returns the position of a missing source symbol when the blocks in <see cref="Missing"/> are stored contiguously.</summary>
     public int PlaceOf(int missing) => _placeOfMissing[missing];
 
-    /// <summary>Factor of a received symbol before the transforms, of a missing source after them.</summary>
+    /// <summary>
+    /// Returns the table for a symbol's factor, which applies before the transforms for a received symbol and after them for a missing one.
+    /// </summary>
     public byte* TableOf(int codeIndex) => Table(_tableOfSymbol[codeIndex]);
 
     /// <summary>
-    /// Factor of one block's coefficients in the derivative on another, whose number differs in the bits of <paramref name="difference"/>.
+    /// Returns the table for the factor by which one block's coefficients contribute to the derivative on another block.
+    /// <paramref name="difference"/> is the XOR of the two block numbers.
     /// </summary>
     public byte* TableOfDifference(int difference) => Table(_tableOfDifference[difference]);
 
@@ -125,8 +131,8 @@ internal sealed unsafe class ErasurePattern
     }
 }
 
-/// <summary>A block of the transform domain and the range of positions in it that matter.</summary>
-/// <param name="Number">Which block.</param>
-/// <param name="First">First position that matters, counted from the start of the block.</param>
-/// <param name="End">Position behind the last.</param>
+/// <summary>A block of the transform domain, and the range of relevant positions within it.</summary>
+/// <param name="Number">The index of the block.</param>
+/// <param name="First">The first relevant position, relative to the start of the block.</param>
+/// <param name="End">The position one past the last relevant position.</param>
 internal readonly record struct PatternBlock(int Number, int First, int End);

@@ -3,17 +3,17 @@ using Walrus.Core.Buffers;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// The erasure patterns used last. Slivers of many blobs are recovered from the same nodes one after another, and preparing a pattern
-/// costs more than decoding a short sliver.
+/// Caches recently used erasure patterns. Slivers of many blobs are often recovered from the same nodes in succession, and preparing a
+/// pattern costs more than decoding a short sliver.
 /// </summary>
 internal static class ErasurePatternCache
 {
-    /// <summary>How many patterns are kept; one takes up to 300 KB.</summary>
+    /// <summary>The maximum number of cached patterns. Each pattern uses up to 300 KB.</summary>
     public const int Capacity = 16;
 
     private static readonly LruCache<Key, ErasurePattern> Recent = new(Capacity);
 
-    /// <summary>The pattern of exactly k distinct code indices, in any order.</summary>
+    /// <summary>Returns the pattern for exactly k distinct code indices, which can be in any order.</summary>
     public static ErasurePattern Get(CodeShape shape, int[] received)
     {
         int[] sorted = [.. received];

@@ -1,22 +1,22 @@
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// How one tier of processors computes on many field values at once. The low bytes and the high bytes of the values lie in
-/// two separate vectors, so that a product is four maps between bytes. The one text of the transforms serves every tier; tiers are
-/// structures, so that each gets machine code of its own.
+/// The vector operations on field elements for one instruction set (a tier). The low and high bytes of the elements are held in separate
+/// vectors, so a multiplication consists of four byte-to-byte maps. All tiers share one generic implementation of the transforms. The tiers
+/// are structs, so the JIT generates specialized code for each.
 /// </summary>
 internal unsafe interface ILane<TVector> where TVector : unmanaged
 {
-    /// <summary>Name of the tier, for reports.</summary>
+    /// <summary>The display name of the tier.</summary>
     static abstract string Name { get; }
 
-    /// <summary>Field values in a vector; divides <see cref="PlaneLayout.Alignment"/>.</summary>
+    /// <summary>The number of field elements in a vector. It must divide <see cref="PlaneLayout.Alignment"/>.</summary>
     static abstract int Width { get; }
 
-    /// <summary>Most levels of a transform that fit the registers at once: 1, 2 or 3.</summary>
+    /// <summary>The maximum number of transform levels that fit in the registers at once: 1, 2 or 3.</summary>
     static abstract int MaxLevels { get; }
 
-    /// <summary>Bytes of the table of one multiplier.</summary>
+    /// <summary>The size in bytes of one multiplier's table.</summary>
     static abstract int TableSize { get; }
 
     /// <summary>Writes the table of a multiplier.</summary>
@@ -28,12 +28,12 @@ internal unsafe interface ILane<TVector> where TVector : unmanaged
     /// <summary>Writes <see cref="Width"/> bytes.</summary>
     static abstract void Store(byte* bytes, TVector vector);
 
-    /// <summary>Sum of the field.</summary>
+    /// <summary>Adds field elements.</summary>
     static abstract TVector Xor(TVector left, TVector right);
 
-    /// <summary><paramref name="sum"/> plus the low bytes of the products.</summary>
+    /// <summary>Returns <paramref name="sum"/> plus the low bytes of the products.</summary>
     static abstract TVector AddLow(TVector sum, TVector low, TVector high, byte* table);
 
-    /// <summary><paramref name="sum"/> plus the high bytes of the products.</summary>
+    /// <summary>Returns <paramref name="sum"/> plus the high bytes of the products.</summary>
     static abstract TVector AddHigh(TVector sum, TVector low, TVector high, byte* table);
 }

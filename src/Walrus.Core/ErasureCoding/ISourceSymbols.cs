@@ -1,16 +1,16 @@
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Where the source symbols of a few code words come from.</summary>
+/// <summary>Provides the source symbols of a few code words.</summary>
 internal unsafe interface ISourceSymbols
 {
-    /// <summary>Bytes of the same symbol, or slice, of all lines together.</summary>
+    /// <summary>The combined size in bytes of one symbol, or one slice, across all lines.</summary>
     int Size { get; }
 
-    /// <summary>Writes the field values of a source symbol, or of one slice of it, of every line to planes.</summary>
+    /// <summary>Writes the field elements of one source symbol or slice, for every line, to the low and high planes.</summary>
     void Pack(int symbol, byte* low, byte* high);
 }
 
-/// <summary>Symbols at fixed strides: from symbol to symbol, and from line to line.</summary>
+/// <summary>Symbols that are stored with a fixed stride between symbols and a fixed stride between lines.</summary>
 internal readonly unsafe struct StridedSymbols(byte* symbols, nint symbolStride, nint lineStride, int size, int lines) : ISourceSymbols
 {
     public int Size => size * lines;

@@ -1,12 +1,12 @@
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>A tier that multiplies in less time by the values of the subfield (<see cref="CantorField.SubfieldSize"/>).</summary>
+/// <summary>A tier that has a faster multiplication for factors in the subfield (<see cref="CantorField.SubfieldSize"/>).</summary>
 internal unsafe interface ISubfieldLane<TVector> : ILane<TVector>
     where TVector : unmanaged
 {
     /// <summary>
-    /// <see cref="ILane{TVector}.AddHigh"/> for a factor of the subfield: to the high bytes of the products, low bytes give nothing,
-    /// and high bytes what low bytes give to the low ones.
+    /// A faster <see cref="ILane{TVector}.AddHigh"/> for a factor in the subfield. The high byte of the product depends only on the high
+    /// input byte, through the same map that takes the low input byte to the low output byte.
     /// </summary>
     static abstract TVector AddHighOfSubfield(TVector sum, TVector high, byte* table);
 }

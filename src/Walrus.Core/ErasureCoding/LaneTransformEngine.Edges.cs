@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <content>Transforms at whose edge only the first positions count.</content>
+/// <content>Truncated transforms, in which only the first positions of the input or output matter.</content>
 internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfieldLane>
 {
     public override void AddInterpolated(byte* planes, byte* sum, PlaneLayout layout, int size, int end, int delta)
@@ -19,7 +19,7 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
 
     private static int Passes(int size) => (BitOperations.Log2((uint)size) + TLane.MaxLevels - 1) / TLane.MaxLevels;
 
-    // At how many of the highest levels, up to those of a pass, the end lies in the first half of the positions.
+    // Counts the top levels at which the end falls in the first half of the positions, up to the limit for one pass.
     private static int EdgeLevels(int size, int end)
     {
         int levels = 0;

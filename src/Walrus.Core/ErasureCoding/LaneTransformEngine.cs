@@ -5,18 +5,19 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// One tier: cuts a transform in passes of a few levels whose values stay in registers. <typeparamref name="TSubfieldLane"/> computes
-/// where all factors are of the subfield, with the same tables; it may be <typeparamref name="TLane"/> again.
+/// Implements the transforms for one tier, by splitting them into passes of a few levels whose values stay in registers.
+/// <typeparamref name="TSubfieldLane"/> uses the same tables, and handles the passes whose factors are all in the subfield. It may be the
+/// same type as <typeparamref name="TLane"/>.
 /// </summary>
 internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfieldLane> : TransformEngine
     where TVector : unmanaged
     where TLane : struct, ILane<TVector>
     where TSubfieldLane : struct, ILane<TVector>
 {
-    // Factors are even values below the largest transform domain: 2048 positions serve every shard count up to 1000.
+    // Factors are even values below the size of the largest transform domain. 2048 positions are enough for up to 1000 shards.
     private const int LargestDomain = 2048;
 
-    // Lives as long as the process, as the engine does.
+    // The tables are never freed, because the engine lives as long as the process.
     private readonly byte* _tables = (byte*)NativeMemory.AlignedAlloc((nuint)(LargestDomain / 2 * TLane.TableSize), 64);
 
     public LaneTransformEngine()
@@ -34,10 +35,10 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
 
     public override void Evaluate(byte* source, byte* target, PlaneLayout layout, int size, int first, int end, int delta)
     {
-        // At the first point the upper half has factor 0: it adds nothing to the lower one.
+        // When delta is 0, the upper half has factor 0 and contributes nothing to the lower half.
         while (delta == 0 && size > 1 && end <= size / 2)
             size /= 2;
-        // An edge takes a pass of its own, and so must spare one.
+        // The truncated levels need a separate pass, so use them only if that saves a full pass.
         for (int levels = EdgeLevels(size, end); Passes(size >> levels) < Passes(size); levels = EdgeLevels(size, end))
         {
             size >>= levels;
@@ -90,7 +91,7 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
         }
     }
 
-    // Called seldom, for long runs: it would wait long for the optimising compiler.
+    // This method is called rarely but on long inputs, so tiered compilation would take too long to optimize it.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Add(byte* source, byte* target, PlaneLayout layout, int count)
     {
@@ -101,16 +102,17 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
 
     private byte* Table(int factor) => _tables + (nint)(factor >> 1) * TLane.TableSize;
 
-    // Threes as long as no single level is left over at the end, which would cost a whole pass.
+    // Take three levels per pass, unless that would leave a single level at the end, which would cost a whole pass.
     private static int NextPass(int levels) => levels == 4 && TLane.MaxLevels == 3 ? 2 : Math.Min(levels, TLane.MaxLevels);
 
-    // A pass uses the factors from one multiple of a power of two up to the next at its lowest level, and
-    // smaller ones above it: the first decides.
+    // At its lowest level, a pass uses the factors between two consecutive multiples of a power of two. Higher levels use smaller factors,
+    // so it is enough to check the first factor.
     private static bool AreOfSubfield(int distance, int start, int delta) => (start + delta) / distance < CantorField.SubfieldSize;
 
     private void EvaluateWhole(byte* source, byte* target, PlaneLayout layout, int size, int first, int end, int delta)
     {
-        // The size is compared, never its logarithm with 0: on processors without LZCNT the runtime compiles that wrong (decision 0011).
+        // Compare the size itself, never its logarithm with 0. The JIT miscompiles that comparison on processors without LZCNT (decision
+        // 0011).
         if (size == 1)
         {
             if (source != target)

@@ -1,21 +1,21 @@
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// How much of a matrix one run of the code takes: several rows or columns (lines) of short symbols, or one slice of one line of
-/// long ones. Chosen so that a position of the transform has about <see cref="TargetBytes"/>, which keeps a run in the second-level
-/// cache and fills the vectors.
+/// Determines how much of a matrix is encoded in one run: either several lines (rows or columns) of short symbols, or one slice of one line
+/// of long symbols. Each position of the transform gets about <see cref="TargetBytes"/> bytes, which fills the vectors and keeps a run in
+/// the L2 cache.
 /// </summary>
 internal readonly record struct LinePacking
 {
-    /// <summary>Bytes of one position that a run aims at.</summary>
+    /// <summary>The target size of one position in bytes.</summary>
     public const int TargetBytes = 1024;
 
-    // Slices begin where a block of the wire form and a block of the hash begin.
+    // Slices are aligned to both the blocks of the wire format and the blocks of the hash function.
     private const int SliceUnit = 128;
 
     private readonly int _symbolSize;
 
-    /// <summary>Packing of at most <paramref name="maxLines"/> lines.</summary>
+    /// <summary>Chooses a packing with at most <paramref name="maxLines"/> lines per run.</summary>
     public LinePacking(int symbolSize, int maxLines, int targetBytes = TargetBytes)
     {
         _symbolSize = symbolSize;
@@ -25,22 +25,22 @@ internal readonly record struct LinePacking
         Lines = Math.Clamp(targetBytes / symbolSize, 1, maxLines);
     }
 
-    /// <summary>Lines of a run; one, if there are several slices.</summary>
+    /// <summary>The number of lines in a run. It is 1 if there are several slices.</summary>
     public int Lines { get; init; }
 
-    /// <summary>Slices of every symbol.</summary>
+    /// <summary>The number of slices per symbol.</summary>
     public int Slices { get; }
 
-    /// <summary>Bytes of a slice other than the last.</summary>
+    /// <summary>The size in bytes of every slice except the last.</summary>
     public int SliceSize { get; }
 
-    /// <summary>Most bytes of one position in a run.</summary>
+    /// <summary>The maximum size in bytes of one position in a run.</summary>
     public int PositionSize => Lines * SliceSize;
 
-    /// <summary>Where a slice starts within its symbol, in bytes; for the number of slices, the symbol size.</summary>
+    /// <summary>Returns the byte offset of a slice within its symbol. Passing the number of slices returns the symbol size.</summary>
     public int OffsetOf(int slice) => Math.Min(slice * SliceSize, _symbolSize);
 
-    /// <summary>Bytes of a slice.</summary>
+    /// <summary>Returns the size of a slice in bytes.</summary>
     public int SizeOf(int slice) => OffsetOf(slice + 1) - OffsetOf(slice);
 
     private static int RoundUp(int value, int unit) => (value + unit - 1) / unit * unit;

@@ -3,17 +3,19 @@ using System.Numerics;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Multiplication by one field value as a linear map of 16 bits: the products with the 16 powers of two. Every tier
-/// derives its own table from these.
+/// Represents multiplication by a field element as a linear map on 16 bits, which is defined by the products with the 16 powers of two.
+/// Each tier derives its own table from these products.
 /// </summary>
 internal readonly ref struct Multiplier
 {
-    /// <summary>Bits in a field value.</summary>
+    /// <summary>The number of bits in a field element.</summary>
     public const int Bits = 16;
 
     private readonly ReadOnlySpan<ushort> _images;
 
-    /// <summary>The map of <paramref name="factor"/>; <paramref name="storage"/> holds 16 values for as long as this lives.</summary>
+    /// <summary>
+    /// Creates the map for <paramref name="factor"/>. <paramref name="storage"/> must hold 16 values and outlive this instance.
+    /// </summary>
     public Multiplier(ushort factor, Span<ushort> storage)
     {
         for (int bit = 0; bit < Bits; bit++)
@@ -22,8 +24,8 @@ internal readonly ref struct Multiplier
     }
 
     /// <summary>
-    /// The part of the map from one byte of the value to one byte of the product as an 8×8 bit matrix in the order of the
-    /// affine instruction: byte 7 - i holds the input bits that output bit i is the parity of.
+    /// Returns the 8×8 bit matrix that maps one input byte to one byte of the product. It uses the layout of the GFNI affine instruction,
+    /// in which byte 7 - i selects the input bits whose parity is output bit i.
     /// </summary>
     public ulong Matrix(int inputByte, int outputByte)
     {
@@ -39,8 +41,8 @@ internal readonly ref struct Multiplier
     }
 
     /// <summary>
-    /// Eight tables of 16 bytes, 128 in all: for nibbles 0 to 3 of the value the low bytes of the products, then for
-    /// nibbles 0 to 3 the high bytes.
+    /// Writes eight 16-byte lookup tables. The first four give the low bytes of the products for input nibbles 0 to 3, and the last four
+    /// give the high bytes.
     /// </summary>
     public void WriteNibbleTables(Span<byte> tables)
     {
@@ -50,7 +52,7 @@ internal readonly ref struct Multiplier
             low[0] = high[0] = 0;
             for (int value = 1; value < 16; value++)
             {
-                // The map is linear, so a product is that of the lowest bit plus that of the rest.
+                // The map is linear, so the product is the sum of the products for the lowest set bit and for the remaining bits.
                 int image = _images[4 * nibble + BitOperations.TrailingZeroCount(value)], rest = value & (value - 1);
                 low[value] = (byte)(low[rest] ^ image);
                 high[value] = (byte)(high[rest] ^ (image >> 8));

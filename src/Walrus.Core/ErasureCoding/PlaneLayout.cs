@@ -1,20 +1,20 @@
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// How the field values of one position of the transform domain lie in memory: all low bytes, then all high bytes. Values at the
-/// same place of different positions form one code word; places are independent, so a layout packs as many as it likes.
+/// The memory layout of the field elements at one position of the transform domain: all low bytes, followed by all high bytes. The elements
+/// at the same offset in different positions form one code word. Offsets are independent, so a layout can hold any number of code words.
 /// </summary>
 internal readonly record struct PlaneLayout
 {
-    /// <summary>The number of values is a multiple of this, the widest vector of any tier.</summary>
+    /// <summary>The number of elements is rounded up to a multiple of this value, which is the widest vector of any tier.</summary>
     public const int Alignment = 64;
 
-    /// <summary>A layout with room for at least <paramref name="values"/> field values a position.</summary>
+    /// <summary>Creates a layout with room for at least <paramref name="values"/> field elements per position.</summary>
     public PlaneLayout(int values) => Values = (values + Alignment - 1) / Alignment * Alignment;
 
-    /// <summary>Field values of a position; also the distance in bytes from a low byte to its high byte.</summary>
+    /// <summary>The number of field elements per position. This is also the distance in bytes from a low byte to its high byte.</summary>
     public int Values { get; }
 
-    /// <summary>Bytes from one position to the next. The odd cache line keeps strides apart from powers of two.</summary>
+    /// <summary>The distance in bytes between consecutive positions. The extra cache line avoids power-of-two strides.</summary>
     public int Stride => 2 * Values + Alignment;
 }

@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Sixteen field values at a time: tables of nibbles, looked up with 128-bit byte shuffles (NEON, SSSE3).</summary>
+/// <summary>Processes 16 field elements at a time with nibble lookup tables and 128-bit byte shuffles (NEON or SSSE3).</summary>
 internal readonly unsafe struct Shuffle128Lane : ISubfieldLane<Vector128<byte>>
 {
     public static string Name => "shuffle-128";

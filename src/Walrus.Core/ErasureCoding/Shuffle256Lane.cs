@@ -4,7 +4,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Thirty-two field values at a time: tables of nibbles, looked up with AVX2 byte shuffles.</summary>
+/// <summary>Processes 32 field elements at a time with nibble lookup tables and AVX2 byte shuffles.</summary>
 internal readonly unsafe struct Shuffle256Lane : ISubfieldLane<Vector256<byte>>
 {
     public static string Name => "avx2";

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// A tier where all factors are of the subfield (<see cref="CantorField.SubfieldSize"/>): a product's high byte does not depend on
-/// the low byte, which spares one of the four maps. Such are all factors of a transform but those of its last levels.
+/// Adapts a tier for factors in the subfield (<see cref="CantorField.SubfieldSize"/>). The high byte of such a product does not depend on
+/// the low input byte, which saves one of the four maps. This applies to all factors of a transform except in its last levels.
 /// </summary>
 internal readonly unsafe struct SubfieldLane<TVector, TLane> : ILane<TVector>
     where TVector : unmanaged

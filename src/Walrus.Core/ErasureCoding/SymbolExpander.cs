@@ -3,8 +3,8 @@ using Walrus.Core.Buffers;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Extends the source symbols of a few lines (rows or columns) and gives the recovery symbols in their wire form, chunk by chunk while
-/// they are in the cache. The workspace of one thread.
+/// Encodes the source symbols of a few lines (rows or columns). The recovery symbols are returned in wire format one chunk at a time, while
+/// they are still in the cache. Each thread has its own instance.
 /// </summary>
 internal sealed unsafe class SymbolExpander : IDisposable
 {
@@ -12,7 +12,7 @@ internal sealed unsafe class SymbolExpander : IDisposable
     private readonly NativeMemoryBlock _symbols;
     private readonly int _stride;
 
-    /// <summary>For at most <paramref name="placeSize"/> bytes of the same symbol of all lines together.</summary>
+    /// <summary>Creates an expander for at most <paramref name="placeSize"/> bytes per symbol, summed across all lines.</summary>
     public SymbolExpander(CodeShape shape, int placeSize)
     {
         _encoder = new CodeEncoder(shape, new PlaneLayout(placeSize / 2), TransformEngine.Best);
@@ -22,17 +22,19 @@ internal sealed unsafe class SymbolExpander : IDisposable
 
     public CodeShape Shape => _encoder.Shape;
 
-    /// <summary>How many chunks the recovery symbols come in.</summary>
+    /// <summary>The number of chunks of recovery symbols.</summary>
     public int Chunks => _encoder.RecoveryChunks;
 
-    /// <summary>Takes in all source symbols.</summary>
+    /// <summary>Reads all source symbols.</summary>
     public void Absorb<TSymbols>(TSymbols symbols) where TSymbols : struct, ISourceSymbols => _encoder.Absorb(symbols);
 
-    /// <summary>The recovery symbols of a chunk, valid until the next is asked for.</summary>
-    /// <param name="chunk">Which chunk.</param>
-    /// <param name="size">Bytes of each symbol or slice.</param>
-    /// <param name="lines">How many lines.</param>
-    /// <param name="wanted">Which of all symbols are wanted, others have no defined value; all, if empty.</param>
+    /// <summary>Computes the recovery symbols of a chunk. They are valid until the next call.</summary>
+    /// <param name="chunk">The index of the chunk.</param>
+    /// <param name="size">The size in bytes of each symbol or slice.</param>
+    /// <param name="lines">The number of lines.</param>
+    /// <param name="wanted">
+    /// Selects the symbols to compute, by code index. The other symbols are undefined. An empty span selects all symbols.
+    /// </param>
     public SymbolSegment Recover(int chunk, int size, int lines, ReadOnlySpan<bool> wanted = default)
     {
         (int first, int end) = _encoder.RecoveriesOf(chunk);

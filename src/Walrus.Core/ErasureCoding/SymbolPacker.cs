@@ -5,8 +5,8 @@ using System.Runtime.Intrinsics.X86;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Moves symbols between their wire form, blocks of low and high bytes (data plane 4.2), and planes. A slice of a symbol that starts
-/// at a multiple of 64 bytes has the same form as a whole symbol.
+/// Converts symbols between planes and the wire format, which consists of blocks of low and high bytes (data plane 4.2). A slice that
+/// starts at a multiple of 64 bytes has the same format as a whole symbol.
 /// </summary>
 internal static unsafe class SymbolPacker
 {
@@ -14,8 +14,8 @@ internal static unsafe class SymbolPacker
     private const int HalfBlock = Block / 2;
 
     /// <summary>
-    /// Writes the field values of <paramref name="count"/> symbols of <paramref name="size"/> bytes, <paramref name="stride"/> bytes
-    /// apart, one after another to both planes. Nothing beyond is read or written.
+    /// Writes the field elements of <paramref name="count"/> symbols consecutively to both planes. The symbols are <paramref name="size"/>
+    /// bytes long and <paramref name="stride"/> bytes apart. No memory outside these ranges is accessed.
     /// </summary>
     public static void Pack(byte* symbols, nint stride, int size, int count, byte* low, byte* high)
     {
@@ -42,7 +42,7 @@ internal static unsafe class SymbolPacker
             UnpackOne(low, high, symbols, size);
     }
 
-    /// <summary>Asks the processor to bring bytes that will be packed soon to its second-level cache.</summary>
+    /// <summary>Prefetches bytes that will be packed soon into the L2 cache.</summary>
     public static void Prefetch(byte* symbols, int length)
     {
         if (!Sse.IsSupported)
@@ -51,7 +51,7 @@ internal static unsafe class SymbolPacker
             Sse.Prefetch1(symbols + i);
     }
 
-    /// <summary>Copies up to 64 bytes, a whole block or the last of a symbol, exactly.</summary>
+    /// <summary>Copies a whole block or the shorter last block of a symbol (up to 64 bytes), without accessing adjacent memory.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void CopyBlock(byte* source, byte* target, int length)
     {
@@ -94,7 +94,9 @@ internal static unsafe class SymbolPacker
         Copy(high, symbol + half, half);
     }
 
-    /// <summary>Copies up to 31 bytes exactly: two overlapping moves of the largest power of two that fits.</summary>
+    /// <summary>
+    /// Copies up to 31 bytes without accessing adjacent memory, by using two overlapping moves of the largest power of two that fits.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Copy(byte* source, byte* target, int length)
     {

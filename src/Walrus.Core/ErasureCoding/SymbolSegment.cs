@@ -1,11 +1,11 @@
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Neighbouring symbols, or slices of them, of a few lines in their wire form.</summary>
-/// <param name="first">Index of the first symbol.</param>
-/// <param name="count">How many symbols of every line.</param>
-/// <param name="bytes">The memory they lie in.</param>
-/// <param name="symbolStride">Bytes from one symbol of a line to its next.</param>
-/// <param name="lineStride">Bytes from a symbol of one line to that of the next line.</param>
+/// <summary>Consecutive symbols, or slices of symbols, from a few lines, in wire format.</summary>
+/// <param name="first">The index of the first symbol.</param>
+/// <param name="count">The number of symbols per line.</param>
+/// <param name="bytes">The memory that holds the symbols.</param>
+/// <param name="symbolStride">The distance in bytes between consecutive symbols of a line.</param>
+/// <param name="lineStride">The distance in bytes between corresponding symbols of consecutive lines.</param>
 internal readonly ref struct SymbolSegment(int first, int count, ReadOnlySpan<byte> bytes, int symbolStride, int lineStride)
 {
     public int First => first;
@@ -18,6 +18,6 @@ internal readonly ref struct SymbolSegment(int first, int count, ReadOnlySpan<by
 
     public int LineStride => lineStride;
 
-    /// <summary>The first <paramref name="size"/> bytes from the place of a symbol on.</summary>
+    /// <summary>Returns <paramref name="size"/> bytes, starting at the given symbol.</summary>
     public ReadOnlySpan<byte> Symbol(int index, int size) => Bytes.Slice((index - first) * symbolStride, size);
 }

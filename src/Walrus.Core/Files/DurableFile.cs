@@ -3,21 +3,19 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.Files;
 
 /// <summary>
-/// Small files that survive a loss of power once a call has returned. Syncing the bytes is not enough: the name is an entry of
-/// the folder, which has to be synced as well.
+/// Writes small files so that they survive a power loss once the call returns. Syncing the contents is not enough, because the file name is
+/// stored in the folder, which must also be synced.
 /// </summary>
 public static partial class DurableFile
 {
     private const string Unfinished = ".part";
 
-    /// <summary>
-    /// Writes a file that must not exist yet; its folder is created when necessary. A crash leaves all of it or nothing under this name.
-    /// </summary>
-    /// <param name="path">The new file.</param>
-    /// <param name="bytes">What it holds.</param>
-    /// <param name="mode">The permissions; null for the system's default. On Windows, a mode for the owner alone becomes an ACL.</param>
-    /// <exception cref="IOException">The file exists already, or cannot be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">The process may not write there.</exception>
+    /// <summary>Atomically creates a new file, and its folder if necessary. After a crash, the file is either complete or absent.</summary>
+    /// <param name="path">The path of the file, which must not exist yet.</param>
+    /// <param name="bytes">The contents of the file.</param>
+    /// <param name="mode">The permissions, or null for the system default. On Windows, an owner-only mode is translated to an ACL.</param>
+    /// <exception cref="IOException">The file already exists or cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">The process does not have permission to create the file.</exception>
     public static void Create(string path, ReadOnlySpan<byte> bytes, UnixFileMode? mode = null)
     {
         path = Path.GetFullPath(path);
@@ -43,7 +41,7 @@ public static partial class DurableFile
         SyncFolder(folder);
     }
 
-    /// <summary>Creates a folder and those above it that do not exist.</summary>
+    /// <summary>Durably creates a folder and any missing parent folders.</summary>
     public static void CreateFolder(string path)
     {
         path = Path.GetFullPath(path);
@@ -57,7 +55,9 @@ public static partial class DurableFile
             SyncFolder(parent);
     }
 
-    /// <summary>Makes the names in a folder durable. Windows journals names itself and has no such call.</summary>
+    /// <summary>
+    /// Flushes a folder's entries to disk. Does nothing on Windows, which journals folder entries and has no equivalent call.
+    /// </summary>
     /// <exception cref="IOException">The folder cannot be opened or synced.</exception>
     public static void SyncFolder(string path)
     {

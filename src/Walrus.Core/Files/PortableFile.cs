@@ -5,7 +5,7 @@ using System.Security.Principal;
 
 namespace Walrus.Core.Files;
 
-/// <summary>File operations that need more on Windows than on Unix to have the same effect.</summary>
+/// <summary>File operations that need extra work on Windows to behave as they do on Unix.</summary>
 internal static class PortableFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -18,7 +18,7 @@ internal static class PortableFile
 
     public static void Delete(string path) => Run(() => File.Delete(path));
 
-    /// <summary>Creates a new file that other users cannot open at any moment.</summary>
+    /// <summary>Creates a new file that is inaccessible to other users from the moment it is created.</summary>
     public static FileStream CreatePrivate(string path, FileOptions options = FileOptions.None, int bufferSize = 1)
     {
         if (OperatingSystem.IsWindows())
@@ -37,7 +37,7 @@ internal static class PortableFile
         });
     }
 
-    /// <summary>Keeps other users out of a folder and the files in it.</summary>
+    /// <summary>Makes a folder and its files inaccessible to other users.</summary>
     public static void MakeFolderPrivate(string path)
     {
         if (!OperatingSystem.IsWindows())
@@ -50,7 +50,9 @@ internal static class PortableFile
         new DirectoryInfo(path).SetAccessControl(Private(new DirectorySecurity(), Contents));
     }
 
-    /// <summary>Windows refuses to rename or delete a file while a virus scanner or an indexer has it open.</summary>
+    /// <summary>
+    /// Retries an operation, because Windows cannot rename or delete a file while a virus scanner or an indexer has it open.
+    /// </summary>
     internal static void RetryWhileInUse(Action change, Action<int> pause)
     {
         for (int milliseconds = 1; ; milliseconds *= 2)
@@ -80,7 +82,7 @@ internal static class PortableFile
             change();
     }
 
-    /// <summary>Inherits nothing, and admits this user and the accounts that correspond to root.</summary>
+    /// <summary>Disables inheritance, and grants access only to the current user, the system account and administrators.</summary>
     [SupportedOSPlatform("windows")]
     private static T Private<T>(T security, InheritanceFlags inheritance)
         where T : FileSystemSecurity

@@ -4,10 +4,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>Four messages at a time in AVX2, whose rotations by whole bytes are shuffles.</summary>
+/// <summary>Hashes four messages at a time with AVX2. Rotations by whole bytes are implemented as shuffles.</summary>
 internal readonly unsafe struct Avx2Lanes : ILanes<Vector256<ulong>>
 {
-    // Halves of 128 bits for a permutation of two vectors: both lower, or both upper ones.
+    // Control bytes for a permutation of two vectors. They select either both lower or both upper 128-bit halves.
     private const byte LowerHalves = 0x20;
     private const byte UpperHalves = 0x31;
 

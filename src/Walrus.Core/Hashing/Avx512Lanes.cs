@@ -4,10 +4,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>Eight messages at a time in AVX-512.</summary>
+/// <summary>Hashes eight messages at a time with AVX-512.</summary>
 internal readonly unsafe struct Avx512Lanes : ILanes<Vector512<ulong>>
 {
-    // Picks of 128-bit parts for a shuffle of two vectors: their even or their odd parts.
+    // Control bytes for a shuffle of two vectors. They select either the even or the odd 128-bit parts.
     private const byte EvenParts = 0b10_00_10_00;
     private const byte OddParts = 0b11_01_11_01;
 

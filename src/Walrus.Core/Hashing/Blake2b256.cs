@@ -3,13 +3,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>Unkeyed BLAKE2b with a digest of 32 bytes (RFC 7693): every hash of the protocol.</summary>
+/// <summary>Unkeyed BLAKE2b with a 32-byte digest (RFC 7693). The protocol uses it for all of its hashes.</summary>
 public static class Blake2b256
 {
-    /// <summary>Bytes of a digest.</summary>
+    /// <summary>The size of a digest in bytes.</summary>
     public const int DigestSize = Bytes32.Length;
 
-    /// <summary>Digest of <paramref name="message"/>.</summary>
+    /// <summary>Computes the digest of <paramref name="message"/>.</summary>
     public static Bytes32 Hash(ReadOnlySpan<byte> message)
     {
         Span<byte> digest = stackalloc byte[DigestSize];

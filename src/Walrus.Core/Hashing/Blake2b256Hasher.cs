@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>BLAKE2b-256 of a message that arrives in pieces. Not for concurrent use.</summary>
+/// <summary>Computes a BLAKE2b-256 digest incrementally. This type is not thread-safe.</summary>
 public sealed class Blake2b256Hasher
 {
     private readonly ulong[] _state = new ulong[8];
@@ -11,13 +11,13 @@ public sealed class Blake2b256Hasher
     private int _blockFilled;
     private ulong _length;
 
-    /// <summary>A hasher before the first byte.</summary>
+    /// <summary>Creates a hasher with an empty message.</summary>
     public Blake2b256Hasher() => SingleMessage.Begin(_state);
 
     /// <summary>Appends <paramref name="piece"/> to the message.</summary>
     public void Update(ReadOnlySpan<byte> piece)
     {
-        // A full block waits until more follows: only then is it known not to be the last.
+        // A full block stays buffered until more data arrives, because until then it could be the last block.
         if (_blockFilled > 0 && piece.Length > _block.Length - _blockFilled)
         {
             int missing = _block.Length - _blockFilled;
@@ -38,7 +38,7 @@ public sealed class Blake2b256Hasher
         Keep(piece);
     }
 
-    /// <summary>The digest of the whole message; the hasher is then ready for another.</summary>
+    /// <summary>Returns the digest of the whole message, and resets the hasher for the next message.</summary>
     public Bytes32 Finish()
     {
         SingleMessage.Finish(_state, _block.AsSpan(0, _blockFilled), _length);

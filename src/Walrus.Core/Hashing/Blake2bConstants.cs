@@ -3,10 +3,10 @@ namespace Walrus.Core.Hashing;
 /// <summary>The constants of BLAKE2b (RFC 7693, 2.6 and 2.7).</summary>
 internal static class Blake2bConstants
 {
-    /// <summary>Bytes of one message block.</summary>
+    /// <summary>The size of a message block in bytes.</summary>
     public const int BlockSize = 128;
 
-    /// <summary>First word of the parameter block: a digest of 32 bytes, no key, fanout 1, depth 1.</summary>
+    /// <summary>The first word of the parameter block, which specifies a 32-byte digest, no key, fanout 1 and depth 1.</summary>
     public const ulong ParameterWord = 0x01010020;
 
     public const ulong Iv0 = 0x6a09e667f3bcc908;
@@ -18,7 +18,9 @@ internal static class Blake2bConstants
     public const ulong Iv6 = 0x1f83d9abfb41bd6b;
     public const ulong Iv7 = 0x5be0cd19137e2179;
 
-    /// <summary>Which message words the twelve rounds add, as byte offsets in one message: SIGMA times eight.</summary>
+    /// <summary>
+    /// The order of the message words in the twelve rounds, as byte offsets into a block. This is SIGMA multiplied by eight.
+    /// </summary>
     public static ReadOnlySpan<byte> Schedule =>
     [
         0, 8, 16, 24, 32, 40, 48, 56, 64, 72, 80, 88, 96, 104, 112, 120,
@@ -36,7 +38,8 @@ internal static class Blake2bConstants
     ];
 
     /// <summary>
-    /// For each round, the two neighbouring mixing functions of which one takes word 0: columns from 0 or 2 on, diagonals from 1 or 3 on.
+    /// For each round, the pair of adjacent mixing functions that reads message word 0. The values 0 and 2 denote pairs of columns, and 1
+    /// and 3 denote pairs of diagonals.
     /// </summary>
     public static ReadOnlySpan<byte> FirstWordTakers => [0, 1, 0, 1, 0, 2, 3, 3, 2, 3, 0, 1];
 }

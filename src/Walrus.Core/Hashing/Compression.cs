@@ -4,27 +4,26 @@ using static Walrus.Core.Hashing.Blake2bConstants;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// The compression function F of BLAKE2b (RFC 7693, 3.2) on as many messages as <typeparamref name="TLanes"/> is wide,
-/// or on two such groups at once. The rounds are a loop, not spelled out: that costs nothing at run time, keeps the code
-/// to a kilobyte and the compiler's work to a twelfth.
+/// The BLAKE2b compression function F (RFC 7693, 3.2), applied to one message per lane of <typeparamref name="TLanes"/>, or to two such
+/// groups at once. The rounds are a loop instead of being unrolled. This has no run-time cost, keeps the code to about a kilobyte, and
+/// reduces the JIT's work to a twelfth.
 /// </summary>
 /// <remarks>
-/// A method that loops and has stack memory cannot be replaced while it runs, so the runtime compiles it optimized
-/// at its first call instead of running it unoptimized, here fifty times slower, until its call count is up. All
-/// that the loops of <see cref="WideHasher{TWord,TLanes}"/> run is compiled that way: a process hashes at full speed
-/// from its first blob on.
+/// A method with both a loop and a stackalloc cannot use on-stack replacement, so the JIT optimizes it on its first call. Otherwise, it
+/// would run unoptimized, which is fifty times slower here, until it reached the call count threshold. Everything that the loops of
+/// <see cref="WideHasher{TWord,TLanes}"/> run is compiled this way, so a process hashes at full speed from its first blob.
 /// </remarks>
 internal static unsafe class Compression<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    /// <summary>Words of one group's chaining values.</summary>
+    /// <summary>The number of words in one group's chaining values.</summary>
     public const int StateWords = 8;
 
-    /// <summary>Words of one group's message block.</summary>
+    /// <summary>The number of words in one group's message block.</summary>
     public const int MessageWords = 16;
 
-    /// <summary>Chaining values before the first block: unkeyed digests of 32 bytes.</summary>
+    /// <summary>Initializes the chaining values for unkeyed 32-byte digests.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Begin(TWord* state)
     {
@@ -38,12 +37,14 @@ internal static unsafe class Compression<TWord, TLanes>
         state[7] = TLanes.Broadcast(Iv7);
     }
 
-    /// <summary>Works one block of every message of one or two groups into its chaining value.</summary>
-    /// <param name="groups">One; or two, whose words follow one another, if <typeparamref name="TLanes"/> gains from pairs.</param>
-    /// <param name="state">Eight words a group.</param>
-    /// <param name="message">Sixteen words a group.</param>
-    /// <param name="counter">Bytes of each message up to the end of this block.</param>
-    /// <param name="isLast">Whether the block ends the messages.</param>
+    /// <summary>Compresses one block of every message in one or two groups into the chaining values.</summary>
+    /// <param name="groups">
+    /// The number of groups: 1, or 2 if <typeparamref name="TLanes"/> benefits from pairs. Groups are stored consecutively.
+    /// </param>
+    /// <param name="state">The chaining values, with eight words per group.</param>
+    /// <param name="message">The message blocks, with sixteen words per group.</param>
+    /// <param name="counter">The length of each message in bytes, up to the end of this block.</param>
+    /// <param name="isLast">Whether this is the last block of the messages.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Compress(int groups, TWord* state, TWord* message, ulong counter, bool isLast)
     {
@@ -51,17 +52,17 @@ internal static unsafe class Compression<TWord, TLanes>
             CompressOne(state, message, counter, isLast);
         else if (TLanes.HasRegistersForPairs)
             PairCompression<TWord, TLanes>.InRegisters(state, message, counter, isLast);
-        // Leaves of two bytes are soon looked up: compiling another method for them would only delay a start.
+        // Two-byte leaves soon come from a lookup table, so compiling another method for them would only slow down startup.
         else if (counter is > 3 and <= sizeof(ulong))
             PairCompression<TWord, TLanes>.OfOneWord(state, message, counter);
         else
             PairCompression<TWord, TLanes>.InMemory(state, message, counter, isLast);
     }
 
-    /// <summary>One group, with its working state in locals.</summary>
+    /// <summary>Compresses a single group, keeping the working state in local variables.</summary>
     private static void CompressOne(TWord* state, TWord* message, ulong counter, bool isLast)
     {
-        // On the stack for the sake of how the runtime compiles this: see the remarks above.
+        // The stackalloc forces the JIT to optimize this method immediately. See the remarks on this class.
         ulong* final = stackalloc ulong[1];
         *final = isLast ? ulong.MaxValue : 0;
         TWord v0 = state[0], v1 = state[1], v2 = state[2], v3 = state[3];

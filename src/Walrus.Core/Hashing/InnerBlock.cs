@@ -4,7 +4,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>The one block of an inner node's message: a byte 1 and two children of 32 bytes (data plane 5).</summary>
+/// <summary>
+/// Hashes inner Merkle nodes. The message is a single block with the byte 0x01 followed by two 32-byte children (data plane 5).
+/// </summary>
 internal static unsafe class InnerBlock<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
@@ -12,7 +14,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
     private const ulong Prefix = 0x01;
     private const ulong MessageSize = 1 + 2 * Bytes32.Length;
 
-    /// <summary>Zeroes the words that no inner node reaches; <see cref="Hash"/> leaves them so.</summary>
+    /// <summary>Clears the words past the end of an inner node's message. <see cref="Hash"/> does not modify them.</summary>
     public static void ClearTails(TWord* message)
     {
         for (int word = 9; word < Compression<TWord, TLanes>.MessageWords; word++)
@@ -38,7 +40,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         Compression<TWord, TLanes>.Compress(groups, work.State, work.Message, MessageSize, isLast: true);
     }
 
-    /// <summary>Remembers the children of the last lane; their parents may soon overwrite them.</summary>
+    /// <summary>Saves a copy of the last lane's children, because they may be overwritten by their parents.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void KeepLast(in Workspace<TWord> work, int groups)
     {
@@ -48,7 +50,9 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         previous[1] = *(Bytes32*)work.Rights[last];
     }
 
-    /// <summary>Whether all lanes have the children remembered: subtrees over padding are the same everywhere.</summary>
+    /// <summary>
+    /// Returns whether every lane has the same children as the saved pair. This is common, because all subtrees over padding are equal.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Repeat(in Workspace<TWord> work, int groups)
     {

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>Ethereum's hash. It is SHA3-256 with the original padding, which .NET does not offer.</summary>
+/// <summary>The hash function of Ethereum. It is SHA3-256 with the original Keccak padding, which .NET does not provide.</summary>
 internal static class Keccak256
 {
     private const int Rate = 136, Lanes = 25, Side = 5;
@@ -17,7 +17,7 @@ internal static class Keccak256
         0x000000000000800a, 0x800000008000000a, 0x8000000080008081, 0x8000000000008080, 0x0000000080000001, 0x8000000080008008,
     ];
 
-    // For lane x + 5y: how far ρ rotates it, and where π moves it.
+    // These tables give the ρ rotation and the π destination of lane x + 5y.
     private static ReadOnlySpan<byte> Rotations =>
         [0, 1, 62, 28, 27, 36, 44, 6, 55, 20, 3, 10, 43, 25, 39, 41, 45, 15, 21, 8, 18, 2, 61, 56, 14];
 

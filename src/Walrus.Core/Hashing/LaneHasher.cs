@@ -4,46 +4,48 @@ using System.Runtime.Intrinsics.X86;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// Hashes many messages of one length at once, in one of several widths. All widths give the same digests;
-/// the widest that the processor has is chosen when the process starts.
+/// Hashes many messages of equal length at once. There is one implementation per vector width, and all produce the same digests. The widest
+/// supported implementation is selected at startup.
 /// </summary>
 internal abstract unsafe class LaneHasher
 {
-    /// <summary>The widths this processor has, narrowest first.</summary>
+    /// <summary>The implementations that this processor supports, from narrowest to widest.</summary>
     public static readonly LaneHasher[] Available = Detect();
 
-    /// <summary>The widest of <see cref="Available"/>.</summary>
+    /// <summary>The widest implementation in <see cref="Available"/>.</summary>
     public static readonly LaneHasher Best = Available[^1];
 
-    /// <summary>The quickest for <paramref name="count"/> messages: a lone one gains nothing from lanes that repeat it.</summary>
+    /// <summary>
+    /// Returns the fastest implementation for <paramref name="count"/> messages. A single message does not benefit from SIMD.
+    /// </summary>
     public static LaneHasher For(int count) => count == 1 ? Available[0] : Best;
 
-    /// <summary>Name of the width, for reports.</summary>
+    /// <summary>The display name of the implementation.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Digest i is that of a zero byte and symbol i.</summary>
+    /// <summary>Hashes leaves. Digest i is the hash of a zero byte followed by symbol i.</summary>
     public abstract void HashLeaves(in SymbolBatch symbols, byte* digests);
 
-    /// <summary>Works slices of longer symbols into <paramref name="states"/>; see <see cref="Merkle.LeafStates"/>.</summary>
+    /// <summary>Absorbs slices of longer symbols into <paramref name="states"/>. See <see cref="Merkle.LeafStates"/>.</summary>
     public abstract void AbsorbLeaves(in SymbolBatch slices, long offset, byte* states);
 
-    /// <summary>Works the last slices of longer symbols into <paramref name="states"/> and gives their digests.</summary>
+    /// <summary>Absorbs the last slices of longer symbols into <paramref name="states"/>, and writes the digests.</summary>
     public abstract void FinishLeaves(in SymbolBatch slices, long offset, byte* states, byte* digests);
 
     /// <summary>
-    /// Parent i is the digest of a byte 1, the left and the right child i. Strides are bytes from child to child.
-    /// Parents may overwrite children that come no later.
+    /// Hashes inner nodes. Parent i is the hash of the byte 0x01, left child i and right child i. The strides are in bytes. A parent may
+    /// overwrite its own children or earlier children.
     /// </summary>
     public abstract void HashInner(byte* lefts, nint leftStride, byte* rights, nint rightStride, int count, byte* parents);
 
     /// <summary>
-    /// Works whole blocks of messages without a prefix into <paramref name="states"/>; none of the blocks ends its message.
+    /// Absorbs whole blocks of unprefixed messages into <paramref name="states"/>. None of the blocks may be the last of its message.
     /// </summary>
     public abstract void AbsorbBlocks(in SymbolBatch blocks, long offset, byte* states);
 
     /// <summary>
-    /// Works the last 1 to 128 bytes of messages without a prefix into <paramref name="states"/> and gives their digests. Zeros follow
-    /// each of them up to byte 128.
+    /// Absorbs the last 1 to 128 bytes of unprefixed messages into <paramref name="states"/>, and writes the digests. Each tail must be
+    /// padded with zeros to 128 bytes.
     /// </summary>
     public abstract void FinishBlocks(in SymbolBatch tails, long offset, byte* states, byte* digests);
 

@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// Reads the blocks of leaf messages: a zero byte and the symbol (data plane 5). The prefix shifts the message by a
-/// byte, so block b is read where it stands, from one byte before the symbol's byte 128 b; that foreign byte and
-/// the ones after the symbol's end are masked out.
+/// Loads the blocks of leaf messages, which consist of a zero byte followed by the symbol (data plane 5). The prefix shifts the message by
+/// one byte, so block b is read in place from offset 128 b - 1 of the symbol. The byte before the symbol and the bytes after its end are
+/// masked out.
 /// </summary>
 internal static unsafe class LeafBlocks<TWord, TLanes>
     where TWord : unmanaged
@@ -14,13 +14,15 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     private const int BlockSize = Blake2bConstants.BlockSize;
     private const int QuadSize = 32;
 
-    /// <summary>Works slices of the groups' symbols into <paramref name="state"/>.</summary>
-    /// <param name="work">Its left lanes point at the slices; its carry is the byte before each slice.</param>
-    /// <param name="groups">One or two.</param>
-    /// <param name="slices">All slices, to know what memory may be read.</param>
+    /// <summary>Absorbs slices of the groups' symbols into <paramref name="state"/>.</summary>
+    /// <param name="work">The workspace. Its left lanes point to the slices, and its carry holds the byte before each slice.</param>
+    /// <param name="groups">The number of groups, 1 or 2.</param>
+    /// <param name="slices">All slices, which determine the memory that may be read.</param>
     /// <param name="state">The chaining values.</param>
-    /// <param name="offset">Bytes of each symbol before the slice: a multiple of a block.</param>
-    /// <param name="isFinal">Whether the slices end the symbols; otherwise they are whole blocks, and their last byte waits.</param>
+    /// <param name="offset">The offset of the slice within each symbol. It must be a multiple of the block size.</param>
+    /// <param name="isFinal">
+    /// Whether these are the last slices. If not, they must be whole blocks, and their last byte is carried to the next call.
+    /// </param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Absorb(
         in Workspace<TWord> work, int groups, in SymbolBatch slices, TWord* state, ulong offset, bool isFinal)
@@ -39,8 +41,8 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     }
 
     /// <summary>
-    /// Hashes full groups of leaves that fit one word, as those of a megabyte at 1000 shards do. The first leaves of a batch do not
-    /// qualify: <see cref="Absorb"/> takes them, and clears the other words for all that follow.
+    /// A fast path for full groups of leaves that fit in one word, such as the leaves of a 1 MB blob at 1000 shards. The first leaves of a
+    /// batch must go through <see cref="Absorb"/>, which clears the other message words for all later groups.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryAbsorbWords(in Workspace<TWord> work, int groups, in SymbolBatch symbols, int first)
@@ -62,7 +64,9 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
         return true;
     }
 
-    /// <summary>Whether every symbol of the groups equals <paramref name="previous"/>, as the padding of small blobs does.</summary>
+    /// <summary>
+    /// Returns whether every symbol in the groups equals <paramref name="previous"/>, which is common in the padding of small blobs.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Repeat(in Workspace<TWord> work, int groups, in SymbolBatch symbols, byte* previous) =>
         (symbols.SymbolSize == 0 || *previous == *work.Lefts[0]) && AllEqual(work, groups, symbols, previous);
@@ -80,7 +84,8 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     }
 
     /// <summary>
-    /// Fills a group's message with <paramref name="bytes"/> bytes of every lane from <paramref name="position"/>, and with zeros.
+    /// Loads <paramref name="bytes"/> bytes per lane, starting at <paramref name="position"/>, into a group's message block, and clears the
+    /// rest.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Load(in Workspace<TWord> work, int group, in SymbolBatch slices, int position, int bytes)

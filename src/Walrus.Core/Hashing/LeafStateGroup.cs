@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// The state of one group of messages between slices: eight chaining words, and the byte of each message that
-/// begins its next block. The words of all groups come first, then the bytes.
+/// The saved state of one group of messages between slices: eight chaining words, and the first byte of each message's next block. The
+/// words of all groups are stored first, followed by the bytes.
 /// </summary>
 internal readonly unsafe struct LeafStateGroup<TWord, TLanes>
     where TWord : unmanaged
@@ -13,7 +13,7 @@ internal readonly unsafe struct LeafStateGroup<TWord, TLanes>
     private readonly TWord* _words;
     private readonly byte* _lastBytes;
 
-    /// <summary>The group number <paramref name="group"/> after message <paramref name="first"/>.</summary>
+    /// <summary>Locates the state of group <paramref name="group"/>, counting from message <paramref name="first"/>.</summary>
     public LeafStateGroup(byte* states, int count, int first, int group)
     {
         first += group * TLanes.Count;
@@ -21,7 +21,7 @@ internal readonly unsafe struct LeafStateGroup<TWord, TLanes>
         _lastBytes = states + LeafStateLayout.LastBytesOffset(count) + first;
     }
 
-    /// <summary>Sets up a group before its first byte: nothing but the prefix of a leaf, a zero.</summary>
+    /// <summary>Initializes a group whose messages contain only the leaf prefix, which is a zero byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Begin(in Workspace<TWord> work, int group)
     {
@@ -29,7 +29,7 @@ internal readonly unsafe struct LeafStateGroup<TWord, TLanes>
         work.Carry[group] = TLanes.Broadcast(0);
     }
 
-    /// <summary>Sets up a group as it was kept.</summary>
+    /// <summary>Restores a group's saved state to the workspace.</summary>
     public void Restore(in Workspace<TWord> work, int group)
     {
         TWord* state = work.State + group * Compression<TWord, TLanes>.StateWords;
@@ -40,7 +40,7 @@ internal readonly unsafe struct LeafStateGroup<TWord, TLanes>
             carry[lane] = _lastBytes[lane];
     }
 
-    /// <summary>Keeps a group after slices of <paramref name="sliceSize"/> bytes.</summary>
+    /// <summary>Saves a group's state after it has absorbed slices of <paramref name="sliceSize"/> bytes.</summary>
     public void Keep(in Workspace<TWord> work, int group, int sliceSize)
     {
         TWord* state = work.State + group * Compression<TWord, TLanes>.StateWords;

@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>The mixing function G of BLAKE2b (RFC 7693, 3.1) on as many messages as <typeparamref name="TLanes"/> is wide.</summary>
+/// <summary>The BLAKE2b mixing function G (RFC 7693, 3.1), applied to one message per lane of <typeparamref name="TLanes"/>.</summary>
 internal static unsafe class Mixing<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
     /// <summary>
-    /// Four mixing functions G at once, on columns or on diagonals: they are independent, and so overlap in the processor.
+    /// Applies G to four columns or four diagonals. The four applications are independent, so the processor can overlap them.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Mix(
@@ -27,7 +27,7 @@ internal static unsafe class Mixing<TWord, TLanes>
         Second(ref a3, ref b3, ref c3, ref d3, Word(message, schedule[7]));
     }
 
-    /// <summary>The first half of G. Sums are at hand in locals, whether the words are in registers or in memory.</summary>
+    /// <summary>The first half of G. Intermediate sums are kept in locals, whether the state words are in registers or in memory.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void First(ref TWord a, ref TWord b, ref TWord c, ref TWord d, TWord word)
     {
@@ -53,15 +53,17 @@ internal static unsafe class Mixing<TWord, TLanes>
         b = TLanes.Rotate63(TLanes.Xor(b, sum));
     }
 
-    /// <summary>The message word whose place in a single message is <paramref name="byteOffset"/>.</summary>
+    /// <summary>Returns the message word that would be at <paramref name="byteOffset"/> in a single message.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static TWord Word(TWord* message, byte byteOffset) => *(TWord*)((byte*)message + (nint)byteOffset * TLanes.Count);
 
-    /// <summary>A word of the chaining value after the rounds.</summary>
+    /// <summary>Computes one word of the new chaining value after the rounds.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static TWord Fold(TWord chaining, TWord first, TWord second) => TLanes.Xor(TLanes.Xor(chaining, first), second);
 
-    /// <summary>Constant data lies in the program's image and never moves.</summary>
+    /// <summary>
+    /// Returns a pointer to constant data. No pinning is needed, because the data is in the assembly image and never moves.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static byte* Pointer(ReadOnlySpan<byte> constants) => (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(constants));
 }

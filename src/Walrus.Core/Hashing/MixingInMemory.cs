@@ -4,26 +4,27 @@ using static Walrus.Core.Hashing.Blake2bConstants;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// The mixing functions G of one group where registers are too few for its working state: the words a, c and d stay in memory, and each is
-/// read once and written once a step. Vectors across two cache lines would cost a quarter of the speed.
+/// Implements G for processors that have too few registers for the working state. The words a, c and d stay in memory, and each is read
+/// once and written once per step. The state must be aligned, because vectors that straddle cache lines would reduce the speed by a
+/// quarter.
 /// </summary>
 internal static unsafe class MixingInMemory<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    /// <summary>Words of one group's working state; the words b have their place but do not use it.</summary>
+    /// <summary>The number of words in one group's working state. The slots for the b words are reserved but unused.</summary>
     public const int Words = 16;
 
     private const int CacheLine = 64;
 
-    /// <summary>Bytes to allot on the stack for two groups, with the loss to alignment.</summary>
+    /// <summary>The number of bytes to allocate on the stack for two groups, including padding for alignment.</summary>
     public static int Size => 2 * Words * sizeof(TWord) + CacheLine - 1;
 
-    /// <summary>The first cache line that begins in <paramref name="memory"/>.</summary>
+    /// <summary>Rounds <paramref name="memory"/> up to a cache line boundary.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static TWord* Align(byte* memory) => (TWord*)(((nuint)memory + CacheLine - 1) & ~(nuint)(CacheLine - 1));
 
-    /// <summary>The working state before the rounds, but for the words b, which the chaining value gives.</summary>
+    /// <summary>Initializes the working state, except for the b words, which the caller loads from the chaining value.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Begin(TWord* v, TWord* state, ulong counter, bool isLast)
     {
@@ -42,14 +43,14 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     }
 
     /// <summary>
-    /// The mixing functions of number <paramref name="first"/> and of the next one, counted modulo 4, step by step in turns: of columns, or
-    /// of diagonals, where <paramref name="shift"/> is 1 and every word comes from that many columns further than the word before it.
+    /// Interleaves mixing function number <paramref name="first"/> with the next one (modulo 4). A <paramref name="shift"/> of 0 mixes
+    /// columns. A shift of 1 mixes diagonals, where each word comes from one column further than the previous word.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Mix(
         TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words, bool areZero = false)
     {
-        // Places are spelled out, because the compiler would spend an instruction on each reference.
+        // The indices are repeated instead of using ref locals, because the JIT would emit an extra instruction for each reference.
         int second = (first + 1) % 4;
         TWord x1 = Sum(v[first], message, words.X1, b1, areZero), x2 = Sum(v[second], message, words.X2, b2, areZero);
         TWord y1 = TLanes.Rotate32(TLanes.Xor(x1, v[12 + (first + 3 * shift) % 4])),
@@ -73,7 +74,9 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
         b2 = TLanes.Rotate63(TLanes.Xor(b2, z2));
     }
 
-    /// <summary>As <see cref="Mix"/> for a message of one word, which only the functions that take it have to read.</summary>
+    /// <summary>
+    /// A variant of <see cref="Mix"/> for a one-word message. Only the mixing functions that use that word read the message.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void MixShort(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, byte* schedule, int taker)
     {
@@ -83,7 +86,7 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
             Mix(v, first, ref b1, ref b2, shift, message, default, areZero: true);
     }
 
-    /// <summary>Folds the working state, of which the words b are given, into the chaining value.</summary>
+    /// <summary>Folds the working state into the chaining value. The b words are passed as arguments.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void End(TWord* v, TWord* state, TWord b0, TWord b1, TWord b2, TWord b3)
     {

@@ -4,17 +4,17 @@ using static Walrus.Core.Hashing.Blake2bConstants;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// The compression of two groups of messages at once. Each step of a group waits for the step before it; with a second
-/// group the processor has something to do while it waits.
+/// Compresses two groups of messages at once. Each step of a group depends on the previous step, so interleaving a second group hides that
+/// latency.
 /// </summary>
 internal static unsafe class PairCompression<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    /// <summary>With 32 registers: they hold the working state of both groups to the last.</summary>
+    /// <summary>The variant for processors with 32 vector registers, which hold the entire working state of both groups.</summary>
     public static void InRegisters(TWord* state, TWord* message, ulong counter, bool isLast)
     {
-        // On the stack for the sake of how the runtime compiles this: see the remarks at Compression.
+        // The stackalloc forces the JIT to optimize this method immediately. See the remarks on Compression.
         ulong* final = stackalloc ulong[1];
         *final = isLast ? ulong.MaxValue : 0;
         TWord* message2 = message + Compression<TWord, TLanes>.MessageWords;
@@ -61,8 +61,8 @@ internal static unsafe class PairCompression<TWord, TLanes>
     }
 
     /// <summary>
-    /// With 16 registers: they hold the words b of all mixing functions, and memory the others. A group's step is taken whole, so
-    /// that the processor begins the other group's while the last results of this one are on their way.
+    /// The variant for processors with 16 vector registers. The b words are kept in registers and the other words in memory. The groups
+    /// alternate in whole steps, so that the processor can start one group's step while the other group's last results are pending.
     /// </summary>
     [SkipLocalsInit]
     public static void InMemory(TWord* state, TWord* message, ulong counter, bool isLast)
@@ -95,7 +95,8 @@ internal static unsafe class PairCompression<TWord, TLanes>
     }
 
     /// <summary>
-    /// As <see cref="InMemory"/> for whole messages of up to eight bytes: most additions of their words add zero, and are left out.
+    /// A variant of <see cref="InMemory"/> for complete messages of up to eight bytes. Most message words are zero, so their additions are
+    /// skipped.
     /// </summary>
     [SkipLocalsInit]
     public static void OfOneWord(TWord* state, TWord* message, ulong counter)

@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>One message at a time, on any processor. Digests and messages are little-endian, as are the processors served.</summary>
+/// <summary>
+/// Hashes one message at a time without SIMD. It assumes a little-endian processor, which matches the byte order of BLAKE2b.
+/// </summary>
 internal readonly unsafe struct ScalarLanes : ILanes<ulong>
 {
     public static int Count => 1;

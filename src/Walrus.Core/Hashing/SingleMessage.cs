@@ -12,14 +12,16 @@ internal static unsafe class SingleMessage
             Compression<ulong, ScalarLanes>.Begin(words);
     }
 
-    /// <summary>Bytes of a message before its last block, which holds 1 to 128 bytes unless the message is empty.</summary>
+    /// <summary>
+    /// Returns the number of bytes before a message's last block. The last block has 1 to 128 bytes, unless the message is empty.
+    /// </summary>
     public static int WholeBlocks(int length) =>
         length == 0 ? 0 : (length - 1) / Blake2bConstants.BlockSize * Blake2bConstants.BlockSize;
 
-    /// <summary>Works whole blocks, none of them the last, into <paramref name="state"/>.</summary>
+    /// <summary>Absorbs whole blocks into <paramref name="state"/>. They must not include the last block of the message.</summary>
     /// <param name="state">The chaining value.</param>
-    /// <param name="blocks">A multiple of 128 bytes.</param>
-    /// <param name="offset">Bytes of the message before them.</param>
+    /// <param name="blocks">The blocks, whose length must be a multiple of 128 bytes.</param>
+    /// <param name="offset">The offset of the blocks within the message.</param>
     public static void Absorb(Span<ulong> state, ReadOnlySpan<byte> blocks, ulong offset)
     {
         fixed (ulong* words = state)
@@ -33,10 +35,12 @@ internal static unsafe class SingleMessage
         }
     }
 
-    /// <summary>Works the last block into <paramref name="state"/>, whose first four words are then the digest.</summary>
+    /// <summary>
+    /// Absorbs the last block into <paramref name="state"/>. Afterwards, the first four words of the state are the digest.
+    /// </summary>
     /// <param name="state">The chaining value.</param>
     /// <param name="tail">The last 0 to 128 bytes.</param>
-    /// <param name="length">Bytes of the whole message.</param>
+    /// <param name="length">The length of the whole message in bytes.</param>
     public static void Finish(Span<ulong> state, ReadOnlySpan<byte> tail, ulong length)
     {
         Span<ulong> block = stackalloc ulong[16];

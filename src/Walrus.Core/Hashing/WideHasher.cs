@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// Hashes one or two groups of messages at a time, each as wide as <typeparamref name="TLanes"/>. In the last group,
-/// lanes without a message of their own repeat the last one: no count needs a narrower loop.
+/// Hashes one or two groups of messages at a time, with one message per lane of <typeparamref name="TLanes"/>. Unused lanes in the last
+/// group repeat the last message, so no narrower loop is needed for the remainder.
 /// </summary>
 internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     where TWord : unmanaged
@@ -149,14 +149,17 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     private static void AimAtDigests(in Workspace<TWord> work, int groups, byte* digests, int count, int first) =>
         Aim(work.Targets, groups, digests, Bytes32.Length, count, first);
 
-    /// <summary>Points the lanes at the items of a series from <paramref name="first"/> on, the ones beyond its end at its last.</summary>
+    /// <summary>
+    /// Points the lanes at consecutive items, starting at <paramref name="first"/>. Lanes past the end point at the last item.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Aim(byte** lanes, int groups, byte* series, nint stride, int count, int first)
     {
         int end = first + groups * TLanes.Count;
         if (first > 0 && end <= count)
         {
-            // Behind full groups and full itself: every pointer moves on alike, and pointers are as wide as words.
+            // These groups and the previous groups are full, so all pointers advance by the same step. A vector add works because pointers
+            // are as wide as words.
             TWord step = TLanes.Broadcast((ulong)(MaxGroups * TLanes.Count * stride));
             for (int group = 0; group < groups; group++)
                 ((TWord*)lanes)[group] = TLanes.Add(((TWord*)lanes)[group], step);
@@ -185,7 +188,7 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
             TLanes.Store(state + group * Compression<TWord, TLanes>.StateWords, work.Targets + group * TLanes.Count);
     }
 
-    /// <summary>All digests of the groups are the one before them.</summary>
+    /// <summary>Copies the preceding digest to every lane of the groups.</summary>
     private static void Fill(in Workspace<TWord> work, int groups, byte* digests, int first)
     {
         Bytes32 digest = ((Bytes32*)digests)[first - 1];
@@ -202,12 +205,12 @@ internal static unsafe class PlainBlocks<TWord, TLanes>
     private const int BlockSize = Blake2bConstants.BlockSize;
     private const int QuadSize = 32;
 
-    /// <summary>Works the blocks that the left lanes of <paramref name="work"/> point at into its state.</summary>
-    /// <param name="work">Lanes and state.</param>
-    /// <param name="groups">One or two.</param>
-    /// <param name="size">Bytes of every message: a multiple of a block, unless it ends here.</param>
-    /// <param name="offset">Bytes of every message before them.</param>
-    /// <param name="isFinal">Whether the messages end here; zeros then follow up to the end of the block.</param>
+    /// <summary>Absorbs the blocks that the left lanes of <paramref name="work"/> point to into the workspace's state.</summary>
+    /// <param name="work">The workspace that holds the lanes and the state.</param>
+    /// <param name="groups">The number of groups, 1 or 2.</param>
+    /// <param name="size">The number of bytes per message. It must be a multiple of the block size, unless the messages end here.</param>
+    /// <param name="offset">The offset of these bytes within each message.</param>
+    /// <param name="isFinal">Whether the messages end here. If so, the last block must be padded with zeros.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Absorb(in Workspace<TWord> work, int groups, int size, ulong offset, bool isFinal)
     {

@@ -1,12 +1,12 @@
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// Scratch of one call for two groups of messages, in stack memory that the caller allots: such memory is not aligned
-/// to cache lines, and message words that straddle two would cost a tenth of the speed.
+/// Scratch space for hashing two groups of messages, in stack memory that the caller allocates. This type aligns the memory to a cache
+/// line, because message words that straddle two lines would reduce the speed by a tenth.
 /// </summary>
 internal readonly unsafe struct Workspace<TWord> where TWord : unmanaged
 {
-    /// <summary>Bytes to allot, for two groups of eight lanes and the loss to alignment.</summary>
+    /// <summary>The number of bytes to allocate for two groups of eight lanes, including padding for alignment.</summary>
     public const int Size = PreviousOffset + 64 + 63;
 
     private const int MessageOffset = 1024;
@@ -19,33 +19,33 @@ internal readonly unsafe struct Workspace<TWord> where TWord : unmanaged
     private const int PreviousOffset = TargetsOffset + 128;
     private readonly byte* _start;
 
-    /// <summary>Parts of <paramref name="memory"/>, which is <see cref="Size"/> bytes long.</summary>
+    /// <summary>Creates a workspace in <paramref name="memory"/>, which must be <see cref="Size"/> bytes long.</summary>
     public Workspace(byte* memory) => _start = (byte*)(((nuint)memory + 63) & ~(nuint)63);
 
-    /// <summary>Eight words a group: the chaining values.</summary>
+    /// <summary>The chaining values, with eight words per group.</summary>
     public TWord* State => (TWord*)_start;
 
-    /// <summary>Sixteen words a group: one block of every message.</summary>
+    /// <summary>The current block of every message, with sixteen words per group.</summary>
     public TWord* Message => (TWord*)(_start + MessageOffset);
 
-    /// <summary>One word a group: the byte before the first block of every message.</summary>
+    /// <summary>The byte that precedes the first block of every message, with one word per group.</summary>
     public TWord* Carry => (TWord*)(_start + CarryOffset);
 
-    /// <summary>One block of every lane of a group, for blocks that cannot be read where they are.</summary>
+    /// <summary>A buffer of one block per lane of a group, for blocks that cannot safely be read in place.</summary>
     public byte* Edges => _start + EdgesOffset;
 
-    /// <summary>Where each lane's block in <see cref="Edges"/> begins.</summary>
+    /// <summary>The address of each lane's block in <see cref="Edges"/>.</summary>
     public byte** EdgeLanes => (byte**)(_start + EdgeLanesOffset);
 
-    /// <summary>Where each lane's symbol or left child begins.</summary>
+    /// <summary>The address of each lane's symbol or left child.</summary>
     public byte** Lefts => (byte**)(_start + LeftsOffset);
 
-    /// <summary>Where each lane's right child begins.</summary>
+    /// <summary>The address of each lane's right child.</summary>
     public byte** Rights => (byte**)(_start + RightsOffset);
 
-    /// <summary>Where each lane's digest goes.</summary>
+    /// <summary>The address to which each lane's digest is written.</summary>
     public byte** Targets => (byte**)(_start + TargetsOffset);
 
-    /// <summary>The two children hashed last.</summary>
+    /// <summary>The two children that were hashed most recently.</summary>
     public byte* Previous => _start + PreviousOffset;
 }

@@ -10,48 +10,52 @@ using Walrus.Core.Bcs;
 namespace Walrus.Core.Identifiers;
 
 /// <summary>
-/// The id by which a blob is read. It is a hash of the content, so the same bytes always have the same id in one network.
-/// As text it has 43 characters of URL-safe base64.
+/// The id that is used to read a blob. It is a hash of the content, so the same bytes always have the same id within a network. Its string
+/// form is 43 characters of URL-safe base64.
 /// </summary>
 [JsonConverter(typeof(IdJsonConverter<BlobId>)), TypeConverter(typeof(IdTypeConverter<BlobId>))]
 public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<BlobId>, IParsable<BlobId>
 {
-    /// <summary>Length of the text form in characters.</summary>
+    /// <summary>The length of the string form in characters.</summary>
     public const int TextLength = 43;
 
-    // Digits of 2^256 - 1.
+    // The number of decimal digits in 2^256 - 1.
     private const int MaxLedgerDigits = 78;
 
-    /// <summary>Identifier from exactly 32 bytes.</summary>
+    /// <summary>Creates an id from exactly 32 bytes.</summary>
     public BlobId(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
 
-    /// <summary>Parses the canonical text form; padding, other lengths and non-zero trailing bits are refused.</summary>
+    /// <summary>Tries to parse the canonical string form. Rejects padding, a wrong length and non-zero trailing bits.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out BlobId id)
     {
         id = default;
         if (text is null || text.Length != TextLength || text.Contains('='))
             return false;
         Span<byte> bytes = stackalloc byte[33];
-        // The Try form of the decoder throws on characters that are not of the alphabet.
+        // TryDecodeFromChars is not used, because it throws on characters outside the alphabet.
         if (Base64Url.DecodeFromChars(text, bytes, out _, out int written) != OperationStatus.Done || written != Bytes32.Length)
             return false;
         id = new BlobId(bytes[..written]);
-        // Decoders may ignore the two unused trailing bits; only the canonical spelling names a blob.
+        // Decoders may ignore the two unused trailing bits, but only the canonical spelling is a valid id.
         return string.Equals(id.ToString(), text, StringComparison.Ordinal);
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not a blob id.</exception>
+    /// <summary>Parses the canonical string form.</summary>
+    /// <exception cref="FormatException">The string is not a valid blob id.</exception>
     public static BlobId Parse(string text) =>
         TryParse(text, out BlobId id) ? id : throw new FormatException($"'{text}' is not a blob id: 43 characters of URL-safe base64.");
 
-    /// <summary>The shard that holds the blob's first sliver pair: the id as a big-endian number, modulo the shard count.</summary>
+    /// <summary>
+    /// Returns the shard that holds the blob's first sliver pair. This is the id, read as a big-endian number, modulo the shard count.
+    /// </summary>
     public int RotationOffset(int shards) => Bytes.ModuloBigEndian(shards);
 
-    /// <summary>The id as the decimal number that the ledger shows: its bytes, read little-endian.</summary>
+    /// <summary>Converts the id to the number that the ledger displays, by reading its bytes in little-endian order.</summary>
     public BigInteger ToLedgerNumber() => new(Bytes.ToArray(), isUnsigned: true, isBigEndian: false);
 
-    /// <summary>The blob id whose little-endian bytes are this decimal number.</summary>
+    /// <summary>
+    /// Tries to parse the decimal number that the ledger displays for a blob id, which is the id's bytes in little-endian order.
+    /// </summary>
     public static bool TryParseLedgerNumber(string text, out BlobId id)
     {
         id = default;
@@ -81,15 +85,15 @@ public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<
     /// <inheritdoc/>
     public static BlobId Read(ref BcsReader reader) => new(reader.Bytes32());
 
-    /// <summary>Whether <paramref name="left"/> comes first bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <(BlobId left, BlobId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >(BlobId left, BlobId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <=(BlobId left, BlobId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >=(BlobId left, BlobId right) => left.CompareTo(right) >= 0;
 }

@@ -7,8 +7,8 @@ using System.Text.Json.Serialization;
 namespace Walrus.Core.Identifiers;
 
 /// <summary>
-/// Thirty-two bytes as a value, the form of every hash and id.
-/// Values sort bytewise, as they do in node databases and shard transfers.
+/// A 32-byte value, which is used for all hashes and ids. Values sort bytewise, which matches their order in node databases and shard
+/// transfers.
 /// </summary>
 [JsonConverter(typeof(IdJsonConverter<Bytes32>)), TypeConverter(typeof(IdTypeConverter<Bytes32>))]
 public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IParsable<Bytes32>
@@ -16,7 +16,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
     /// <summary>Length in bytes.</summary>
     public const int Length = 32;
 
-    // Held as big-endian words, so that comparing words in order compares bytes in order.
+    // The bytes are stored as big-endian words, so that comparing the words in order is equivalent to comparing the bytes.
     private readonly ulong _w0, _w1, _w2, _w3;
 
     /// <summary>Copies exactly 32 bytes.</summary>
@@ -31,7 +31,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         _w3 = BinaryPrimitives.ReadUInt64BigEndian(bytes[24..]);
     }
 
-    /// <summary>Parses exactly 64 hexadecimal digits.</summary>
+    /// <summary>Tries to parse exactly 64 hexadecimal digits.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Bytes32 bytes)
     {
         Span<byte> buffer = stackalloc byte[Length];
@@ -40,8 +40,8 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not 64 hexadecimal digits.</exception>
+    /// <summary>Parses exactly 64 hexadecimal digits.</summary>
+    /// <exception cref="FormatException">The string is not 64 hexadecimal digits.</exception>
     public static Bytes32 Parse(string text) => TryParse(text, out Bytes32 parsed)
         ? parsed
         : throw new FormatException($"'{text}' is not 64 hexadecimal digits.");
@@ -59,7 +59,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         BinaryPrimitives.WriteUInt64BigEndian(destination[24..], _w3);
     }
 
-    /// <summary>The bytes in a new array.</summary>
+    /// <summary>Copies the bytes to a new array.</summary>
     public byte[] ToArray()
     {
         byte[] bytes = new byte[Length];
@@ -67,7 +67,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         return bytes;
     }
 
-    /// <summary>Remainder of the bytes read as a big-endian integer, as shard rotation wants it.</summary>
+    /// <summary>Reads the bytes as a big-endian integer and returns the remainder, as required for shard rotation.</summary>
     /// <param name="modulus">A value from 1 to 65535.</param>
     public int ModuloBigEndian(int modulus)
     {
@@ -79,7 +79,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         return (int)((high % m * twoTo128 + low % m) % m);
     }
 
-    /// <summary>Bit at <paramref name="index"/>, counted from the most significant bit of the first byte.</summary>
+    /// <summary>Returns the bit at <paramref name="index"/>, counting from the most significant bit of the first byte.</summary>
     public bool Bit(int index)
     {
         ulong word = (index >> 6) switch { 0 => _w0, 1 => _w1, 2 => _w2, _ => _w3 };
@@ -106,24 +106,24 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         return order != 0 ? order : _w3.CompareTo(other._w3);
     }
 
-    /// <summary>Lowercase hexadecimal without prefix.</summary>
+    /// <summary>Formats the bytes as lowercase hexadecimal digits, without a prefix.</summary>
     public override string ToString() => Convert.ToHexStringLower(ToArray());
 
-    /// <summary>Whether both hold the same bytes.</summary>
+    /// <summary>Returns whether the two values are equal.</summary>
     public static bool operator ==(Bytes32 left, Bytes32 right) => left.Equals(right);
 
-    /// <summary>Whether the bytes differ.</summary>
+    /// <summary>Returns whether the two values differ.</summary>
     public static bool operator !=(Bytes32 left, Bytes32 right) => !left.Equals(right);
 
-    /// <summary>Whether <paramref name="left"/> comes first bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <(Bytes32 left, Bytes32 right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >(Bytes32 left, Bytes32 right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <=(Bytes32 left, Bytes32 right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >=(Bytes32 left, Bytes32 right) => left.CompareTo(right) >= 0;
 }

@@ -7,7 +7,7 @@ namespace Walrus.Core.Identifiers;
 
 // These types are public because the JSON source generator creates converters in the application's own assembly.
 
-/// <summary>Writes an id as a JSON string, also as the key of a dictionary.</summary>
+/// <summary>Converts an id to and from a JSON string. Ids can also be used as dictionary keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T>
 {
@@ -69,7 +69,7 @@ public sealed class NumberJsonConverter<T> : IdJsonConverter<T> where T : struct
     }
 }
 
-/// <summary>Converts an id from and to text, for configuration, MVC and Json.NET.</summary>
+/// <summary>Converts an id to and from a string, for configuration binding, MVC and Json.NET.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
 {
@@ -81,7 +81,7 @@ public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
         value is string text ? T.Parse(text, CultureInfo.InvariantCulture) : base.ConvertFrom(context, culture, value);
 }
 
-/// <summary>Converts an epoch or an index from text, for configuration, MVC and the keys of Json.NET's dictionaries.</summary>
+/// <summary>Converts a string to an epoch or an index, for configuration binding, MVC and Json.NET dictionary keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumberTypeConverter<T> : IdTypeConverter<T> where T : struct, IParsable<T>
 {

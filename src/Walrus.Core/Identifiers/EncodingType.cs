@@ -1,8 +1,10 @@
 namespace Walrus.Core.Identifiers;
 
-/// <summary>How a blob is encoded; the numbers are the same on the ledger and in BCS.</summary>
+/// <summary>The encoding of a blob. The numeric values are the same on the ledger and in BCS.</summary>
 public enum EncodingType : byte
 {
-    /// <summary>RedStuff over Reed-Solomon, the only supported type. 0, over RaptorQ, is retired and refused.</summary>
+    /// <summary>
+    /// RedStuff with Reed-Solomon codes, the only supported encoding. Type 0, which used RaptorQ, is obsolete and is rejected.
+    /// </summary>
     RS2 = 1,
 }

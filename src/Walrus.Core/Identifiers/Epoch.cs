@@ -9,11 +9,11 @@ namespace Walrus.Core.Identifiers;
 [JsonConverter(typeof(NumberJsonConverter<Epoch>)), TypeConverter(typeof(NumberTypeConverter<Epoch>))]
 public readonly record struct Epoch(uint Value) : IComparable<Epoch>, IParsable<Epoch>
 {
-    /// <summary>The epoch <paramref name="count"/> later.</summary>
-    /// <exception cref="OverflowException">The sum does not fit 32 bits.</exception>
+    /// <summary>Returns the epoch that is <paramref name="count"/> epochs later.</summary>
+    /// <exception cref="OverflowException">The sum does not fit in 32 bits.</exception>
     public Epoch Plus(uint count) => new(checked(Value + count));
 
-    /// <summary>Parses decimal digits.</summary>
+    /// <summary>Tries to parse an epoch from a decimal string.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Epoch epoch)
     {
         bool ok = uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint value);
@@ -21,8 +21,8 @@ public readonly record struct Epoch(uint Value) : IComparable<Epoch>, IParsable<
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not an epoch.</exception>
+    /// <summary>Parses an epoch from a decimal string.</summary>
+    /// <exception cref="FormatException">The string is not a valid epoch number.</exception>
     public static Epoch Parse(string text) => TryParse(text, out Epoch parsed)
         ? parsed
         : throw new FormatException($"'{text}' is not an epoch: a number from 0 to 4294967295.");
@@ -34,18 +34,18 @@ public readonly record struct Epoch(uint Value) : IComparable<Epoch>, IParsable<
     /// <inheritdoc/>
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);
 
-    /// <summary>Decimal form.</summary>
+    /// <summary>Formats the epoch as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> is earlier.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is earlier than <paramref name="right"/>.</summary>
     public static bool operator <(Epoch left, Epoch right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> is later.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is later than <paramref name="right"/>.</summary>
     public static bool operator >(Epoch left, Epoch right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> is earlier or the same.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is earlier than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(Epoch left, Epoch right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> is later or the same.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is later than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(Epoch left, Epoch right) => left.Value >= right.Value;
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>The <c>0x…</c> text form shared by object ids and addresses (HTTP API 1).</summary>
+/// <summary>Parses and formats the <c>0x…</c> strings that represent object ids and addresses (HTTP API 1).</summary>
 internal static class HexText
 {
     public static bool TryParse([NotNullWhen(true)] string? text, out Bytes32 bytes)

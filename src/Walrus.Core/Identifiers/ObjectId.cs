@@ -9,10 +9,10 @@ namespace Walrus.Core.Identifiers;
 [JsonConverter(typeof(IdJsonConverter<ObjectId>)), TypeConverter(typeof(IdTypeConverter<ObjectId>))]
 public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, IBcs<ObjectId>, IParsable<ObjectId>
 {
-    /// <summary>Identifier from exactly 32 bytes.</summary>
+    /// <summary>Creates the value from exactly 32 bytes.</summary>
     public ObjectId(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
 
-    /// <summary>Parses <c>0x</c> and up to 64 hexadecimal digits, padded on the left.</summary>
+    /// <summary>Parses <c>0x</c> followed by up to 64 hexadecimal digits. Shorter values are padded with leading zeros.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ObjectId id)
     {
         bool ok = HexText.TryParse(text, out Bytes32 bytes);
@@ -20,8 +20,8 @@ public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, I
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not 0x and hexadecimal digits.</exception>
+    /// <summary>Parses <c>0x</c> followed by up to 64 hexadecimal digits.</summary>
+    /// <exception cref="FormatException">The string is not 0x followed by up to 64 hexadecimal digits.</exception>
     public static ObjectId Parse(string text) =>
         TryParse(text, out ObjectId id) ? id : throw new FormatException($"'{text}' is not 0x and up to 64 hexadecimal digits.");
 
@@ -32,7 +32,7 @@ public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, I
     /// <inheritdoc/>
     public int CompareTo(ObjectId other) => Bytes.CompareTo(other.Bytes);
 
-    /// <summary><c>0x</c> and 64 lowercase hexadecimal digits.</summary>
+    /// <summary>Formats the value as <c>0x</c> followed by 64 lowercase hexadecimal digits.</summary>
     public override string ToString() => HexText.Format(Bytes);
 
     /// <inheritdoc/>
@@ -41,15 +41,15 @@ public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, I
     /// <inheritdoc/>
     public static ObjectId Read(ref BcsReader reader) => new(reader.Bytes32());
 
-    /// <summary>Whether <paramref name="left"/> comes first bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <(ObjectId left, ObjectId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last bytewise.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >(ObjectId left, ObjectId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator <=(ObjectId left, ObjectId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/> in bytewise order.</summary>
     public static bool operator >=(ObjectId left, ObjectId right) => left.CompareTo(right) >= 0;
 }

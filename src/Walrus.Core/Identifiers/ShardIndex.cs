@@ -5,15 +5,15 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>A shard, from 0 to n - 1: the unit in which storage is assigned to nodes.</summary>
+/// <summary>The index of a shard, from 0 to n - 1. Shards are the units in which storage is assigned to nodes.</summary>
 [JsonConverter(typeof(NumberJsonConverter<ShardIndex>)), TypeConverter(typeof(NumberTypeConverter<ShardIndex>))]
 public readonly record struct ShardIndex(ushort Value) : IComparable<ShardIndex>, IParsable<ShardIndex>
 {
-    /// <summary>Index from an integer that must fit 16 bits.</summary>
+    /// <summary>Creates an index from an integer, which must fit in 16 bits.</summary>
     /// <exception cref="OverflowException">The value is negative or above 65535.</exception>
     public ShardIndex(int value) : this(checked((ushort)value)) { }
 
-    /// <summary>Parses decimal digits.</summary>
+    /// <summary>Tries to parse an index from a decimal string.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ShardIndex index)
     {
         bool ok = ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort value);
@@ -21,8 +21,8 @@ public readonly record struct ShardIndex(ushort Value) : IComparable<ShardIndex>
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not a shard index.</exception>
+    /// <summary>Parses an index from a decimal string.</summary>
+    /// <exception cref="FormatException">The string is not a number from 0 to 65535.</exception>
     public static ShardIndex Parse(string text) => TryParse(text, out ShardIndex parsed)
         ? parsed
         : throw new FormatException($"'{text}' is not a shard index: a number from 0 to 65535.");
@@ -34,18 +34,18 @@ public readonly record struct ShardIndex(ushort Value) : IComparable<ShardIndex>
     /// <inheritdoc/>
     public int CompareTo(ShardIndex other) => Value.CompareTo(other.Value);
 
-    /// <summary>Decimal form.</summary>
+    /// <summary>Formats the index as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(ShardIndex left, ShardIndex right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(ShardIndex left, ShardIndex right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(ShardIndex left, ShardIndex right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(ShardIndex left, ShardIndex right) => left.Value >= right.Value;
 }

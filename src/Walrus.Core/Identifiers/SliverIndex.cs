@@ -5,15 +5,17 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>Position of a sliver on its own axis: row of a primary, column of a secondary sliver.</summary>
+/// <summary>
+/// The index of a sliver on its own axis. This is the row number of a primary sliver, or the column number of a secondary sliver.
+/// </summary>
 [JsonConverter(typeof(NumberJsonConverter<SliverIndex>)), TypeConverter(typeof(NumberTypeConverter<SliverIndex>))]
 public readonly record struct SliverIndex(ushort Value) : IComparable<SliverIndex>, IParsable<SliverIndex>
 {
-    /// <summary>Index from an integer that must fit 16 bits.</summary>
+    /// <summary>Creates an index from an integer, which must fit in 16 bits.</summary>
     /// <exception cref="OverflowException">The value is negative or above 65535.</exception>
     public SliverIndex(int value) : this(checked((ushort)value)) { }
 
-    /// <summary>Parses decimal digits.</summary>
+    /// <summary>Tries to parse an index from a decimal string.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out SliverIndex index)
     {
         bool ok = ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort value);
@@ -21,8 +23,8 @@ public readonly record struct SliverIndex(ushort Value) : IComparable<SliverInde
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not a sliver index.</exception>
+    /// <summary>Parses an index from a decimal string.</summary>
+    /// <exception cref="FormatException">The string is not a number from 0 to 65535.</exception>
     public static SliverIndex Parse(string text) => TryParse(text, out SliverIndex parsed)
         ? parsed
         : throw new FormatException($"'{text}' is not a sliver index: a number from 0 to 65535.");
@@ -34,18 +36,18 @@ public readonly record struct SliverIndex(ushort Value) : IComparable<SliverInde
     /// <inheritdoc/>
     public int CompareTo(SliverIndex other) => Value.CompareTo(other.Value);
 
-    /// <summary>Decimal form.</summary>
+    /// <summary>Formats the index as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(SliverIndex left, SliverIndex right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(SliverIndex left, SliverIndex right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(SliverIndex left, SliverIndex right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(SliverIndex left, SliverIndex right) => left.Value >= right.Value;
 }

@@ -5,15 +5,15 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>A sliver pair: primary sliver p with secondary sliver n - 1 - p.</summary>
+/// <summary>The index of a sliver pair. Pair p consists of primary sliver p and secondary sliver n - 1 - p.</summary>
 [JsonConverter(typeof(NumberJsonConverter<SliverPairIndex>)), TypeConverter(typeof(NumberTypeConverter<SliverPairIndex>))]
 public readonly record struct SliverPairIndex(ushort Value) : IComparable<SliverPairIndex>, IParsable<SliverPairIndex>
 {
-    /// <summary>Index from an integer that must fit 16 bits.</summary>
+    /// <summary>Creates an index from an integer, which must fit in 16 bits.</summary>
     /// <exception cref="OverflowException">The value is negative or above 65535.</exception>
     public SliverPairIndex(int value) : this(checked((ushort)value)) { }
 
-    /// <summary>Parses decimal digits.</summary>
+    /// <summary>Tries to parse an index from a decimal string.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out SliverPairIndex index)
     {
         bool ok = ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort value);
@@ -21,8 +21,8 @@ public readonly record struct SliverPairIndex(ushort Value) : IComparable<Sliver
         return ok;
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not a sliver pair index.</exception>
+    /// <summary>Parses an index from a decimal string.</summary>
+    /// <exception cref="FormatException">The string is not a number from 0 to 65535.</exception>
     public static SliverPairIndex Parse(string text) => TryParse(text, out SliverPairIndex parsed)
         ? parsed
         : throw new FormatException($"'{text}' is not a sliver pair index: a number from 0 to 65535.");
@@ -35,18 +35,18 @@ public readonly record struct SliverPairIndex(ushort Value) : IComparable<Sliver
     /// <inheritdoc/>
     public int CompareTo(SliverPairIndex other) => Value.CompareTo(other.Value);
 
-    /// <summary>Decimal form.</summary>
+    /// <summary>Formats the index as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(SliverPairIndex left, SliverPairIndex right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(SliverPairIndex left, SliverPairIndex right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is less than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(SliverPairIndex left, SliverPairIndex right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> is greater than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(SliverPairIndex left, SliverPairIndex right) => left.Value >= right.Value;
 }

@@ -3,18 +3,18 @@ using Walrus.Core.Hashing;
 namespace Walrus.Core.Merkle;
 
 /// <summary>
-/// Leaf hashes of many long symbols that arrive slice by slice: first, equal slices of every symbol, then the next of
-/// every symbol. Keeps 65 bytes a symbol in memory of the caller, who may come back with it for every slice.
+/// Incrementally computes the leaf hashes of many long symbols. Each call passes the next equal-sized slice of every symbol. The state uses
+/// 65 bytes per symbol of caller-provided memory, and a new instance can be created over that memory for each slice.
 /// </summary>
 public readonly unsafe ref struct LeafStates
 {
-    /// <summary>Slices other than the last are a multiple of this many bytes.</summary>
+    /// <summary>The size of every slice except the last must be a multiple of this many bytes.</summary>
     public const int SliceUnit = Blake2bConstants.BlockSize;
 
     private readonly Span<byte> _memory;
     private readonly int _count;
 
-    /// <summary>States of <paramref name="count"/> symbols in <paramref name="memory"/>.</summary>
+    /// <summary>Uses <paramref name="memory"/> for the states of <paramref name="count"/> symbols.</summary>
     /// <exception cref="ArgumentException">The memory is smaller than <see cref="Size"/>.</exception>
     public LeafStates(Span<byte> memory, int count)
     {
@@ -24,7 +24,7 @@ public readonly unsafe ref struct LeafStates
         _count = count;
     }
 
-    /// <summary>Bytes that the states of <paramref name="count"/> symbols take.</summary>
+    /// <summary>Returns the number of bytes needed for the states of <paramref name="count"/> symbols.</summary>
     public static int Size(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
@@ -32,11 +32,11 @@ public readonly unsafe ref struct LeafStates
         return LeafStateLayout.Size(count);
     }
 
-    /// <summary>Takes slices that others will follow.</summary>
+    /// <summary>Appends one slice to each symbol. Use this for every slice except the last.</summary>
     /// <param name="slices">Slice i starts at byte i · <paramref name="stride"/>.</param>
-    /// <param name="sliceSize">Bytes of one slice: a multiple of <see cref="SliceUnit"/>, not 0.</param>
-    /// <param name="stride">Bytes from the start of one slice to the next.</param>
-    /// <param name="offset">Bytes of each symbol before its slice; 0 starts over.</param>
+    /// <param name="sliceSize">The size of one slice in bytes. It must be a non-zero multiple of <see cref="SliceUnit"/>.</param>
+    /// <param name="stride">The distance in bytes between the starts of consecutive slices.</param>
+    /// <param name="offset">The offset of the slice within each symbol. An offset of 0 resets the states.</param>
     public void Absorb(ReadOnlySpan<byte> slices, int sliceSize, int stride, long offset)
     {
         RequireSlices(slices, sliceSize, stride, offset);
@@ -46,12 +46,12 @@ public readonly unsafe ref struct LeafStates
             LaneHasher.For(_count).AbsorbLeaves(new SymbolBatch(memory, slices.Length, sliceSize, _count, stride), offset, states);
     }
 
-    /// <summary>Takes the last slices and gives the digests of the symbols; the states are then used up.</summary>
+    /// <summary>Appends the last slice to each symbol and writes the digests. The states cannot be continued afterwards.</summary>
     /// <param name="slices">Slice i starts at byte i · <paramref name="stride"/>.</param>
-    /// <param name="sliceSize">Bytes of one slice: any number.</param>
-    /// <param name="stride">Bytes from the start of one slice to the next.</param>
-    /// <param name="offset">Bytes of each symbol before its slice; 0 when there was none.</param>
-    /// <param name="digests">32 bytes a symbol; must not overlap the slices.</param>
+    /// <param name="sliceSize">The size of one slice in bytes. Any size is allowed.</param>
+    /// <param name="stride">The distance in bytes between the starts of consecutive slices.</param>
+    /// <param name="offset">The offset of the slice within each symbol, or 0 if there were no earlier slices.</param>
+    /// <param name="digests">Receives 32 bytes per symbol. It must not overlap the slices.</param>
     public void Finish(ReadOnlySpan<byte> slices, int sliceSize, int stride, long offset, Span<byte> digests)
     {
         RequireSlices(slices, sliceSize, stride, offset);

@@ -2,10 +2,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>Guards of spans that hold nodes or symbols: what is read and written must lie within.</summary>
+/// <summary>Validates spans of nodes or symbols, so that all reads and writes stay in bounds.</summary>
 internal static class MerkleArguments
 {
-    /// <summary>Requires a whole number of nodes, and gives it.</summary>
+    /// <summary>Returns the number of nodes in the span. Throws if the span does not contain a whole number of nodes.</summary>
     public static int RequireNodes(ReadOnlySpan<byte> nodes)
     {
         if (nodes.Length % Bytes32.Length != 0)
@@ -13,7 +13,7 @@ internal static class MerkleArguments
         return nodes.Length / Bytes32.Length;
     }
 
-    /// <summary>Requires a whole number of pairs of nodes, and gives it.</summary>
+    /// <summary>Returns the number of node pairs in the span. Throws if the span does not contain a whole number of pairs.</summary>
     public static int RequirePairs(ReadOnlySpan<byte> pairs)
     {
         if (pairs.Length % (2 * Bytes32.Length) != 0)
@@ -21,14 +21,14 @@ internal static class MerkleArguments
         return pairs.Length / (2 * Bytes32.Length);
     }
 
-    /// <summary>Requires room for <paramref name="count"/> nodes.</summary>
+    /// <summary>Throws if the span is too short for <paramref name="count"/> nodes.</summary>
     public static void RequireNodes(ReadOnlySpan<byte> nodes, int count, string name)
     {
         if (nodes.Length < (long)count * Bytes32.Length)
             throw new ArgumentException($"{nodes.Length} bytes hold no {count} nodes of {Bytes32.Length}.", name);
     }
 
-    /// <summary>Requires <paramref name="count"/> symbols at a stride.</summary>
+    /// <summary>Throws if the span is too short for <paramref name="count"/> symbols at the given stride.</summary>
     public static void RequireStrided(ReadOnlySpan<byte> symbols, int symbolSize, int stride, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(symbolSize);

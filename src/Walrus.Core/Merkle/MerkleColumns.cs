@@ -3,33 +3,37 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>
-/// Many trees of one shape at once. Nodes lie by column: node t of tree r is node t · trees + r, so that one level
-/// of all trees is hashed in long runs however small the trees are.
+/// Hashes many trees of the same shape at once. Nodes are stored in column-major order, with node t of tree r at index t · trees + r. This
+/// allows each level of all trees to be hashed in large batches, even if the trees are small.
 /// </summary>
 public static class MerkleColumns
 {
-    /// <summary>Levels above the leaves: 0 for one leaf, otherwise the binary logarithm rounded up.</summary>
+    /// <summary>Returns the number of levels above the leaves, which is the binary logarithm of the leaf count, rounded up.</summary>
     public static int Height(int leaves)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(leaves);
         return leaves == 1 ? 0 : System.Numerics.BitOperations.Log2((uint)leaves - 1) + 1;
     }
 
-    /// <summary>Roots of all trees, which come to stand at the start of <paramref name="nodes"/>; the rest is scratch.</summary>
-    /// <param name="nodes">The leaf digests by column.</param>
-    /// <param name="trees">How many trees.</param>
-    /// <param name="leaves">Leaves of each tree, at least one.</param>
+    /// <summary>
+    /// Computes the roots of all trees and stores them at the start of <paramref name="nodes"/>. The rest is used as scratch space.
+    /// </summary>
+    /// <param name="nodes">The leaf digests in column-major order.</param>
+    /// <param name="trees">The number of trees.</param>
+    /// <param name="leaves">The number of leaves in each tree, which must be at least 1.</param>
     public static void RootsOf(Span<byte> nodes, int trees, int leaves) => Reduce(nodes, trees, leaves, Height(leaves));
 
     /// <summary>
-    /// Climbs <paramref name="levels"/> levels, to ⌈columns / 2^levels⌉ columns at the start of <paramref name="nodes"/>.
-    /// With 2^levels columns, or the last ones of larger trees, this gives the node that stands for them.
+    /// Hashes <paramref name="levels"/> levels upwards, leaving ⌈columns / 2^levels⌉ columns at the start of <paramref name="nodes"/>.
+    /// Given 2^levels columns, or the last columns of larger trees, the result is the root of their subtree.
     /// </summary>
-    /// <param name="nodes">The nodes of one level, or of neighbouring columns of it, by column; the rest is scratch.</param>
-    /// <param name="trees">How many trees.</param>
-    /// <param name="columns">Nodes of each tree, at least one.</param>
-    /// <param name="levels">How far to climb; an odd column is paired with an empty one at every level.</param>
-    /// <exception cref="ArgumentException"><paramref name="nodes"/> holds fewer nodes.</exception>
+    /// <param name="nodes">
+    /// Consecutive columns of one level, in column-major order. Everything after the result is used as scratch space.
+    /// </param>
+    /// <param name="trees">The number of trees.</param>
+    /// <param name="columns">The number of nodes per tree, which must be at least 1.</param>
+    /// <param name="levels">The number of levels to hash. At each level, an unpaired last column is paired with empty nodes.</param>
+    /// <exception cref="ArgumentException"><paramref name="nodes"/> is too short.</exception>
     public static void Reduce(Span<byte> nodes, int trees, int columns, int levels)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(trees);

@@ -4,22 +4,21 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>
-/// The hashes of Merkle trees, many at a time. Nothing here allocates. Spans that are too short for
-/// what is asked give an <see cref="ArgumentException"/>.
+/// Computes Merkle tree hashes in batches, without allocating. The methods throw an <see cref="ArgumentException"/> if a span is too short.
 /// </summary>
 public static unsafe class MerkleHasher
 {
     private const int DigestSize = Bytes32.Length;
 
-    // Messages that fill the lanes of every width.
+    // This many messages fill the lanes of every vector width.
     private const int Series = 8;
 
-    /// <summary>Digest i = B2b(0x00 || symbol i), where symbol i starts at byte i · <paramref name="stride"/>.</summary>
+    /// <summary>Hashes leaves. Digest i is B2b(0x00 || symbol i), where symbol i starts at byte i · <paramref name="stride"/>.</summary>
     /// <param name="symbols">The memory that holds the symbols.</param>
-    /// <param name="symbolSize">Bytes of one symbol.</param>
-    /// <param name="stride">Bytes from the start of one symbol to the next.</param>
-    /// <param name="count">How many symbols.</param>
-    /// <param name="digests">32 bytes a symbol; must not overlap the symbols.</param>
+    /// <param name="symbolSize">The size of one symbol in bytes.</param>
+    /// <param name="stride">The distance in bytes between the starts of consecutive symbols.</param>
+    /// <param name="count">The number of symbols.</param>
+    /// <param name="digests">Receives 32 bytes per symbol. It must not overlap the symbols.</param>
     public static void HashLeaves(ReadOnlySpan<byte> symbols, int symbolSize, int stride, int count, Span<byte> digests)
     {
         MerkleArguments.RequireStrided(symbols, symbolSize, stride, count);
@@ -32,9 +31,9 @@ public static unsafe class MerkleHasher
         }
     }
 
-    /// <summary>Parent i = B2b(0x01 || pair i), with pairs of two nodes, 64 bytes, one after another.</summary>
-    /// <param name="pairs">A multiple of 64 bytes.</param>
-    /// <param name="parents">32 bytes a pair; may start where <paramref name="pairs"/> starts.</param>
+    /// <summary>Hashes consecutive pairs of nodes. Parent i is B2b(0x01 || pair i).</summary>
+    /// <param name="pairs">The pairs, which are 64 bytes each.</param>
+    /// <param name="parents">Receives 32 bytes per pair. It may start at the same address as <paramref name="pairs"/>.</param>
     public static void HashInner(ReadOnlySpan<byte> pairs, Span<byte> parents)
     {
         int count = MerkleArguments.RequirePairs(pairs);
@@ -43,10 +42,12 @@ public static unsafe class MerkleHasher
             LaneHasher.For(count).HashInner(children, 2 * DigestSize, children + DigestSize, 2 * DigestSize, count, target);
     }
 
-    /// <summary>Parent i = B2b(0x01 || left i || right i).</summary>
-    /// <param name="lefts">32 bytes a node.</param>
-    /// <param name="rights">As many nodes; or none, which stands for empty nodes.</param>
-    /// <param name="parents">As many nodes; may be <paramref name="lefts"/> or <paramref name="rights"/> itself.</param>
+    /// <summary>Hashes inner nodes. Parent i is B2b(0x01 || left i || right i).</summary>
+    /// <param name="lefts">The left children, which are 32 bytes each.</param>
+    /// <param name="rights">The same number of right children, or an empty span to use empty nodes.</param>
+    /// <param name="parents">
+    /// Receives the parents. It may be the same span as <paramref name="lefts"/> or <paramref name="rights"/>.
+    /// </param>
     public static void HashInner(ReadOnlySpan<byte> lefts, ReadOnlySpan<byte> rights, Span<byte> parents)
     {
         int count = MerkleArguments.RequireNodes(lefts);
@@ -59,8 +60,8 @@ public static unsafe class MerkleHasher
     }
 
     /// <summary>
-    /// Root of the tree over the given leaf digests, 32 bytes each, which serve as scratch and are lost.
-    /// Without leaves the root is the empty node, 32 zero bytes.
+    /// Computes the root of the tree over the given 32-byte leaf digests, which are used as scratch space and are overwritten. The root of
+    /// a tree without leaves is the empty node, which is 32 zero bytes.
     /// </summary>
     public static Bytes32 RootOf(Span<byte> leafDigests)
     {
@@ -80,16 +81,16 @@ public static unsafe class MerkleHasher
         return new Bytes32(leafDigests[..DigestSize]);
     }
 
-    /// <summary>Bytes of scratch that <see cref="RootsOf"/> needs.</summary>
+    /// <summary>Returns the number of bytes of scratch space that <see cref="RootsOf"/> needs.</summary>
     internal static int ScratchSize(int trees, int leaves) => trees * ((leaves + 1) / 2) * DigestSize;
 
     /// <summary>
-    /// Roots of several trees of one size, of at least two leaves. The nodes at the end of a level, and all near the root, are too few to
-    /// fill the lanes, so they are hashed across the trees.
+    /// Computes the roots of several trees of equal size, each with at least two leaves. Near the root and at the end of a level, one tree
+    /// has too few nodes to fill the lanes, so those nodes are batched across the trees.
     /// </summary>
-    /// <param name="leafDigests">The leaves, tree by tree; they stay as they are.</param>
-    /// <param name="scratch">Room for the levels above them.</param>
-    /// <param name="roots">One for each tree.</param>
+    /// <param name="leafDigests">The leaf digests, one tree after another. They are not modified.</param>
+    /// <param name="scratch">Scratch space for the levels above the leaves.</param>
+    /// <param name="roots">Receives one root per tree.</param>
     internal static void RootsOf(ReadOnlySpan<byte> leafDigests, Span<byte> scratch, Span<Bytes32> roots)
     {
         int leaves = MerkleArguments.RequireNodes(leafDigests) / roots.Length, width = (leaves + 1) / 2;
@@ -106,7 +107,7 @@ public static unsafe class MerkleHasher
         }
     }
 
-    // Strides are nodes from tree to tree; `across` has room for one node of each.
+    // The strides are the distances between trees, measured in nodes. `across` has room for one node per tree.
     private static void HashLevel(Bytes32* children, int stride, int nodes, Bytes32* parents, int parentStride, Bytes32* across, int trees)
     {
         int along = trees < Series / 2 ? nodes / 2 : nodes / 2 / Series * Series;
@@ -128,7 +129,7 @@ public static unsafe class MerkleHasher
         }
     }
 
-    /// <summary>An empty node where it is hashed.</summary>
+    /// <summary>The bytes that represent an empty node in a hash input.</summary>
     internal static ReadOnlySpan<byte> EmptyNode =>
     [
         0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,

@@ -3,13 +3,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>A node of a Merkle tree: empty, or a digest. The default is empty.</summary>
+/// <summary>A node of a Merkle tree, which is either empty or a digest. The default value is the empty node.</summary>
 public readonly record struct MerkleNode : IBcs<MerkleNode>
 {
     private const int EmptyVariant = 0;
     private const int DigestVariant = 1;
 
-    /// <summary>The node that holds <paramref name="digest"/>.</summary>
+    /// <summary>Creates a node that holds <paramref name="digest"/>.</summary>
     public MerkleNode(Bytes32 digest)
     {
         Bytes = digest;
@@ -19,7 +19,7 @@ public readonly record struct MerkleNode : IBcs<MerkleNode>
     /// <summary>The node that pads a level of odd length.</summary>
     public static MerkleNode Empty => default;
 
-    /// <summary>Whether the node holds a digest, and so is not empty.</summary>
+    /// <summary>Whether the node holds a digest, as opposed to being empty.</summary>
     public bool IsDigest { get; }
 
     /// <summary>The bytes to hash: the digest, or 32 zero bytes.</summary>

@@ -4,13 +4,15 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>That a leaf stands at its place in a tree: the sibling nodes from the leaf upwards.</summary>
+/// <summary>
+/// A proof that a leaf is at a given position in a tree. It consists of the sibling nodes on the path from the leaf to the root.
+/// </summary>
 public sealed class MerkleProof : IBcs<MerkleProof>, IEquatable<MerkleProof>
 {
-    /// <summary>Longest path that is read: more than any tree in use has levels.</summary>
+    /// <summary>The maximum length of a path. It exceeds the height of every tree that is in use.</summary>
     public const int MaxPathLength = 32;
 
-    /// <summary>A proof of the given siblings.</summary>
+    /// <summary>Creates a proof from the given sibling nodes.</summary>
     /// <exception cref="ArgumentException">The path is longer than <see cref="MaxPathLength"/>.</exception>
     public MerkleProof(ImmutableArray<MerkleNode> path)
     {
@@ -22,11 +24,11 @@ public sealed class MerkleProof : IBcs<MerkleProof>, IEquatable<MerkleProof>
     /// <summary>The siblings, from the leaf upwards, without the leaf and the root.</summary>
     public ImmutableArray<MerkleNode> Path { get; }
 
-    /// <summary>Whether <paramref name="leaf"/> is leaf <paramref name="index"/> of the tree with this root.</summary>
-    /// <param name="root">Root of the tree.</param>
-    /// <param name="leaf">Bytes of the leaf, not its digest.</param>
-    /// <param name="index">Place of the leaf.</param>
-    /// <param name="leafCount">Leaves of the tree; no path is longer than the tree is high.</param>
+    /// <summary>Returns whether <paramref name="leaf"/> is leaf <paramref name="index"/> of the tree with this root.</summary>
+    /// <param name="root">The root of the tree.</param>
+    /// <param name="leaf">The contents of the leaf, not its digest.</param>
+    /// <param name="index">The index of the leaf.</param>
+    /// <param name="leafCount">The number of leaves in the tree. A path that is longer than the tree's height is rejected.</param>
     public bool Verify(Bytes32 root, ReadOnlySpan<byte> leaf, int index, int leafCount)
     {
         if (index < 0 || index >= leafCount)

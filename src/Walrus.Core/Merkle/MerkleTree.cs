@@ -3,12 +3,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>A Merkle tree kept whole, to prove its leaves. Immutable.</summary>
+/// <summary>An immutable Merkle tree that keeps all of its nodes, so that it can produce proofs for its leaves.</summary>
 public sealed class MerkleTree
 {
     private readonly byte[] _nodes;
 
-    // First node of each level in _nodes; levels of odd length are followed by the empty node that pads them.
+    // The index in _nodes of each level's first node. A level of odd length is padded with an empty node.
     private readonly int[] _levels;
 
     private MerkleTree(int leafCount)
@@ -27,13 +27,13 @@ public sealed class MerkleTree
         _nodes = new byte[checked(total * Bytes32.Length)];
     }
 
-    /// <summary>Number of leaves.</summary>
+    /// <summary>The number of leaves.</summary>
     public int LeafCount { get; }
 
-    /// <summary>The root; 32 zero bytes, the empty node, for a tree without leaves.</summary>
+    /// <summary>The root of the tree. For a tree without leaves, this is the empty node, which is 32 zero bytes.</summary>
     public Bytes32 Root => LeafCount == 0 ? default : Node(_levels[^1]);
 
-    /// <summary>Tree over leaves of one size, one after another.</summary>
+    /// <summary>Builds a tree from contiguous leaves of equal size.</summary>
     /// <exception cref="ArgumentException"><paramref name="leaves"/> is not a whole number of leaves.</exception>
     public static MerkleTree FromLeaves(ReadOnlySpan<byte> leaves, int leafSize)
     {
@@ -46,7 +46,7 @@ public sealed class MerkleTree
         return tree;
     }
 
-    /// <summary>Tree over leaf digests, 32 bytes each.</summary>
+    /// <summary>Builds a tree from 32-byte leaf digests.</summary>
     /// <exception cref="ArgumentException"><paramref name="leafDigests"/> is not a whole number of digests.</exception>
     public static MerkleTree FromDigests(ReadOnlySpan<byte> leafDigests)
     {
@@ -56,14 +56,14 @@ public sealed class MerkleTree
         return tree;
     }
 
-    /// <summary>Digest of leaf <paramref name="index"/>.</summary>
+    /// <summary>Returns the digest of leaf <paramref name="index"/>.</summary>
     public Bytes32 LeafDigest(int index)
     {
         RequireLeaf(index);
         return Node(index);
     }
 
-    /// <summary>Proof that leaf <paramref name="index"/> stands at its place.</summary>
+    /// <summary>Creates an inclusion proof for leaf <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such leaf.</exception>
     public MerkleProof Proof(int index)
     {

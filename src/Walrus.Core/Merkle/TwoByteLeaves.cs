@@ -6,19 +6,21 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>
-/// Symbols of small blobs have two bytes, and so only 65536 possible leaves: once a process has hashed as many as
-/// that, a table of them all (2 MiB, two milliseconds) has paid for itself.
+/// A lookup table of the digests of all 65536 two-byte symbols, which small blobs use. The table takes 2 MiB and two milliseconds to build,
+/// so it is built only after the process has hashed that many symbols without it.
 /// </summary>
 internal static unsafe class TwoByteLeaves
 {
-    /// <summary>Bytes of the symbols the table is for.</summary>
+    /// <summary>The size in bytes of the symbols that the table covers.</summary>
     public const int SymbolSize = sizeof(ushort);
 
     private const int Values = ushort.MaxValue + 1;
     private static readonly Lazy<NativeMemoryBlock> Table = new(Build);
     private static long _hashedWithoutTable;
 
-    /// <summary>Copies the digests from the table, unless too few were wanted so far for there to be one.</summary>
+    /// <summary>
+    /// Copies the digests from the table. Returns false if too few symbols have been hashed so far to justify building the table.
+    /// </summary>
     public static bool TryLookUp(in SymbolBatch symbols, byte* digests)
     {
         if (!Table.IsValueCreated && Interlocked.Add(ref _hashedWithoutTable, symbols.Count) < Values)
@@ -40,7 +42,8 @@ internal static unsafe class TwoByteLeaves
 
     private static NativeMemoryBlock Build()
     {
-        // Kept for the life of the process. Lookups are random, so it matters that the block is aligned and lies in one large page.
+        // The table is kept for the lifetime of the process. Lookups are random, so it is important that the block is aligned and fits in
+        // one huge page.
         NativeMemoryBlock table = NativePool.Rent(Values * Bytes32.Length);
         ushort[] symbols = new ushort[Values];
         for (int value = 0; value < Values; value++)

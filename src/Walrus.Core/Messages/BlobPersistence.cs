@@ -4,15 +4,15 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// How a blob is registered: permanent, or deletable, which names the blob object that may be deleted.
+/// Specifies whether a blob is registered as permanent or as deletable. A deletable registration identifies its blob object.
 /// </summary>
-/// <param name="DeletableObject">The blob object of a deletable blob; null for a permanent one.</param>
+/// <param name="DeletableObject">The blob object of a deletable blob, or null for a permanent blob.</param>
 public readonly record struct BlobPersistence(ObjectId? DeletableObject) : IBcs<BlobPersistence>
 {
-    /// <summary>Kept until its end.</summary>
+    /// <summary>A blob that is stored until it expires.</summary>
     public static BlobPersistence Permanent => default;
 
-    /// <summary>Kept until its end, or until the owner deletes <paramref name="blobObject"/>.</summary>
+    /// <summary>A blob that is stored until it expires or until its owner deletes <paramref name="blobObject"/>.</summary>
     public static BlobPersistence Deletable(ObjectId blobObject) => new(blobObject);
 
     /// <summary>Whether the blob may be deleted.</summary>
@@ -29,6 +29,6 @@ public readonly record struct BlobPersistence(ObjectId? DeletableObject) : IBcs<
         int other => throw new BcsException($"{other} is not a known persistence of a blob."),
     };
 
-    /// <summary>"permanent", or "deletable" and the object.</summary>
+    /// <summary>Returns "permanent", or "deletable" followed by the object id.</summary>
     public override string ToString() => DeletableObject is { } id ? $"deletable {id}" : "permanent";
 }

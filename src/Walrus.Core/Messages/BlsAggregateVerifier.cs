@@ -3,7 +3,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>Aggregates of BLS12-381: one check of pairings, however many signers.</summary>
+/// <summary>Verifies BLS12-381 aggregate signatures with a single pairing check, regardless of the number of signers.</summary>
 public sealed class BlsAggregateVerifier : IAggregateVerifier
 {
     /// <inheritdoc/>

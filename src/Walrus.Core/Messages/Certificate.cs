@@ -4,16 +4,17 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A certificate as the ledger takes it: bitmap of signers, message and aggregate signature. Bytes as they came
-/// in; <see cref="ICertificateVerifier"/> says what they are worth. BCS: signature without length, bitmap, message.
+/// A certificate in the ledger's format: a signer bitmap, a message and an aggregate signature. The bytes are not validated until they are
+/// passed to an <see cref="ICertificateVerifier"/>. The BCS encoding is the signature without a length prefix, followed by the bitmap and
+/// the message.
 /// </summary>
 public sealed class Certificate : IBcs<Certificate>
 {
-    /// <summary>A certificate of these parts.</summary>
+    /// <summary>Creates a certificate from its parts.</summary>
     /// <param name="signature">The aggregate signature, 96 bytes.</param>
     /// <param name="signers">The bitmap of the signers.</param>
     /// <param name="message">The bytes that are signed.</param>
-    /// <exception cref="InvalidSignatureException">The signature has another length.</exception>
+    /// <exception cref="InvalidSignatureException">The signature is not 96 bytes long.</exception>
     public Certificate(ReadOnlyMemory<byte> signature, ReadOnlyMemory<byte> signers, ReadOnlyMemory<byte> message)
     {
         if (signature.Length != BlsSignature.Length)

@@ -1,23 +1,23 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>Why the ledger refuses a certificate, by the names it aborts with.</summary>
+/// <summary>The error names with which the ledger rejects a certificate.</summary>
 public static class CertificateReasons
 {
-    /// <summary>The bitmap is too long or names a member that is not there.</summary>
+    /// <summary>The bitmap is too long, or refers to a member that does not exist.</summary>
     public const string InvalidBitmap = "EInvalidBitmap";
 
     /// <summary>The signers have too few shards.</summary>
     public const string NotEnoughStake = "ENotEnoughStake";
 
-    /// <summary>The message is of another epoch than the committee.</summary>
+    /// <summary>The message's epoch differs from the committee's epoch.</summary>
     public const string IncorrectEpoch = "EIncorrectEpoch";
 
-    /// <summary>The message is of another type than the command wants.</summary>
+    /// <summary>The message is not of the type that the command requires.</summary>
     public const string InvalidMessageType = "EInvalidMsgType";
 
-    /// <summary>The message has no frame and body of this protocol.</summary>
+    /// <summary>The message does not have a valid header and body for this protocol.</summary>
     public const string InvalidMessage = "EInvalidMessage";
 
-    /// <summary>The signature is not that of the signers over the message.</summary>
+    /// <summary>The signature is not the signers' aggregate signature over the message.</summary>
     public const string InvalidSignature = "EInvalidSignature";
 }

@@ -2,20 +2,20 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>How many shards must sign a certificate.</summary>
+/// <summary>Specifies how many shards must sign a certificate.</summary>
 public enum CertificateStrength
 {
-    /// <summary>Enough that every two such sets share a correct node.</summary>
+    /// <summary>Enough shards that any two such sets have a correct node in common.</summary>
     Quorum,
 
-    /// <summary>Enough that a correct node is among them.</summary>
+    /// <summary>Enough shards to include at least one correct node.</summary>
     OneCorrect,
 }
 
 /// <summary>Operations on <see cref="CertificateStrength"/>.</summary>
 public static class CertificateStrengths
 {
-    /// <summary>The weight that a certificate of a message of this type needs.</summary>
+    /// <summary>Returns the strength that a certificate for this message type requires.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Messages of this type are not certified by the committee.</exception>
     public static CertificateStrength RequiredStrength(this IntentType type) => type switch
     {
@@ -25,7 +25,7 @@ public static class CertificateStrengths
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "Committees do not certify such messages."),
     };
 
-    /// <summary>Whether <paramref name="weight"/> of <paramref name="shards"/> suffices.</summary>
+    /// <summary>Returns whether <paramref name="weight"/> out of <paramref name="shards"/> shards reaches this strength.</summary>
     public static bool IsReachedBy(this CertificateStrength strength, int weight, int shards) => strength == CertificateStrength.Quorum
         ? ShardWeights.IsQuorum(weight, shards)
         : ShardWeights.HasOneCorrect(weight, shards);

@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// <param name="signatures">Checks the aggregate signature.</param>
 public sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertificateVerifier
 {
-    /// <summary>A verifier of real signatures.</summary>
+    /// <summary>Creates a verifier that checks BLS signatures.</summary>
     public CertificateVerifier() : this(new BlsAggregateVerifier()) { }
 
     /// <inheritdoc/>

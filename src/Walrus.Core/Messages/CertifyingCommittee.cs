@@ -6,12 +6,14 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>The committee of an epoch as certificates see it: keys and weights, in the ledger's order. Immutable.</summary>
+/// <summary>
+/// The keys and weights of an epoch's committee, in the ledger's order, as needed to verify certificates. This type is immutable.
+/// </summary>
 public sealed class CertifyingCommittee
 {
     private readonly Lazy<Point<Fp, G1>> _sumOfKeys;
 
-    /// <summary>A committee whose members are in the ledger's order.</summary>
+    /// <summary>Creates a committee. The members must be in the ledger's order.</summary>
     /// <exception cref="ArgumentException">There are no members or more than 65535, or they have more than 65535 shards in all.</exception>
     public CertifyingCommittee(Epoch epoch, IEnumerable<CertifyingMember> members)
     {
@@ -23,20 +25,22 @@ public sealed class CertifyingCommittee
         _sumOfKeys = new Lazy<Point<Fp, G1>>(() => BlsPublicKey.Sum(Members.Select(static member => member.Key)));
     }
 
-    /// <summary>The epoch in which its certificates count.</summary>
+    /// <summary>The epoch in which this committee's certificates are valid.</summary>
     public Epoch Epoch { get; }
 
-    /// <summary>The members; a member's position is its index in certificates.</summary>
+    /// <summary>The members. Certificates identify a member by its index in this array.</summary>
     public ImmutableArray<CertifyingMember> Members { get; }
 
-    /// <summary>n, the shards of all members together.</summary>
+    /// <summary>The total number of shards of all members, n.</summary>
     public int Shards { get; }
 
-    /// <summary>The shards of some members together.</summary>
-    /// <param name="signers">Positions of members, each once.</param>
+    /// <summary>Returns the total number of shards that the given members hold.</summary>
+    /// <param name="signers">The positions of the members, without duplicates.</param>
     public int WeightOf(ImmutableArray<ushort> signers) => signers.Sum(signer => Members[signer].Weight);
 
-    /// <summary>The sum of the signers' keys, from the side that takes fewer additions.</summary>
+    /// <summary>
+    /// Returns the sum of the signers' keys. If most members signed, it subtracts the other keys from the total, which is faster.
+    /// </summary>
     internal Point<Fp, G1> SumOfKeys(ImmutableArray<ushort> signers)
     {
         if (2 * signers.Length < Members.Length)

@@ -3,6 +3,6 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>The part of a committee member that certificates depend on.</summary>
-/// <param name="Key">Its public key, of which it proved possession.</param>
-/// <param name="Weight">How many shards it has.</param>
+/// <param name="Key">The member's public key, for which it has provided a proof of possession.</param>
+/// <param name="Weight">The number of shards that the member holds.</param>
 public readonly record struct CertifyingMember(BlsPublicKey Key, ushort Weight);

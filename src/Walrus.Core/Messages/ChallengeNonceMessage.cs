@@ -7,8 +7,8 @@ namespace Walrus.Core.Messages;
 /// The message that a member signs when the reads have stopped in a storage challenge. A key has only one signature for a message, so the
 /// signature is a nonce that the signer cannot choose.
 /// </summary>
-/// <param name="Network">Id of the network.</param>
-/// <param name="Round">Round of the epoch's challenge, from 0.</param>
+/// <param name="Network">The id of the network.</param>
+/// <param name="Round">The zero-based round of the epoch's challenge.</param>
 public sealed record ChallengeNonceMessage(Bytes32 Network, byte Round) : MessageBody
 {
     /// <inheritdoc/>

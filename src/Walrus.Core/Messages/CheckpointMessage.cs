@@ -3,9 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node has replayed the ledger up to a block.</summary>
-/// <param name="Height">Height of the block.</param>
-/// <param name="HeaderHash">Hash of its header.</param>
+/// <summary>States that a node has replayed the ledger up to a block.</summary>
+/// <param name="Height">The height of the block.</param>
+/// <param name="HeaderHash">The hash of the block's header.</param>
 public sealed record CheckpointMessage(ulong Height, Bytes32 HeaderHash) : MessageBody
 {
     /// <inheritdoc/>
@@ -21,10 +21,10 @@ public sealed record CheckpointMessage(ulong Height, Bytes32 HeaderHash) : Messa
     internal static CheckpointMessage Read(ref BcsReader reader) => new(reader.U64(), reader.Bytes32());
 }
 
-/// <summary>A node has computed the snapshot with which an epoch begins (ledger format 5).</summary>
-/// <param name="Height">Height of the block that changed the epoch.</param>
-/// <param name="Hash">Hash of the snapshot's bytes.</param>
-/// <param name="Length">Their number.</param>
+/// <summary>States that a node has computed the snapshot at the start of an epoch (ledger format 5).</summary>
+/// <param name="Height">The height of the block that changed the epoch.</param>
+/// <param name="Hash">The hash of the snapshot.</param>
+/// <param name="Length">The length of the snapshot in bytes.</param>
 internal sealed record SnapshotMessage(ulong Height, Bytes32 Hash, ulong Length) : MessageBody
 {
     public override IntentType Type => IntentType.Snapshot;

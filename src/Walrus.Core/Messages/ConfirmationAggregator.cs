@@ -4,8 +4,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// Collects the confirmations of one message until they make a certificate. Signatures are checked together, once there
-/// are enough; one by one only when that fails, and then those that are bad are dropped. Not for several threads at once.
+/// Collects confirmations of one message until they form a certificate. Once there are enough signatures, their aggregate is verified. Only
+/// if that fails are they verified individually, and the invalid signatures dropped. This type is not thread-safe.
 /// </summary>
 public sealed class ConfirmationAggregator
 {
@@ -18,10 +18,10 @@ public sealed class ConfirmationAggregator
     private readonly SortedSet<ushort> _rejected = [];
 
     /// <summary>Collects confirmations of <paramref name="message"/> by members of <paramref name="committee"/>.</summary>
-    /// <param name="committee">Who may confirm.</param>
-    /// <param name="message">What they confirm.</param>
-    /// <param name="verifier">Checks the certificate; null for one that remembers nothing.</param>
-    /// <exception cref="ArgumentException">The message is of another epoch, or of a type that is not certified.</exception>
+    /// <param name="committee">The committee whose members may confirm the message.</param>
+    /// <param name="message">The message to confirm.</param>
+    /// <param name="verifier">Verifies the aggregate signature, or null to use a default verifier that does not cache results.</param>
+    /// <exception cref="ArgumentException">The message's epoch is not the committee's, or its type cannot be certified.</exception>
     public ConfirmationAggregator(CertifyingCommittee committee, ProtocolMessage message, IAggregateVerifier? verifier = null)
     {
         ArgumentNullException.ThrowIfNull(committee);
@@ -34,18 +34,18 @@ public sealed class ConfirmationAggregator
         _strength = message.Type.RequiredStrength();
     }
 
-    /// <summary>Shards of the members whose confirmations are held.</summary>
+    /// <summary>The total number of shards of the members whose confirmations have been collected.</summary>
     public int Weight => _signatures.Keys.Sum(member => _committee.Members[member].Weight);
 
-    /// <summary>Whether the confirmations held make a certificate, if they are all good.</summary>
+    /// <summary>Whether the collected confirmations are enough for a certificate, assuming that they are all valid.</summary>
     public bool IsEnough => _strength.IsReachedBy(Weight, _committee.Shards);
 
-    /// <summary>Members whose signatures turned out to be bad; they are not asked again.</summary>
+    /// <summary>The members whose signatures were invalid. Further confirmations from them are ignored.</summary>
     public ImmutableArray<ushort> Rejected => [.. _rejected];
 
-    /// <summary>Takes a member's confirmation; only the first of each member counts.</summary>
-    /// <returns>Whether it is held: false if the member has confirmed or was rejected before.</returns>
-    /// <exception cref="InvalidMessageException">It confirms something else.</exception>
+    /// <summary>Adds a member's confirmation. Only the first confirmation from each member counts.</summary>
+    /// <returns>True if the confirmation was added, or false if the member has already confirmed or was rejected.</returns>
+    /// <exception cref="InvalidMessageException">The confirmation is for a different message.</exception>
     public bool Add(ushort member, SignedMessage confirmation)
     {
         ArgumentNullException.ThrowIfNull(confirmation);
@@ -55,7 +55,7 @@ public sealed class ConfirmationAggregator
         return !_rejected.Contains(member) && _signatures.TryAdd(member, confirmation.Signature);
     }
 
-    /// <summary>The certificate, or null as long as good confirmations are too few.</summary>
+    /// <summary>Returns the certificate, or null if there are not enough valid confirmations yet.</summary>
     public ConfirmationCertificate? TryCertify()
     {
         if (!IsEnough)

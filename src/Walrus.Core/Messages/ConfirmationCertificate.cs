@@ -6,17 +6,17 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A certificate as publishers and relays pass it on: indices of signers, message and aggregate signature.
+/// A certificate in the format that publishers and relays use: a list of signer indices, a message and an aggregate signature.
 /// </summary>
 [JsonConverter(typeof(ConfirmationCertificateJsonConverter))]
 public sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>
 {
-    /// <summary>A certificate of these parts.</summary>
-    /// <param name="signers">Positions in the committee of the message's epoch, each once.</param>
+    /// <summary>Creates a certificate from its parts.</summary>
+    /// <param name="signers">The signers' positions in the committee of the message's epoch, without duplicates.</param>
     /// <param name="message">The bytes that are signed.</param>
     /// <param name="signature">The aggregate signature, 96 bytes.</param>
-    /// <exception cref="InvalidCertificateException">A signer is named twice.</exception>
-    /// <exception cref="InvalidSignatureException">The signature has another length.</exception>
+    /// <exception cref="InvalidCertificateException">A signer is listed twice.</exception>
+    /// <exception cref="InvalidSignatureException">The signature is not 96 bytes long.</exception>
     public ConfirmationCertificate(ImmutableArray<ushort> signers, ReadOnlyMemory<byte> message, ReadOnlyMemory<byte> signature)
     {
         if (signature.Length != BlsSignature.Length)
@@ -28,7 +28,7 @@ public sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>
         Signature = signature;
     }
 
-    /// <summary>Positions of the signers in the committee.</summary>
+    /// <summary>The positions of the signers in the committee.</summary>
     public ImmutableArray<ushort> Signers { get; }
 
     /// <summary>The bytes that are signed.</summary>
@@ -37,9 +37,9 @@ public sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>
     /// <summary>The aggregate signature, 96 bytes.</summary>
     public ReadOnlyMemory<byte> Signature { get; }
 
-    /// <summary>The certificate as the ledger takes it.</summary>
-    /// <param name="members">How many members the committee has.</param>
-    /// <exception cref="InvalidCertificateException">A signer is beyond the last member.</exception>
+    /// <summary>Converts the certificate to the ledger's format.</summary>
+    /// <param name="members">The number of members in the committee.</param>
+    /// <exception cref="InvalidCertificateException">A signer index is out of range.</exception>
     public Certificate ForLedger(int members) => new(Signature, SignerBitmap.FromSigners(Signers, members), SerializedMessage);
 
     /// <inheritdoc/>

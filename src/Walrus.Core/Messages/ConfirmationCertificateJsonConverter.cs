@@ -5,7 +5,8 @@ using System.Text.Json.Serialization;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// <c>{"signers": [..], "serialized_message": [byte, ..], "signature": base64}</c>, as upload relays answer (data plane 8.3).
+/// Reads and writes the JSON that upload relays return (data plane 8.3): <c>{"signers": [..], "serialized_message": [byte, ..],
+/// "signature": base64}</c>.
 /// </summary>
 internal sealed class ConfirmationCertificateJsonConverter : JsonConverter<ConfirmationCertificate>
 {

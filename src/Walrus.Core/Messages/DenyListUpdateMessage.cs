@@ -3,11 +3,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node's deny list has a new state.</summary>
-/// <param name="NodeId">The node whose list it is.</param>
-/// <param name="Sequence">Rises with every state.</param>
-/// <param name="Size">Size of the list in bytes.</param>
-/// <param name="Root">Commitment to the list.</param>
+/// <summary>States that a node's deny list has been updated.</summary>
+/// <param name="NodeId">The node that owns the list.</param>
+/// <param name="Sequence">A number that increases with every update.</param>
+/// <param name="Size">The size of the list in bytes.</param>
+/// <param name="Root">A commitment to the list.</param>
 public sealed record DenyListUpdateMessage(ObjectId NodeId, ulong Sequence, ulong Size, Bytes32 Root) : MessageBody
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A blob that is denied shall be deleted network-wide.</summary>
+/// <summary>States that a deny-listed blob is to be deleted from the whole network.</summary>
 /// <param name="BlobId">The blob.</param>
 public sealed record DenyListedBlobDeletedMessage(BlobId BlobId) : MessageBody
 {

@@ -3,16 +3,16 @@ using System.Collections.Immutable;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The one expensive step of a certificate's verification, apart so that tests of rules that do not concern signatures can
-/// put something quick in its place.
+/// Verifies an aggregate signature, which is the only expensive step in verifying a certificate. It is a separate interface so that tests
+/// that do not concern signatures can substitute a fast fake.
 /// </summary>
 public interface IAggregateVerifier
 {
     /// <summary>Whether <paramref name="signature"/> is the aggregate of the signers' signatures over <paramref name="message"/>.</summary>
     /// <param name="committee">The committee.</param>
-    /// <param name="signers">Positions of the signers, each once.</param>
+    /// <param name="signers">The positions of the signers, without duplicates.</param>
     /// <param name="message">The bytes that are signed.</param>
-    /// <param name="signature">96 bytes.</param>
+    /// <param name="signature">The 96-byte aggregate signature.</param>
     bool IsSignedBy(
         CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature);
 }

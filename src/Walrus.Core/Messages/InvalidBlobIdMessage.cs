@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node has verified a proof that a blob is inconsistently encoded.</summary>
+/// <summary>States that a node has verified a proof that a blob is inconsistently encoded.</summary>
 /// <param name="BlobId">The blob.</param>
 public sealed record InvalidBlobIdMessage(BlobId BlobId) : MessageBody
 {

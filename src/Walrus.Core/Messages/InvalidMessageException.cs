@@ -1,8 +1,8 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>Bytes are not a protocol message of the expected kind.</summary>
+/// <summary>Thrown when bytes are not a protocol message of the expected type.</summary>
 public sealed class InvalidMessageException : ProtocolException
 {
-    /// <summary>With a message that says what is wrong.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public InvalidMessageException(string message) : base(message) { }
 }

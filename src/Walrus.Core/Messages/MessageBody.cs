@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>The body of a message, after its seven bytes of type, version, application and epoch.</summary>
+/// <summary>The body of a message. It follows a seven-byte header that contains the type, version, application id and epoch.</summary>
 public abstract record MessageBody
 {
     private protected MessageBody() { }

@@ -5,8 +5,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The account that registers a key has it: signed with that very key. Without such a proof, keys could
-/// be chosen so as to cancel others in an aggregate.
+/// Proves that the account that registers a key holds its secret key, by being signed with that key. Without this proof, an attacker could
+/// choose a key that cancels out other keys in an aggregate.
 /// </summary>
 /// <param name="Account">The account that registers the node.</param>
 /// <param name="Key">The key.</param>

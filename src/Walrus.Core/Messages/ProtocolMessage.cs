@@ -3,30 +3,30 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A message that nodes sign: type, version 0, application 3, epoch and body.</summary>
-/// <param name="Epoch">The epoch in which it is said, and alone counts.</param>
-/// <param name="Body">What is said.</param>
+/// <summary>A message that nodes sign. It consists of a type, version 0, application id 3, an epoch and a body.</summary>
+/// <param name="Epoch">The epoch in which the message is signed. The message is valid only in that epoch.</param>
+/// <param name="Body">The content of the message.</param>
 public sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<ProtocolMessage>
 {
-    /// <summary>The only version of the frame.</summary>
+    /// <summary>The only version of the message header.</summary>
     public const byte IntentVersion = 0;
 
-    /// <summary>The number of this application among those that sign with such frames.</summary>
+    /// <summary>The id that distinguishes this application from others that sign messages with the same header format.</summary>
     public const byte ApplicationId = 3;
 
     /// <summary>The type byte.</summary>
     public IntentType Type => Body.Type;
 
-    /// <summary>The bytes that are signed.</summary>
+    /// <summary>Returns the bytes that are signed.</summary>
     public byte[] ToBytes() => BcsFormat.ToBytes(this);
 
-    /// <summary>Reads a message as nodes do: to the last byte.</summary>
-    /// <exception cref="InvalidMessageException">Type, version or application is another.</exception>
-    /// <exception cref="BcsException">The bytes are truncated, not canonical, or followed by others.</exception>
+    /// <summary>Parses a message and rejects trailing bytes, as storage nodes do.</summary>
+    /// <exception cref="InvalidMessageException">The type, version or application id is not supported.</exception>
+    /// <exception cref="BcsException">The input is truncated, is not canonical, or has trailing bytes.</exception>
     public static ProtocolMessage Parse(ReadOnlySpan<byte> bytes) => BcsFormat.FromBytes<ProtocolMessage>(bytes);
 
-    /// <summary>Reads a message as the ledger does, which tolerates bytes after the body.</summary>
-    /// <exception cref="InvalidMessageException">Type, version or application is another.</exception>
+    /// <summary>Parses a message and ignores trailing bytes, as the ledger does.</summary>
+    /// <exception cref="InvalidMessageException">The type, version or application id is not supported.</exception>
     /// <exception cref="BcsException">The bytes are truncated or not canonical.</exception>
     public static ProtocolMessage ParsePrefix(ReadOnlySpan<byte> bytes)
     {
@@ -34,9 +34,9 @@ public sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<Proto
         return Read(ref reader);
     }
 
-    /// <summary>Reads a message whose body must be a <typeparamref name="TBody"/>, as nodes do.</summary>
-    /// <exception cref="InvalidMessageException">Type, version or application is another.</exception>
-    /// <exception cref="BcsException">The bytes are truncated, not canonical, or followed by others.</exception>
+    /// <summary>Parses a message whose body must be a <typeparamref name="TBody"/>, and rejects trailing bytes.</summary>
+    /// <exception cref="InvalidMessageException">The type, version or application id is not the expected value.</exception>
+    /// <exception cref="BcsException">The input is truncated, is not canonical, or has trailing bytes.</exception>
     public static (Epoch Epoch, TBody Body) Parse<TBody>(ReadOnlySpan<byte> bytes) where TBody : MessageBody
     {
         ProtocolMessage message = Parse(bytes);
@@ -56,7 +56,7 @@ public sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<Proto
     }
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidMessageException">Type, version or application is another.</exception>
+    /// <exception cref="InvalidMessageException">The type, version or application id is not supported.</exception>
     public static ProtocolMessage Read(ref BcsReader reader)
     {
         IntentType type = (IntentType)reader.U8();

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A protocol version takes effect.</summary>
+/// <summary>States that a protocol version takes effect in an epoch.</summary>
 /// <param name="StartEpoch">The first epoch of the version.</param>
 /// <param name="Version">The version.</param>
 public sealed record ProtocolVersionMessage(Epoch StartEpoch, ulong Version) : MessageBody

@@ -7,16 +7,16 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The bytes of a message and what shall be a signature over them. Neither is looked at before
-/// <see cref="Verify"/> or <see cref="ParseSignature"/>: a signature takes a while to read.
+/// A serialized message and its unverified signature. Parsing a signature is expensive, so nothing is parsed until <see cref="Verify"/> or
+/// <see cref="ParseSignature"/> is called.
 /// </summary>
 [JsonConverter(typeof(SignedMessageJsonConverter))]
 public sealed class SignedMessage : IBcs<SignedMessage>
 {
-    /// <summary>A message as it came in.</summary>
+    /// <summary>Creates a signed message from received bytes, without verifying it.</summary>
     /// <param name="message">The bytes that are signed.</param>
-    /// <param name="signature">96 bytes.</param>
-    /// <exception cref="InvalidSignatureException">The signature has another length.</exception>
+    /// <param name="signature">The 96-byte signature.</param>
+    /// <exception cref="InvalidSignatureException">The signature is not 96 bytes long.</exception>
     public SignedMessage(ReadOnlyMemory<byte> message, ReadOnlyMemory<byte> signature)
     {
         if (signature.Length != BlsSignature.Length)
@@ -25,7 +25,7 @@ public sealed class SignedMessage : IBcs<SignedMessage>
         Signature = signature;
     }
 
-    /// <summary>The bytes that are signed: BCS of <see cref="ProtocolMessage"/>.</summary>
+    /// <summary>The bytes that are signed, which are the BCS encoding of a <see cref="ProtocolMessage"/>.</summary>
     public ReadOnlyMemory<byte> SerializedMessage { get; }
 
     /// <summary>The signature, 96 bytes.</summary>
@@ -40,16 +40,16 @@ public sealed class SignedMessage : IBcs<SignedMessage>
     }
 
     /// <summary>Reads <c>{"serializedMessage": base64, "signature": base64}</c>.</summary>
-    /// <exception cref="JsonException">It is something else.</exception>
+    /// <exception cref="JsonException">The JSON does not have this format.</exception>
     public static SignedMessage FromJson(JsonElement element) => SignedMessageJsonConverter.Read(element);
 
-    /// <summary>The signature as a point, checked to be one.</summary>
+    /// <summary>Parses the signature and checks that it is a valid curve point.</summary>
     /// <exception cref="InvalidSignatureException">The bytes are not a signature.</exception>
     public BlsSignature ParseSignature() => BlsSignature.Parse(Signature.Span);
 
-    /// <summary>The message, once its signature is found to be by <paramref name="key"/>.</summary>
-    /// <exception cref="InvalidSignatureException">It is not.</exception>
-    /// <exception cref="InvalidMessageException">Type, version or application is another.</exception>
+    /// <summary>Verifies that the message was signed by <paramref name="key"/>, and returns the parsed message.</summary>
+    /// <exception cref="InvalidSignatureException">The signature is not valid for this key.</exception>
+    /// <exception cref="InvalidMessageException">The type, version or application id is not supported.</exception>
     /// <exception cref="BcsException">The signed bytes are not a message.</exception>
     public ProtocolMessage Verify(BlsPublicKey key)
     {

@@ -4,7 +4,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Core.Messages;
 
-/// <summary><c>{"serializedMessage": base64, "signature": base64}</c> (data plane 8.1).</summary>
+/// <summary>Reads and writes <c>{"serializedMessage": base64, "signature": base64}</c> (data plane 8.1).</summary>
 internal sealed class SignedMessageJsonConverter : JsonConverter<SignedMessage>
 {
     private const string MessageName = "serializedMessage", SignatureName = "signature";

@@ -2,13 +2,15 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>Sets of committee members as bits: member t is bit t mod 8, from the lowest, of byte t / 8.</summary>
+/// <summary>
+/// Encodes sets of committee members as bitmaps. Member t is bit t mod 8 of byte t / 8, counting from the least significant bit.
+/// </summary>
 public static class SignerBitmap
 {
-    /// <summary>The bitmap of ceil(members / 8) bytes.</summary>
-    /// <param name="signers">Indices of members; no order, repetition changes nothing.</param>
-    /// <param name="members">How many members the committee has.</param>
-    /// <exception cref="InvalidCertificateException">A signer is beyond the last member.</exception>
+    /// <summary>Creates a bitmap of ceil(members / 8) bytes.</summary>
+    /// <param name="signers">The member indices, in any order. Duplicates are ignored.</param>
+    /// <param name="members">The number of members in the committee.</param>
+    /// <exception cref="InvalidCertificateException">A signer index is out of range.</exception>
     public static byte[] FromSigners(IEnumerable<ushort> signers, int members)
     {
         ArgumentNullException.ThrowIfNull(signers);
@@ -23,7 +25,7 @@ public static class SignerBitmap
         return bitmap;
     }
 
-    /// <summary>The members whose bits are set, in order. Missing bytes are zero.</summary>
+    /// <summary>Returns the members whose bits are set, in ascending order. Missing bytes are treated as zero.</summary>
     /// <exception cref="InvalidCertificateException">The bitmap is longer than needed, or has a bit beyond the last member.</exception>
     public static ImmutableArray<ushort> ToSigners(ReadOnlySpan<byte> bitmap, int members)
     {

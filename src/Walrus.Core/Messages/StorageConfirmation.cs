@@ -4,11 +4,11 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A node durably holds, verified, the metadata and both slivers for each of its shards. For a deletable
-/// blob it holds them for one blob object.
+/// States that a node has verified and durably stored a blob's metadata, and both slivers for each of its shards. For a deletable blob, the
+/// confirmation applies to one blob object.
 /// </summary>
 /// <param name="BlobId">The blob.</param>
-/// <param name="Persistence">How it is registered.</param>
+/// <param name="Persistence">Whether the blob is registered as permanent or as deletable.</param>
 public sealed record StorageConfirmation(BlobId BlobId, BlobPersistence Persistence) : MessageBody
 {
     /// <inheritdoc/>

@@ -3,11 +3,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>Every blob under a root is certified as permanent. Smart contracts check this message (contracts 1).</summary>
+/// <summary>States that every blob in a Merkle tree is certified as permanent. Smart contracts verify this message (contracts 1).</summary>
 /// <param name="Network">The network's id.</param>
-/// <param name="TimeMs">The network's time at which it is said.</param>
+/// <param name="TimeMs">The network time at which the statement is made.</param>
 /// <param name="Root">The root of the blobs' Keccak tree.</param>
-/// <param name="End">No blob ends before this epoch begins.</param>
+/// <param name="End">An epoch before which none of the blobs expires.</param>
 internal sealed record StorageStatement(Bytes32 Network, ulong TimeMs, Bytes32 Root, Epoch End) : MessageBody
 {
     public override IntentType Type => IntentType.StorageStatement;

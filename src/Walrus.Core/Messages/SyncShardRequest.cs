@@ -4,11 +4,11 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node asks the former owner of a shard for its slivers.</summary>
+/// <summary>A node's request for the slivers of a shard, which is sent to the shard's previous owner.</summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="Axis">Primary or secondary slivers.</param>
+/// <param name="Axis">Whether primary or secondary slivers are requested.</param>
 /// <param name="StartingBlobId">The first blob id, inclusive.</param>
-/// <param name="SliverCount">How many slivers at most.</param>
+/// <param name="SliverCount">The maximum number of slivers to return.</param>
 /// <param name="Epoch">The epoch of the request.</param>
 public sealed record SyncShardRequest(ShardIndex Shard, Axis Axis, BlobId StartingBlobId, ulong SliverCount, Epoch Epoch) : MessageBody
 {

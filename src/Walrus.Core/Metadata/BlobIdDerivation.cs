@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Metadata;
 
-/// <summary>How a blob id follows from what the ledger is told of a blob.</summary>
+/// <summary>Derives a blob id from the values that are registered on the ledger.</summary>
 public static class BlobIdDerivation
 {
-    /// <summary>The hash of encoding type, unencoded length in bytes, and root of the tree over the sliver pairs.</summary>
+    /// <summary>Hashes the encoding type, the unencoded length in bytes, and the root of the Merkle tree over the sliver pairs.</summary>
     public static BlobId Derive(EncodingType encodingType, ulong size, Bytes32 root)
     {
         Span<byte> preimage = stackalloc byte[1 + sizeof(ulong) + Bytes32.Length];

@@ -8,18 +8,18 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Metadata;
 
 /// <summary>
-/// Metadata of a blob, version 1: how it is encoded, its length and the roots of all its slivers. Immutable. What
-/// comes from elsewhere proves nothing before <see cref="VerifiedBlobMetadata.Verify"/>.
+/// Version 1 of a blob's metadata: its encoding type, its length and the Merkle roots of all its slivers. This type is immutable. Metadata
+/// from another party is untrusted until it has passed <see cref="VerifiedBlobMetadata.Verify"/>.
 /// </summary>
 public sealed class BlobMetadata : IBcs<BlobMetadata>
 {
     private const int Version1 = 0;
     private const int LeafSize = 2 * Bytes32.Length;
 
-    /// <summary>Metadata from its parts.</summary>
-    /// <param name="encodingType">How the blob is encoded.</param>
-    /// <param name="unencodedLength">Bytes of the blob.</param>
-    /// <param name="pairs">Sliver roots in the order of sliver pairs.</param>
+    /// <summary>Creates metadata from its parts.</summary>
+    /// <param name="encodingType">The blob's encoding.</param>
+    /// <param name="unencodedLength">The length of the blob in bytes.</param>
+    /// <param name="pairs">The sliver roots, ordered by sliver pair index.</param>
     public BlobMetadata(EncodingType encodingType, ulong unencodedLength, ImmutableArray<SliverPairMetadata> pairs)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(encodingType, EncodingType.RS2);
@@ -30,16 +30,16 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         Pairs = pairs;
     }
 
-    /// <summary>How the blob is encoded.</summary>
+    /// <summary>The blob's encoding.</summary>
     public EncodingType EncodingType { get; }
 
-    /// <summary>Bytes of the blob.</summary>
+    /// <summary>The length of the blob in bytes.</summary>
     public ulong UnencodedLength { get; }
 
-    /// <summary>Sliver roots; entry p holds those of primary sliver p and secondary sliver n - 1 - p.</summary>
+    /// <summary>The sliver roots. Entry p holds the roots of primary sliver p and secondary sliver n - 1 - p.</summary>
     public ImmutableArray<SliverPairMetadata> Pairs { get; }
 
-    /// <summary>Root of the Merkle tree over the sliver pairs.</summary>
+    /// <summary>Computes the root of the Merkle tree over the sliver pairs.</summary>
     public Bytes32 ComputeRoot()
     {
         byte[] memory = ArrayPool<byte>.Shared.Rent(Pairs.Length * (LeafSize + Bytes32.Length));
@@ -57,7 +57,7 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         return root;
     }
 
-    /// <summary>The blob id that this metadata belongs to.</summary>
+    /// <summary>Computes the id of the blob that this metadata describes.</summary>
     public BlobId ComputeBlobId() => BlobIdDerivation.Derive(EncodingType, UnencodedLength, ComputeRoot());
 
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Metadata;
 
-/// <summary>Metadata together with the blob id it is claimed to belong to, as nodes hand it out.</summary>
+/// <summary>Metadata together with its claimed blob id. This is the form in which nodes return metadata.</summary>
 /// <param name="BlobId">The claimed blob id.</param>
 /// <param name="Metadata">The metadata.</param>
 public sealed record BlobMetadataWithId(BlobId BlobId, BlobMetadata Metadata) : IBcs<BlobMetadataWithId>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Metadata;
 
-/// <summary>Metadata does not belong to its blob id, or not to a network of this many shards.</summary>
+/// <summary>Thrown when metadata does not match its blob id or the network's shard count.</summary>
 public sealed class InvalidMetadataException : ProtocolException
 {
     /// <summary>Creates the exception with a reason and a message.</summary>

@@ -1,12 +1,12 @@
 namespace Walrus.Core.Metadata;
 
-/// <summary>Why metadata is refused.</summary>
+/// <summary>The reason why metadata was rejected.</summary>
 public enum MetadataFault
 {
     /// <summary>The number of sliver pairs is not the number of shards.</summary>
     WrongPairCount,
 
-    /// <summary>The unencoded length exceeds what the shards can hold.</summary>
+    /// <summary>The unencoded length exceeds the maximum blob size for this number of shards.</summary>
     BlobTooLarge,
 
     /// <summary>The metadata belongs to another blob id.</summary>

@@ -5,14 +5,14 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Metadata;
 
 /// <summary>The metadata of one sliver pair: the Merkle roots of its two expanded slivers.</summary>
-/// <param name="PrimaryRoot">Root of primary sliver p.</param>
-/// <param name="SecondaryRoot">Root of secondary sliver n - 1 - p.</param>
+/// <param name="PrimaryRoot">The root of primary sliver p.</param>
+/// <param name="SecondaryRoot">The root of secondary sliver n - 1 - p.</param>
 public readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 SecondaryRoot) : IBcs<SliverPairMetadata>
 {
-    /// <summary>Bytes of the canonical form: two digests, each with its variant.</summary>
+    /// <summary>The length in bytes of the BCS encoding, which consists of two digests, each preceded by its variant index.</summary>
     public const int BcsLength = 2 * (1 + Bytes32.Length);
 
-    /// <summary>Root of the sliver on <paramref name="axis"/>.</summary>
+    /// <summary>Returns the root of the sliver on <paramref name="axis"/>.</summary>
     public Bytes32 Root(Axis axis) => axis == Axis.Primary ? PrimaryRoot : SecondaryRoot;
 
     /// <inheritdoc/>
@@ -25,7 +25,7 @@ public readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 Se
     /// <inheritdoc/>
     public static SliverPairMetadata Read(ref BcsReader reader) => new(ReadRoot(ref reader), ReadRoot(ref reader));
 
-    // A sliver has at least four symbols, so that its root is never the empty node.
+    // An expanded sliver has at least four symbols, so its root is never the empty node.
     private static Bytes32 ReadRoot(ref BcsReader reader)
     {
         MerkleNode node = MerkleNode.Read(ref reader);

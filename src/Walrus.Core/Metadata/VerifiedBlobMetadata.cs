@@ -4,8 +4,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Metadata;
 
 /// <summary>
-/// Metadata known to belong to its blob id, and so to be what slivers and symbols are checked against. Comes only from
-/// verification or from encoding the blob. Immutable.
+/// Metadata that is known to match its blob id, and can therefore be used to verify slivers and symbols. Instances are created only by
+/// verifying metadata or by encoding the blob. This type is immutable.
 /// </summary>
 public sealed class VerifiedBlobMetadata
 {
@@ -17,25 +17,25 @@ public sealed class VerifiedBlobMetadata
         SymbolSize = parameters.SymbolSize((long)metadata.UnencodedLength);
     }
 
-    /// <summary>The blob.</summary>
+    /// <summary>The id of the blob.</summary>
     public BlobId BlobId { get; }
 
-    /// <summary>Its metadata.</summary>
+    /// <summary>The blob's metadata.</summary>
     public BlobMetadata Metadata { get; }
 
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters { get; }
 
-    /// <summary>Bytes of the blob.</summary>
+    /// <summary>The length of the blob in bytes.</summary>
     public long UnencodedLength => (long)Metadata.UnencodedLength;
 
-    /// <summary>Bytes of one symbol.</summary>
+    /// <summary>The size of one symbol in bytes.</summary>
     public int SymbolSize { get; }
 
-    /// <summary>Data bytes of every sliver on <paramref name="axis"/>.</summary>
+    /// <summary>Returns the length in bytes of the data of each sliver on <paramref name="axis"/>.</summary>
     public int SliverLength(Axis axis) => Parameters.SymbolsPerSliver(axis) * SymbolSize;
 
-    /// <summary>Merkle root of a sliver's expansion, from the entry of its pair.</summary>
+    /// <summary>Returns the Merkle root of an expanded sliver.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such sliver.</exception>
     public Bytes32 RootOf(SliverIndex sliver, Axis axis)
     {
@@ -43,11 +43,11 @@ public sealed class VerifiedBlobMetadata
         return Metadata.Pairs[Parameters.PairOf(sliver, axis).Value].Root(axis);
     }
 
-    /// <summary>The form that nodes hand out.</summary>
+    /// <summary>Returns the metadata together with its blob id, which is the form in which nodes return it.</summary>
     public BlobMetadataWithId WithId() => new(BlobId, Metadata);
 
-    /// <summary>Checks metadata that came from elsewhere.</summary>
-    /// <exception cref="InvalidMetadataException">It does not fit the parameters, or belongs to another blob.</exception>
+    /// <summary>Verifies metadata that was received from another party.</summary>
+    /// <exception cref="InvalidMetadataException">The metadata does not match the parameters or the blob id.</exception>
     public static VerifiedBlobMetadata Verify(BlobId blobId, BlobMetadata metadata, RedStuffParameters parameters)
     {
         RequireShape(metadata, parameters);
@@ -57,7 +57,7 @@ public sealed class VerifiedBlobMetadata
         return new VerifiedBlobMetadata(blobId, metadata, parameters);
     }
 
-    /// <summary>Metadata that this process computed from the blob.</summary>
+    /// <summary>Wraps metadata that this process computed from the blob, and which therefore needs no verification.</summary>
     internal static VerifiedBlobMetadata FromEncoding(BlobMetadata metadata, RedStuffParameters parameters) =>
         new(metadata.ComputeBlobId(), metadata, parameters);
 

@@ -1,9 +1,9 @@
 namespace Walrus.Core.Parameters;
 
-/// <summary>A blob is larger than the shard count of the network allows.</summary>
+/// <summary>Thrown when a blob exceeds the maximum size for the network's shard count.</summary>
 public sealed class BlobTooLargeException : ProtocolException
 {
-    /// <summary>Sizes in bytes.</summary>
+    /// <summary>Creates the exception. The size and the limit are in bytes.</summary>
     public BlobTooLargeException(long size, long limit, int shards)
         : base($"A blob of {size} bytes exceeds the {limit} bytes that {shards} shards can hold.")
     {
@@ -11,9 +11,9 @@ public sealed class BlobTooLargeException : ProtocolException
         Limit = limit;
     }
 
-    /// <summary>Unencoded bytes of the refused blob.</summary>
+    /// <summary>The unencoded size of the rejected blob in bytes.</summary>
     public long Size { get; }
 
-    /// <summary>Unencoded bytes that the network can hold in one blob.</summary>
+    /// <summary>The maximum unencoded size of a blob in bytes.</summary>
     public long Limit { get; }
 }

@@ -3,25 +3,25 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Parameters;
 
 /// <summary>
-/// Everything about the encoding that follows from the number of shards alone.
-/// Immutable; one instance serves a whole network.
+/// The encoding parameters that depend only on the number of shards. This type is immutable, so one instance can be shared for a whole
+/// network.
 /// </summary>
 public sealed class RedStuffParameters
 {
-    /// <summary>Fewest shards the code can work with: below, no symbol would be redundant.</summary>
+    /// <summary>The minimum number of shards. With fewer shards, the code would have no redundant symbols.</summary>
     public const int MinShards = 4;
 
-    /// <summary>Most shards this implementation accepts; public networks use 1000.</summary>
+    /// <summary>The maximum number of shards that this implementation supports. Public networks use 1000.</summary>
     public const int MaxShards = 1000;
 
-    /// <summary>Largest symbol, in bytes: the largest even number of 16 bits.</summary>
+    /// <summary>The maximum symbol size in bytes, which is the largest even 16-bit number.</summary>
     public const int MaxSymbolSize = 65534;
 
-    /// <summary>Bytes of one unit that storage is sold in.</summary>
+    /// <summary>The size in bytes of the unit in which storage is sold.</summary>
     public const long StorageUnit = 1 << 20;
 
-    /// <summary>Parameters for <paramref name="shards"/> shards.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Fewer than 4 or more than 1000 shards.</exception>
+    /// <summary>Creates the parameters for <paramref name="shards"/> shards.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">There are fewer than 4 or more than 1000 shards.</exception>
     public RedStuffParameters(int shards)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(shards, MinShards);
@@ -32,28 +32,30 @@ public sealed class RedStuffParameters
         SecondarySymbols = shards - MaxFaulty;
     }
 
-    /// <summary>n, the number of shards, sliver pairs, rows and columns.</summary>
+    /// <summary>The number of shards, n. This is also the number of sliver pairs, and of rows and columns in the expanded matrix.</summary>
     public int Shards { get; }
 
-    /// <summary>f, how many shards may be faulty.</summary>
+    /// <summary>The maximum number of faulty shards, f.</summary>
     public int MaxFaulty { get; }
 
-    /// <summary>k1 = n - 2f: rows of the message matrix, symbols of a secondary sliver.</summary>
+    /// <summary>The number of rows in the message matrix, k1 = n - 2f. This is also the number of symbols in a secondary sliver.</summary>
     public int PrimarySymbols { get; }
 
-    /// <summary>k2 = n - f: columns of the message matrix, symbols of a primary sliver.</summary>
+    /// <summary>The number of columns in the message matrix, k2 = n - f. This is also the number of symbols in a primary sliver.</summary>
     public int SecondarySymbols { get; }
 
-    /// <summary>k1 · k2, the source symbols of a blob.</summary>
+    /// <summary>The number of source symbols in a blob, k1 · k2.</summary>
     public int SourceSymbols => PrimarySymbols * SecondarySymbols;
 
-    /// <summary>Largest blob, in unencoded bytes.</summary>
+    /// <summary>The maximum unencoded size of a blob in bytes.</summary>
     public long MaxBlobSize => (long)SourceSymbols * MaxSymbolSize;
 
-    /// <summary>Symbols in a sliver of this axis: k2 for a primary, k1 for a secondary sliver.</summary>
+    /// <summary>Returns the number of symbols in a sliver: k2 for a primary sliver, and k1 for a secondary sliver.</summary>
     public int SymbolsPerSliver(Axis axis) => axis == Axis.Primary ? SecondarySymbols : PrimarySymbols;
 
-    /// <summary>Bytes of one symbol for a blob of <paramref name="blobSize"/> unencoded bytes: even, at least 2.</summary>
+    /// <summary>
+    /// Returns the symbol size in bytes for a blob of <paramref name="blobSize"/> unencoded bytes. The result is even and at least 2.
+    /// </summary>
     /// <exception cref="BlobTooLargeException">The blob exceeds <see cref="MaxBlobSize"/>.</exception>
     public int SymbolSize(long blobSize)
     {
@@ -64,25 +66,30 @@ public sealed class RedStuffParameters
         return (int)(size + (size & 1));
     }
 
-    /// <summary>Data bytes of a sliver of this axis for a blob of <paramref name="blobSize"/> bytes.</summary>
+    /// <summary>Returns the length in bytes of a sliver's data on this axis, for a blob of <paramref name="blobSize"/> bytes.</summary>
     public int SliverLength(Axis axis, long blobSize) => SymbolsPerSliver(axis) * SymbolSize(blobSize);
 
-    /// <summary>Bytes the network stores for a blob, as storage is sold: slivers, and per shard all hashes and the blob id.</summary>
+    /// <summary>
+    /// Returns the encoded size in bytes, on which the price is based. It includes the slivers, plus all hashes and the blob id for each
+    /// shard.
+    /// </summary>
     public long EncodedLength(long blobSize) =>
         Shards * ((long)(PrimarySymbols + SecondarySymbols) * SymbolSize(blobSize) + 64L * Shards + 32);
 
-    /// <summary>Started units of 1 MiB in <paramref name="bytes"/>.</summary>
+    /// <summary>Converts <paramref name="bytes"/> to storage units of 1 MiB, rounding up.</summary>
     public static long StorageUnits(long bytes) => (bytes + StorageUnit - 1) / StorageUnit;
 
-    /// <summary>Shard that holds sliver pair <paramref name="pair"/> of a blob.</summary>
+    /// <summary>Returns the shard that holds sliver pair <paramref name="pair"/> of a blob.</summary>
     public ShardIndex ShardOf(SliverPairIndex pair, BlobId blob) => new((pair.Value + blob.RotationOffset(Shards)) % Shards);
 
-    /// <summary>Sliver pair that <paramref name="shard"/> holds of a blob.</summary>
+    /// <summary>Returns the sliver pair of a blob that <paramref name="shard"/> holds.</summary>
     public SliverPairIndex PairOf(ShardIndex shard, BlobId blob) => new((Shards + shard.Value - blob.RotationOffset(Shards)) % Shards);
 
-    /// <summary>Index on <paramref name="axis"/> of the sliver in pair <paramref name="pair"/>: p, or n - 1 - p.</summary>
+    /// <summary>
+    /// Returns the index of the sliver on <paramref name="axis"/> in <paramref name="pair"/> p: p if primary, and n - 1 - p if secondary.
+    /// </summary>
     public SliverIndex SliverOf(SliverPairIndex pair, Axis axis) => new(axis == Axis.Primary ? pair.Value : Shards - 1 - pair.Value);
 
-    /// <summary>Pair that the sliver at <paramref name="index"/> on <paramref name="axis"/> belongs to.</summary>
+    /// <summary>Returns the pair that contains the sliver at <paramref name="index"/> on <paramref name="axis"/>.</summary>
     public SliverPairIndex PairOf(SliverIndex index, Axis axis) => new(axis == Axis.Primary ? index.Value : Shards - 1 - index.Value);
 }

@@ -6,15 +6,15 @@ namespace Walrus.Core.Platforms;
 internal static class WindowsProcess
 {
     /// <summary>
-    /// Windows has no signal that reaches one process alone. A server that is started with this variable stops when its standard input
-    /// closes, which also happens when its parent is killed.
+    /// Windows has no signal that targets a single process. Instead, a server that is started with this environment variable stops when its
+    /// standard input closes, which also happens when its parent is killed.
     /// </summary>
     public const string StopWithInputVariable = "WALRUS_STOP_WITH_INPUT";
 
     public const string RuntimeMissing = "The Microsoft Visual C++ runtime (vcruntime140.dll) is not installed. Signatures need it.";
     public const string RuntimeRemedy = "Install the Microsoft Visual C++ Redistributable, version 2015 or later.";
 
-    /// <summary>Whether libsodium cannot load, because this Windows lacks the library that it is linked against.</summary>
+    /// <summary>Whether libsodium cannot be loaded because the Visual C++ runtime that it links against is missing.</summary>
     public static bool LacksRuntime =>
         OperatingSystem.IsWindows() && !NativeLibrary.TryLoad("vcruntime140.dll", out _)
         && !NativeLibrary.TryLoad("libsodium", typeof(WindowsProcess).Assembly, searchPath: null, out _);
@@ -22,7 +22,7 @@ internal static class WindowsProcess
     /// <summary>Makes the console write Unicode to a terminal and UTF-8 to files and pipes, whatever its code page is.</summary>
     public static void UseUnicodeOutput()
     {
-        // Unlike UTF-8, this encoding leaves the code page alone, which the shell shares.
+        // Unlike UTF-8, setting this encoding does not change the console's code page, which is shared with the shell.
         Console.OutputEncoding = System.Text.Encoding.Unicode;
         if (Console.IsOutputRedirected)
             Console.SetOut(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });

@@ -4,8 +4,8 @@ using Walrus.Core.Encoding;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// A quilt as the blob it is, row by row, from streams that lie in it column by column. Several rows that are read at once are
-/// neighbours in every column, and read from its stream at once.
+/// Presents a quilt as a row-major blob, reading from streams that are laid out in columns. Consecutive rows are adjacent within each
+/// column, so several rows can be fetched with a single read per column.
 /// </summary>
 internal sealed class ColumnReader : IBlobSource
 {
@@ -14,7 +14,7 @@ internal sealed class ColumnReader : IBlobSource
     private readonly QuiltGeometry _geometry;
     private readonly (ColumnStream Stream, int Start)?[] _columns;
 
-    /// <summary>A quilt of streams, each with the columns that it fills.</summary>
+    /// <summary>Creates a reader from the streams and the columns that each stream occupies.</summary>
     public ColumnReader(QuiltGeometry geometry, IEnumerable<(ColumnStream Stream, QuiltColumns Columns)> streams)
     {
         _geometry = geometry;

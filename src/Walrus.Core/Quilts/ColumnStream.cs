@@ -2,17 +2,19 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The content of adjacent columns: bytes in memory, the bytes of a file, and zeros to the end of the last column.</summary>
+/// <summary>
+/// The content of adjacent columns: an in-memory prefix, the bytes of a file, and zero padding to the end of the last column.
+/// </summary>
 /// <param name="prefix">The first bytes.</param>
-/// <param name="contents">What follows them, if anything.</param>
+/// <param name="contents">The bytes that follow the prefix, if any.</param>
 internal sealed class ColumnStream(byte[] prefix, IBlobSource? contents)
 {
     private readonly long _length = prefix.Length + (contents?.Length ?? 0);
 
-    /// <summary>Bytes without the zeros.</summary>
+    /// <summary>The length in bytes, excluding the padding.</summary>
     public long Length => _length;
 
-    /// <summary>Reads from <paramref name="offset"/> on.</summary>
+    /// <summary>Reads bytes starting at <paramref name="offset"/>.</summary>
     public void Read(long offset, Span<byte> destination)
     {
         int fromPrefix = (int)Math.Clamp(prefix.Length - offset, 0, destination.Length);

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>A blob is not a quilt of version 1, or its description of its patches contradicts itself.</summary>
+/// <summary>Thrown when a blob is not a version 1 quilt, or when its description of its patches is inconsistent.</summary>
 public sealed class InvalidQuiltException : ProtocolException
 {
     /// <summary>Creates the exception with a message.</summary>

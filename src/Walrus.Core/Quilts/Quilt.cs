@@ -5,12 +5,14 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// Files packed into one blob, such that each can be read without the others. The quilt is a source like any other:
-/// encode it to have its blob id. Small ones are laid out in memory; large ones read the files when they are read.
+/// Packs files into one blob so that each file can be read separately. A quilt is an ordinary blob source, so encode it to get its blob id.
+/// Small quilts are assembled in memory, and large quilts read their files on demand.
 /// </summary>
 public sealed class Quilt : IBlobSource
 {
-    /// <summary>Bytes of a quilt that are laid out in memory at most: short symbols are read faster there than one by one.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a quilt that is assembled in memory. This is faster than reading short symbols one at a time.
+    /// </summary>
     public const long MaxInMemory = 16L << 20;
 
     private readonly IBlobSource _blob;
@@ -26,21 +28,23 @@ public sealed class Quilt : IBlobSource
     /// <summary>The patches and their positions.</summary>
     public QuiltIndex Index { get; }
 
-    /// <summary>Bytes of a symbol.</summary>
+    /// <summary>The size of a symbol in bytes.</summary>
     public int SymbolSize => _geometry.SymbolSize;
 
     /// <inheritdoc/>
     public long Length => _geometry.Length;
 
-    /// <summary>Packs files, in whatever order they come: patches are sorted by the bytes of their identifiers.</summary>
-    /// <exception cref="QuiltRefusedException">They cannot be packed; the exception says why.</exception>
+    /// <summary>
+    /// Packs files into a quilt. The inputs can be in any order, because patches are sorted by the bytes of their identifiers.
+    /// </summary>
+    /// <exception cref="QuiltRefusedException">The files cannot be packed. The exception gives the reason.</exception>
     public static Quilt Build(RedStuffParameters parameters, IEnumerable<QuiltInput> inputs) => Build(parameters, inputs, MaxInMemory);
 
     internal static Quilt Build(RedStuffParameters parameters, IEnumerable<QuiltInput> inputs, long maxInMemory)
     {
         QuiltInput[] sorted = Sort(inputs);
         ColumnStream[] patches = [.. sorted.Select(input => new ColumnStream(QuiltPatchFormat.Prefix(input), input.Contents))];
-        // Ends take the same room wherever they are.
+        // The end columns have a fixed width, so the size of the index can be computed before the patches are placed.
         int indexSize = QuiltIndexFormat.ToBytes([.. sorted.Select(input => new QuiltPatch(input.Identifier, input.Tags, default))]).Length;
         QuiltGeometry geometry =
             new(parameters, QuiltPacking.SymbolSize(parameters, indexSize, [.. patches.Select(patch => patch.Length)]));
@@ -91,14 +95,17 @@ public sealed class Quilt : IBlobSource
     }
 }
 
-/// <summary>The rules for identifiers of new patches (data plane 12.4). Readers take whatever is Unicode: not every packer asks.</summary>
+/// <summary>
+/// Validates the identifiers of new patches (data plane 12.4). Readers accept any valid Unicode, because not every packer enforces these
+/// rules.
+/// </summary>
 internal static class QuiltIdentifier
 {
-    /// <summary>Most bytes of UTF-8.</summary>
+    /// <summary>The maximum length of an identifier in UTF-8 bytes.</summary>
     public const int MaxBytes = 65_531;
 
-    /// <summary>The bytes of an identifier, by which patches are sorted.</summary>
-    /// <exception cref="QuiltRefusedException">It is not a valid identifier for a new patch.</exception>
+    /// <summary>Validates an identifier and returns its UTF-8 bytes, by which patches are sorted.</summary>
+    /// <exception cref="QuiltRefusedException">The identifier is not valid for a new patch.</exception>
     public static byte[] RequireBytes(string identifier)
     {
         if (identifier.Length == 0)

@@ -13,6 +13,6 @@ public readonly record struct QuiltColumns(SliverIndex Start, SliverIndex End)
     /// <summary>The secondary slivers that hold the columns, in order.</summary>
     public IEnumerable<SliverIndex> Slivers => Enumerable.Range(Start.Value, Math.Max(Count, 0)).Select(column => new SliverIndex(column));
 
-    /// <summary>The columns as a half-open interval.</summary>
+    /// <summary>Formats the columns as a half-open interval.</summary>
     public override string ToString() => $"[{Start}, {End})";
 }

@@ -3,32 +3,32 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>How the columns of a quilt lie in its blob (data plane 12.1).</summary>
+/// <summary>The layout of a quilt's columns within its blob (data plane 12.1).</summary>
 /// <param name="Parameters">The network's parameters.</param>
-/// <param name="SymbolSize">s.</param>
+/// <param name="SymbolSize">The symbol size s, in bytes.</param>
 internal readonly record struct QuiltGeometry(RedStuffParameters Parameters, int SymbolSize)
 {
-    /// <summary>The most columns that an index may take.</summary>
+    /// <summary>The maximum number of columns that the index may occupy.</summary>
     public const int MaxIndexColumns = 10;
 
-    /// <summary>k1.</summary>
+    /// <summary>The number of rows, k1.</summary>
     public int Rows => Parameters.PrimarySymbols;
 
-    /// <summary>k2.</summary>
+    /// <summary>The number of columns, k2.</summary>
     public int Columns => Parameters.SecondarySymbols;
 
-    /// <summary>Bytes of a column.</summary>
+    /// <summary>The size of a column in bytes.</summary>
     public int ColumnSize => Rows * SymbolSize;
 
-    /// <summary>Bytes of a row.</summary>
+    /// <summary>The size of a row in bytes.</summary>
     public int RowSize => Columns * SymbolSize;
 
-    /// <summary>Bytes of the whole quilt.</summary>
+    /// <summary>The size of the whole quilt in bytes.</summary>
     public long Length => (long)Rows * RowSize;
 
-    /// <summary>Columns that a stream of bytes takes.</summary>
+    /// <summary>Returns the number of columns needed for a stream of the given length.</summary>
     public int ColumnsFor(long bytes) => (int)((bytes + ColumnSize - 1) / ColumnSize);
 
-    /// <summary>The columns from <paramref name="start"/> on that a stream of bytes takes.</summary>
+    /// <summary>Returns the range of columns that a stream of the given length occupies if it begins at <paramref name="start"/>.</summary>
     public QuiltColumns ColumnsFrom(int start, long bytes) => new(new SliverIndex(start), new SliverIndex(start + ColumnsFor(bytes)));
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The patches of a quilt, in order. Immutable.</summary>
+/// <summary>The ordered list of a quilt's patches. This type is immutable.</summary>
 public sealed class QuiltIndex
 {
     internal QuiltIndex(ImmutableArray<QuiltPatch> patches) => Patches = patches;
@@ -10,11 +10,11 @@ public sealed class QuiltIndex
     /// <summary>The patches; packers sort them by the bytes of their identifiers.</summary>
     public ImmutableArray<QuiltPatch> Patches { get; }
 
-    /// <summary>The first patch of this name, or null.</summary>
+    /// <summary>Returns the first patch with this identifier, or null if there is none.</summary>
     public QuiltPatch? Find(string identifier) =>
         Patches.FirstOrDefault(patch => string.Equals(patch.Identifier, identifier, StringComparison.Ordinal));
 
-    /// <summary>The patches that have a tag of this value.</summary>
+    /// <summary>Returns the patches that have a tag with this key and value.</summary>
     public IEnumerable<QuiltPatch> WithTag(string key, string value) =>
         Patches.Where(patch => string.Equals(patch.Tags[key], value, StringComparison.Ordinal));
 }

@@ -6,18 +6,20 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The stream of bytes at the beginning of a quilt: version, length and index (data plane 12.2).</summary>
+/// <summary>
+/// Reads and writes the stream at the start of a quilt, which contains a version, a length and the index (data plane 12.2).
+/// </summary>
 internal static class QuiltIndexFormat
 {
-    /// <summary>Version and length.</summary>
+    /// <summary>The combined size of the version and length fields.</summary>
     public const int PrefixSize = 1 + sizeof(uint);
 
     private const byte Version1 = 1;
 
-    // The end of a patch, an empty identifier and no tags.
+    // The smallest entry consists of an end column, an empty identifier and no tags.
     private const int MinPatchBytes = sizeof(ushort) + 2;
 
-    /// <summary>The whole stream.</summary>
+    /// <summary>Serializes the whole index stream.</summary>
     public static byte[] ToBytes(IReadOnlyCollection<QuiltPatch> patches)
     {
         BcsWriter writer = new();
@@ -34,8 +36,8 @@ internal static class QuiltIndexFormat
         return stream;
     }
 
-    /// <summary>Bytes of the whole stream, from its beginning.</summary>
-    /// <exception cref="InvalidQuiltException">This is not a quilt of version 1, or its index is longer than an index may be.</exception>
+    /// <summary>Reads the length in bytes of the whole index stream from its prefix.</summary>
+    /// <exception cref="InvalidQuiltException">The blob is not a version 1 quilt, or its index is too long.</exception>
     public static int SizeFrom(ReadOnlySpan<byte> start, QuiltGeometry geometry)
     {
         if (start.Length < PrefixSize)
@@ -49,7 +51,7 @@ internal static class QuiltIndexFormat
             : throw new InvalidQuiltException($"The index of the quilt claims {length} bytes; it can have {limit}.");
     }
 
-    /// <summary>The patches that a whole stream names.</summary>
+    /// <summary>Reads the patches from a complete index stream.</summary>
     /// <exception cref="InvalidQuiltException">The stream is damaged, or a patch has an impossible position.</exception>
     public static ImmutableArray<QuiltPatch> Read(ReadOnlySpan<byte> stream, QuiltGeometry geometry)
     {

@@ -2,12 +2,12 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>One file that is to be packed.</summary>
-/// <param name="Identifier">Its name in the quilt.</param>
-/// <param name="Contents">Its bytes, which must not change while the quilt is used.</param>
-/// <param name="Tags">What else is said of it.</param>
+/// <summary>A file to be packed into a quilt.</summary>
+/// <param name="Identifier">The file's name in the quilt.</param>
+/// <param name="Contents">The file's contents, which must not change while the quilt is in use.</param>
+/// <param name="Tags">The file's key-value tags.</param>
 public sealed record QuiltInput(string Identifier, IBlobSource Contents, QuiltTags Tags)
 {
-    /// <summary>A file without tags.</summary>
+    /// <summary>Creates an input without tags.</summary>
     public QuiltInput(string identifier, IBlobSource contents) : this(identifier, contents, QuiltTags.Empty) { }
 }

@@ -5,10 +5,10 @@ namespace Walrus.Core.Quilts;
 /// <summary>Chooses the symbol size of a quilt (data plane 12.3).</summary>
 internal static class QuiltPacking
 {
-    /// <summary>The smallest symbols, in bytes, with which everything fits.</summary>
+    /// <summary>Returns the smallest symbol size, in bytes, at which the index and all patches fit.</summary>
     /// <param name="parameters">The network's parameters.</param>
-    /// <param name="indexSize">Bytes of the index, including its header.</param>
-    /// <param name="patchSizes">Bytes of each patch, including its header.</param>
+    /// <param name="indexSize">The size of the index in bytes, including its header.</param>
+    /// <param name="patchSizes">The size of each patch in bytes, including its header.</param>
     /// <exception cref="QuiltRefusedException">There are too many patches, or too many bytes.</exception>
     public static int SymbolSize(RedStuffParameters parameters, int indexSize, IReadOnlyList<long> patchSizes)
     {
@@ -25,7 +25,7 @@ internal static class QuiltPacking
         return size + (size & 1);
     }
 
-    // What fits still fits with larger symbols.
+    // Binary search works because content that fits at one symbol size also fits at every larger size.
     private static int Smallest(int least, Func<int, bool> fits)
     {
         int most = RedStuffParameters.MaxSymbolSize;

@@ -4,17 +4,19 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The stream of bytes of one patch: header, identifier, tags and contents (data plane 12.2).</summary>
+/// <summary>
+/// Reads and writes the stream of one patch, which contains a header, the identifier, the tags and the contents (data plane 12.2).
+/// </summary>
 internal static class QuiltPatchFormat
 {
-    /// <summary>Version, length and flags.</summary>
+    /// <summary>The combined size of the version, length and flags fields.</summary>
     public const int HeaderSize = 1 + sizeof(uint) + 1;
 
     private const byte Version1 = 1;
     private const byte HasTags = 1;
 
-    /// <summary>Everything before the contents.</summary>
-    /// <exception cref="QuiltRefusedException">The patch is longer than its length field can say.</exception>
+    /// <summary>Serializes everything that precedes the contents.</summary>
+    /// <exception cref="QuiltRefusedException">The patch's length does not fit in its length field.</exception>
     public static byte[] Prefix(QuiltInput input)
     {
         BcsWriter writer = new();
@@ -33,18 +35,18 @@ internal static class QuiltPatchFormat
         return prefix;
     }
 
-    /// <summary>The patch that a stream holds.</summary>
-    /// <exception cref="InvalidQuiltException">The stream holds no patch of version 1.</exception>
+    /// <summary>Reads a patch from a stream.</summary>
+    /// <exception cref="InvalidQuiltException">The stream does not contain a version 1 patch.</exception>
     public static QuiltPatchData Read(IBlobSource stream)
     {
         QuiltPatchHead head = ReadHead(stream, stream.Length);
         return new QuiltPatchData(head.Identifier, head.Tags, new BlobSlice(stream, head.Start, head.Length));
     }
 
-    /// <summary>Reads the header of the patch that a stream begins with.</summary>
-    /// <param name="stream">The stream, or as much of it as a head can take.</param>
-    /// <param name="length">Bytes of the whole stream.</param>
-    /// <exception cref="InvalidQuiltException">The stream holds no patch of version 1.</exception>
+    /// <summary>Reads the header of the patch at the start of a stream.</summary>
+    /// <param name="stream">The stream, or a prefix of it that is long enough to contain the header.</param>
+    /// <param name="length">The length of the whole stream in bytes.</param>
+    /// <exception cref="InvalidQuiltException">The stream does not contain a version 1 patch.</exception>
     public static QuiltPatchHead ReadHead(IBlobSource stream, long length)
     {
         ReadOnlySpan<byte> header = Slice(stream, 0, HeaderSize, length);
@@ -66,7 +68,7 @@ internal static class QuiltPatchFormat
             end - position);
     }
 
-    /// <summary>Whether the beginning of a stream contains the whole header, if the stream holds a patch.</summary>
+    /// <summary>Returns whether the beginning of a stream contains the whole header, assuming that the stream holds a patch.</summary>
     public static bool HasHead(IBlobSource beginning)
     {
         if (beginning.Length < HeaderSize)
@@ -125,7 +127,7 @@ internal static class QuiltPatchFormat
     }
 }
 
-/// <summary>Neighbouring bytes of another source.</summary>
+/// <summary>A contiguous range of another source.</summary>
 internal sealed class BlobSlice(IBlobSource source, long start, long length) : IBlobSource
 {
     /// <inheritdoc/>

@@ -1,12 +1,16 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>The header of a patch, and where its contents lie in its columns.</summary>
-/// <param name="Identifier">Its name in the quilt; any text, as not every packer keeps to the rules.</param>
-/// <param name="Tags">What else is said of it.</param>
-/// <param name="Start">Position of the first byte of the file in the patch's columns, which follow one another.</param>
-/// <param name="Length">Bytes of the file.</param>
+/// <summary>The header of a patch, and the location of its contents within its columns.</summary>
+/// <param name="Identifier">
+/// The patch's name in the quilt. It can be any string, because not every packer enforces the naming rules.
+/// </param>
+/// <param name="Tags">The patch's key-value tags.</param>
+/// <param name="Start">The offset of the file's first byte within the patch's concatenated columns.</param>
+/// <param name="Length">The length of the file in bytes.</param>
 public sealed record QuiltPatchHead(string Identifier, QuiltTags Tags, int Start, long Length)
 {
-    /// <summary>Most bytes that a head takes: two parts of any length that their fields can say.</summary>
+    /// <summary>
+    /// The maximum size of a header in bytes, which is reached when both the identifier and the tags have their maximum length.
+    /// </summary>
     public const int MaxBytes = QuiltPatchFormat.HeaderSize + 2 * (sizeof(ushort) + ushort.MaxValue);
 }

@@ -9,23 +9,25 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// The id of one file in a quilt, a blob that holds many small files. It names the quilt and the file's place in it.
-/// As text it has 50 characters of URL-safe base64.
+/// The id of one file in a quilt, which is a blob that holds many small files. It identifies the quilt and the file's position in it. Its
+/// string form is 50 characters of URL-safe base64.
 /// </summary>
 /// <param name="Quilt">The blob id of the quilt.</param>
 /// <param name="Columns">The part of the quilt that holds the file.</param>
 [JsonConverter(typeof(IdJsonConverter<QuiltPatchId>)), TypeConverter(typeof(IdTypeConverter<QuiltPatchId>))]
 public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns) : IParsable<QuiltPatchId>
 {
-    /// <summary>Length of the binary form in bytes.</summary>
+    /// <summary>The length of the binary form in bytes.</summary>
     public const int Length = Bytes32.Length + 1 + 2 * sizeof(ushort);
 
-    /// <summary>Length of the text form in characters.</summary>
+    /// <summary>The length of the string form in characters.</summary>
     public const int TextLength = 50;
 
     private const byte Version1 = 1;
 
-    /// <summary>Parses the canonical text form; padding, other lengths, other versions and non-zero trailing bits are refused.</summary>
+    /// <summary>
+    /// Tries to parse the canonical string form. Rejects padding, a wrong length, an unknown version and non-zero trailing bits.
+    /// </summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out QuiltPatchId id)
     {
         id = default;
@@ -37,12 +39,12 @@ public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns) :
         if (bytes[Bytes32.Length] != Version1)
             return false;
         id = FromParts(bytes[..Length]);
-        // Decoders may ignore the unused trailing bits; only the canonical spelling names a patch.
+        // Decoders may ignore the unused trailing bits, but only the canonical spelling is a valid id.
         return string.Equals(id.ToString(), text, StringComparison.Ordinal);
     }
 
-    /// <summary>Parses the text form.</summary>
-    /// <exception cref="FormatException">The text is not a quilt patch id of version 1.</exception>
+    /// <summary>Parses the canonical string form.</summary>
+    /// <exception cref="FormatException">The string is not a valid version 1 quilt patch id.</exception>
     public static QuiltPatchId Parse(string text) => TryParse(text, out QuiltPatchId id)
         ? id
         : throw new FormatException($"'{text}' is not a quilt patch id: {TextLength} characters of URL-safe base64.");
@@ -51,7 +53,9 @@ public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns) :
 
     static bool IParsable<QuiltPatchId>.TryParse(string? s, IFormatProvider? provider, out QuiltPatchId result) => TryParse(s, out result);
 
-    /// <summary>The binary form: blob id, version, first column and column behind the last.</summary>
+    /// <summary>
+    /// Returns the binary form, which consists of the blob id, the version, the first column and the exclusive end column.
+    /// </summary>
     public byte[] ToBytes()
     {
         byte[] bytes = new byte[Length];

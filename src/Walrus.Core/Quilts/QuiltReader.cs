@@ -6,16 +6,16 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// Reads the index and single patches of a quilt from the columns that hold them, which are secondary slivers, without the rest. The caller
-/// supplies verified slivers, whose size bounds the memory used. Immutable.
+/// Reads the index or individual patches of a quilt from only the columns that contain them. Each column is a secondary sliver. The caller
+/// supplies verified slivers, and memory use is bounded by their size. This type is immutable.
 /// </summary>
 public sealed class QuiltReader
 {
     private readonly BlobId _quilt;
     private readonly QuiltGeometry _geometry;
 
-    /// <summary>A reader of a blob that may be a quilt.</summary>
-    /// <exception cref="InvalidQuiltException">No quilt has the length of this blob.</exception>
+    /// <summary>Creates a reader for a blob that may be a quilt.</summary>
+    /// <exception cref="InvalidQuiltException">The blob's length is not valid for a quilt.</exception>
     public QuiltReader(VerifiedBlobMetadata metadata)
     {
         _quilt = metadata.BlobId;
@@ -25,9 +25,9 @@ public sealed class QuiltReader
                 $"Blob {_quilt} is not a quilt: it has {metadata.UnencodedLength} bytes, which do not fill its columns.");
     }
 
-    /// <summary>How many columns the index takes, beginning with the first, which says so.</summary>
+    /// <summary>Returns the number of columns that the index occupies, based on the length that is stored in the first column.</summary>
     /// <param name="first">Secondary sliver 0.</param>
-    /// <exception cref="ArgumentException">This is another sliver.</exception>
+    /// <exception cref="ArgumentException">The sliver is not secondary sliver 0.</exception>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt of version 1.</exception>
     public int CountIndexColumns(Sliver first)
     {
@@ -36,8 +36,10 @@ public sealed class QuiltReader
     }
 
     /// <summary>Reads the index.</summary>
-    /// <param name="columns">Secondary slivers from 0 on, as many as <see cref="CountIndexColumns"/> says or more.</param>
-    /// <exception cref="ArgumentException">These are other slivers, or too few.</exception>
+    /// <param name="columns">
+    /// Consecutive secondary slivers, starting at 0. At least <see cref="CountIndexColumns"/> slivers are required.
+    /// </param>
+    /// <exception cref="ArgumentException">The slivers are not the expected ones, or there are too few.</exception>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt of version 1, or its index is damaged.</exception>
     public QuiltIndex ReadIndex(IReadOnlyList<Sliver> columns)
     {
@@ -53,9 +55,9 @@ public sealed class QuiltReader
     }
 
     /// <summary>Reads a patch.</summary>
-    /// <param name="columns">Its position in the quilt.</param>
+    /// <param name="columns">The patch's position in the quilt.</param>
     /// <param name="slivers">The secondary slivers that hold these columns, in order.</param>
-    /// <exception cref="ArgumentException">These are other slivers, or too few.</exception>
+    /// <exception cref="ArgumentException">The slivers are not the expected ones, or there are too few.</exception>
     /// <exception cref="InvalidQuiltException">There is no patch in these columns.</exception>
     public QuiltPatchData ReadPatch(QuiltColumns columns, IReadOnlyList<Sliver> slivers)
     {
@@ -68,9 +70,10 @@ public sealed class QuiltReader
     /// <summary>Reads the header of a patch from its first columns.</summary>
     /// <param name="columns">The patch's position in the quilt.</param>
     /// <param name="slivers">
-    /// Secondary slivers from its first on, in order: all that hold these columns, or as many as <see cref="HasHead"/> finds enough.
+    /// Consecutive secondary slivers, starting at the patch's first column. Pass either all of the patch's slivers, or enough for
+    /// <see cref="HasHead"/> to return true.
     /// </param>
-    /// <exception cref="ArgumentException">These are other slivers, or too few.</exception>
+    /// <exception cref="ArgumentException">The slivers are not the expected ones, or there are too few.</exception>
     /// <exception cref="InvalidQuiltException">There is no patch in these columns.</exception>
     public QuiltPatchHead ReadHead(QuiltColumns columns, IReadOnlyList<Sliver> slivers)
     {
@@ -83,21 +86,21 @@ public sealed class QuiltReader
 
     /// <summary>Whether these slivers contain a patch's whole header. <see cref="QuiltPatchHead.MaxBytes"/> are always enough.</summary>
     /// <param name="columns">The patch's position in the quilt.</param>
-    /// <param name="slivers">Secondary slivers from its first on, in order.</param>
-    /// <exception cref="ArgumentException">These are other slivers.</exception>
+    /// <param name="slivers">Consecutive secondary slivers, starting at the patch's first column.</param>
+    /// <exception cref="ArgumentException">The slivers are not the expected ones.</exception>
     public bool HasHead(QuiltColumns columns, IReadOnlyList<Sliver> slivers) =>
         QuiltPatchFormat.HasHead(Join(slivers, columns.Start.Value));
 
-    /// <summary>Requires that a patch can lie in these columns, before anything is fetched.</summary>
-    /// <exception cref="InvalidQuiltException">None can.</exception>
+    /// <summary>Throws if these columns are not a valid range for a patch. Call this before fetching any slivers.</summary>
+    /// <exception cref="InvalidQuiltException">The columns cannot contain a patch.</exception>
     public void RequirePlace(QuiltColumns columns)
     {
         if (columns.Count <= 0 || columns.Start.Value == 0 || columns.End.Value > _geometry.Columns)
             throw new InvalidQuiltException($"Quilt {_quilt} has no patch in the columns {columns}.");
     }
 
-    /// <summary>One column from the whole blob, for readers who have it anyway.</summary>
-    /// <exception cref="ArgumentException">The blob has another length, or there is no such column.</exception>
+    /// <summary>Extracts one column from the whole blob, for callers that already have the blob.</summary>
+    /// <exception cref="ArgumentException">The blob has the wrong length, or the column is out of range.</exception>
     public Sliver ReadColumn(IBlobSource blob, SliverIndex column)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(column.Value, _geometry.Columns, nameof(column));
@@ -128,7 +131,7 @@ public sealed class QuiltReader
     }
 }
 
-/// <summary>The data of slivers of one length, one after another.</summary>
+/// <summary>Presents the concatenated data of slivers that all have the same length.</summary>
 internal sealed class SliverStream(Sliver[] slivers, int sliverLength) : IBlobSource
 {
     /// <inheritdoc/>

@@ -1,9 +1,9 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>Why files are not packed into a quilt.</summary>
+/// <summary>The reason why files cannot be packed into a quilt.</summary>
 public enum QuiltRefusal
 {
-    /// <summary>There are more patches than columns, less one for the index.</summary>
+    /// <summary>There are more patches than available columns. One column is reserved for the index.</summary>
     TooManyPatches,
 
     /// <summary>Two patches have the same identifier.</summary>
@@ -12,12 +12,12 @@ public enum QuiltRefusal
     /// <summary>An identifier is empty, too long, ends in white space, has control characters or is not valid Unicode.</summary>
     InvalidIdentifier,
 
-    /// <summary>Tags are too long, are no Unicode, or name a key twice.</summary>
+    /// <summary>The tags are too long, are not valid Unicode, or contain a duplicate key.</summary>
     InvalidTags,
 
-    /// <summary>A patch is longer than its length field can say.</summary>
+    /// <summary>A patch's length does not fit in its length field.</summary>
     PatchTooLarge,
 
-    /// <summary>The patches do not fit the largest blob of the network.</summary>
+    /// <summary>The patches together exceed the network's maximum blob size.</summary>
     QuiltTooLarge,
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>Files cannot be packed into a quilt.</summary>
+/// <summary>Thrown when files cannot be packed into a quilt.</summary>
 public sealed class QuiltRefusedException : ProtocolException
 {
     /// <summary>Creates the exception with a reason and a message.</summary>

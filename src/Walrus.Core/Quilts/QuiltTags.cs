@@ -2,19 +2,19 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The tags of a patch: strings by key, in the order of their BCS form. Immutable.</summary>
+/// <summary>The key-value tags of a patch, sorted by the BCS encoding of their keys. This type is immutable.</summary>
 public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
 {
-    /// <summary>Most bytes of the BCS form of the tags of one patch.</summary>
+    /// <summary>The maximum size in bytes of one patch's BCS-encoded tags.</summary>
     public const int MaxBytes = 65_535;
 
-    // A key and a value, both empty.
+    // The smallest tag has an empty key and an empty value.
     private const int MinTagBytes = 2;
 
     private readonly KeyValuePair<string, string>[] _tags;
 
-    /// <summary>Tags in any order.</summary>
-    /// <exception cref="QuiltRefusedException">A key comes twice, a text is not valid Unicode, or together they are too long.</exception>
+    /// <summary>Creates the collection from tags in any order.</summary>
+    /// <exception cref="QuiltRefusedException">A key is duplicated, a string is not valid Unicode, or the tags are too long.</exception>
     public QuiltTags(IEnumerable<KeyValuePair<string, string>> tags)
     {
         _tags = [.. tags];
@@ -35,13 +35,13 @@ public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
 
     private QuiltTags(KeyValuePair<string, string>[] tags) => _tags = tags;
 
-    /// <summary>No tags.</summary>
+    /// <summary>An empty collection of tags.</summary>
     public static QuiltTags Empty { get; } = new((KeyValuePair<string, string>[])[]);
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of tags.</summary>
     public int Count => _tags.Length;
 
-    /// <summary>Keys and values, in order.</summary>
+    /// <summary>The keys and values, in sorted order.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Entries => _tags;
 
     /// <summary>The value of a tag, or null if there is no such tag.</summary>

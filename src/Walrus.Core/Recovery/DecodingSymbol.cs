@@ -3,11 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>
-/// A symbol that helps to recover a sliver. The axis is that of the sliver to recover, known from the context.
-/// </summary>
-/// <param name="Index">The sliver on the other axis that the symbol comes from.</param>
-/// <param name="Data">The symbol.</param>
+/// <summary>A symbol that is used to recover a sliver. The axis of that sliver is not stored, and must be known from the context.</summary>
+/// <param name="Index">The index of the sliver on the other axis that the symbol comes from.</param>
+/// <param name="Data">The bytes of the symbol.</param>
 public sealed record DecodingSymbol(SliverIndex Index, ReadOnlyMemory<byte> Data) : IBcs<DecodingSymbol>
 {
     /// <inheritdoc/>

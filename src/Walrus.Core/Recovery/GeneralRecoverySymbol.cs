@@ -6,26 +6,26 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// One cell of the expanded matrix with a proof along one of its slivers, the source; it helps to recover the sliver that crosses
-/// there, the target, and likewise the source itself.
+/// One cell of the expanded matrix, with a Merkle proof against one of the two slivers that intersect there (the source). The cell can be
+/// used to recover either the other sliver (the target) or the source itself.
 /// </summary>
-/// <param name="TargetAxis">Axis of the target; the source is on the other one.</param>
-/// <param name="Symbol">The cell, with the index of the source.</param>
-/// <param name="TargetIndex">Index of the target, which is the leaf in the source's tree.</param>
-/// <param name="Proof">Path in the tree of the expanded source.</param>
+/// <param name="TargetAxis">The axis of the target sliver. The source sliver is on the other axis.</param>
+/// <param name="Symbol">The cell's data, together with the index of the source sliver.</param>
+/// <param name="TargetIndex">The index of the target sliver, which is also the leaf index in the source's tree.</param>
+/// <param name="Proof">The Merkle proof in the tree of the expanded source sliver.</param>
 public sealed record GeneralRecoverySymbol(Axis TargetAxis, DecodingSymbol Symbol, SliverIndex TargetIndex, MerkleProof Proof)
     : IBcs<GeneralRecoverySymbol>
 {
-    /// <summary>Axis of the source sliver.</summary>
+    /// <summary>The axis of the source sliver.</summary>
     public Axis SourceAxis => TargetAxis.Orthogonal();
 
-    /// <summary>Index of the source sliver.</summary>
+    /// <summary>The index of the source sliver.</summary>
     public SliverIndex SourceIndex => Symbol.Index;
 
-    /// <summary>The cell.</summary>
+    /// <summary>The position of the cell in the matrix.</summary>
     public SymbolId Id => new(IndexOn(Axis.Primary), IndexOn(Axis.Secondary));
 
-    /// <summary>Index of the cell's sliver on <paramref name="axis"/>.</summary>
+    /// <summary>Returns the index of the sliver on <paramref name="axis"/> that contains the cell.</summary>
     public SliverIndex IndexOn(Axis axis) => axis == TargetAxis ? TargetIndex : SourceIndex;
 
     /// <inheritdoc/>

@@ -8,15 +8,15 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// Proof that a blob was written incorrectly: verified symbols that decode to another sliver than the metadata says.
-/// The wire form does not name the axis, which is known from the context; the tagged form does.
+/// Proves that a blob was encoded incorrectly. It consists of verified symbols that decode to a sliver that does not match the metadata.
+/// The untagged wire format omits the axis, which must be known from the context. The tagged format includes it.
 /// </summary>
 public sealed class InconsistencyProof
 {
-    /// <summary>A proof of its parts.</summary>
-    /// <param name="axis">Axis of the contradicted sliver.</param>
-    /// <param name="target">The contradicted sliver.</param>
-    /// <param name="symbols">Symbols of it, proven along the other axis.</param>
+    /// <summary>Creates a proof from its parts.</summary>
+    /// <param name="axis">The axis of the inconsistent sliver.</param>
+    /// <param name="target">The index of the inconsistent sliver.</param>
+    /// <param name="symbols">Symbols of that sliver, with proofs against slivers of the other axis.</param>
     public InconsistencyProof(Axis axis, SliverIndex target, ImmutableArray<RecoverySymbol> symbols)
     {
         if (symbols.IsDefault)
@@ -26,16 +26,16 @@ public sealed class InconsistencyProof
         Symbols = symbols;
     }
 
-    /// <summary>Axis of the contradicted sliver.</summary>
+    /// <summary>The axis of the inconsistent sliver.</summary>
     public Axis Axis { get; }
 
-    /// <summary>The contradicted sliver.</summary>
+    /// <summary>The index of the inconsistent sliver.</summary>
     public SliverIndex Target { get; }
 
-    /// <summary>Symbols of it, proven along the other axis.</summary>
+    /// <summary>Symbols of the inconsistent sliver, with proofs against slivers of the other axis.</summary>
     public ImmutableArray<RecoverySymbol> Symbols { get; }
 
-    /// <summary>Requires that the proof convinces.</summary>
+    /// <summary>Verifies the proof, and throws if it is not valid.</summary>
     /// <exception cref="InvalidInconsistencyProofException">The sliver matches the metadata, or the proof is malformed.</exception>
     /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob.</exception>
     public void Verify(VerifiedBlobMetadata metadata)
@@ -69,7 +69,7 @@ public sealed class InconsistencyProof
         Write(writer);
     }
 
-    /// <summary>The untagged form.</summary>
+    /// <summary>Serializes the proof in the untagged form.</summary>
     public byte[] ToBytes()
     {
         BcsWriter writer = new();
@@ -93,8 +93,8 @@ public sealed class InconsistencyProof
         return Read(ref reader, axis);
     }
 
-    /// <summary>The proof whose untagged form <paramref name="bytes"/> are, to the last byte.</summary>
-    /// <exception cref="BcsException">The bytes are truncated, not canonical or followed by others.</exception>
+    /// <summary>Parses a proof in the untagged form. The proof must occupy all of <paramref name="bytes"/>.</summary>
+    /// <exception cref="BcsException">The input is truncated, is not canonical, or has trailing bytes.</exception>
     public static InconsistencyProof FromBytes(ReadOnlySpan<byte> bytes, Axis axis)
     {
         BcsReader reader = new(bytes);
@@ -104,9 +104,9 @@ public sealed class InconsistencyProof
     }
 }
 
-/// <summary>A proof of inconsistency does not convince.</summary>
+/// <summary>Thrown when an inconsistency proof is not valid.</summary>
 public sealed class InvalidInconsistencyProofException : ProtocolException
 {
-    /// <summary>With a message that says why.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public InvalidInconsistencyProofException(string message) : base(message) { }
 }

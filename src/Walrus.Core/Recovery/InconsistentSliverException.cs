@@ -1,7 +1,8 @@
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// Verified symbols decode to a sliver that the metadata contradicts: the blob was written incorrectly, and here is the proof.
+/// Thrown when verified symbols decode to a sliver that does not match the metadata, which means that the blob was encoded incorrectly. The
+/// exception carries the proof.
 /// </summary>
 public sealed class InconsistentSliverException : ProtocolException
 {

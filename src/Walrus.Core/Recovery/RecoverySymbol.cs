@@ -3,9 +3,11 @@ using Walrus.Core.Merkle;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>A decoding symbol with the proof that its source sliver contains it. The leaf is the index of the sliver to recover.</summary>
+/// <summary>
+/// A decoding symbol with a proof that its source sliver contains it. The leaf index is the index of the sliver to recover.
+/// </summary>
 /// <param name="Symbol">The symbol.</param>
-/// <param name="Proof">Path in the tree of the expanded source sliver.</param>
+/// <param name="Proof">The Merkle proof in the tree of the expanded source sliver.</param>
 public sealed record RecoverySymbol(DecodingSymbol Symbol, MerkleProof Proof) : IBcs<RecoverySymbol>
 {
     /// <inheritdoc/>

@@ -7,8 +7,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// A held sliver extended to n symbols, with its Merkle tree: whatever symbols others ask for to recover theirs.
-/// Immutable; takes n symbols and 64 n bytes of memory.
+/// A stored sliver that has been expanded to n symbols, together with its Merkle tree. It provides the symbols that other nodes request to
+/// recover their slivers. This type is immutable, and uses memory for n symbols plus 64 n bytes.
 /// </summary>
 public sealed class SliverExpansion
 {
@@ -17,7 +17,7 @@ public sealed class SliverExpansion
     private readonly Sliver _sliver;
 
     /// <summary>Expands a sliver.</summary>
-    /// <exception cref="ArgumentException">The sliver has the wrong number of symbols for its axis, or does not exist.</exception>
+    /// <exception cref="ArgumentException">The sliver has the wrong number of symbols, or its index is out of range.</exception>
     public SliverExpansion(Sliver sliver, RedStuffParameters parameters)
     {
         if (sliver.Index.Value >= parameters.Shards || sliver.SymbolSize % 2 != 0 || sliver.SymbolSize > RedStuffParameters.MaxSymbolSize
@@ -34,10 +34,10 @@ public sealed class SliverExpansion
         _tree = MerkleTree.FromLeaves(_symbols, sliver.SymbolSize);
     }
 
-    /// <summary>Merkle root of the sliver.</summary>
+    /// <summary>The Merkle root of the sliver.</summary>
     public Bytes32 Root => _tree.Root;
 
-    /// <summary>The symbol where this sliver crosses <paramref name="other"/>, a sliver of the other axis.</summary>
+    /// <summary>Returns the symbol at which this sliver intersects <paramref name="other"/>, which is a sliver of the other axis.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such sliver.</exception>
     public DecodingSymbol Symbol(SliverIndex other)
     {
@@ -45,7 +45,7 @@ public sealed class SliverExpansion
         return new DecodingSymbol(_sliver.Index, _symbols.AsMemory(other.Value * _sliver.SymbolSize, _sliver.SymbolSize));
     }
 
-    /// <summary>The symbol that helps to recover <paramref name="target"/>, a sliver of the other axis, with its proof.</summary>
+    /// <summary>Returns the symbol and proof for recovering <paramref name="target"/>, which is a sliver of the other axis.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such sliver.</exception>
     public GeneralRecoverySymbol RecoverySymbol(SliverIndex target) =>
         new(_sliver.Axis.Orthogonal(), Symbol(target), target, _tree.Proof(target.Value));

@@ -11,16 +11,18 @@ namespace Walrus.Core.Recovery;
 public static class SliverRecovery
 {
     /// <summary>
-    /// Verifies symbols, decodes the sliver and checks it against the metadata. Exactly the needed number of symbols is used: the first
-    /// ones of distinct slivers.
+    /// Verifies the symbols, decodes the sliver and checks it against the metadata. Decoding uses exactly the required number of symbols,
+    /// and takes the first symbols that come from distinct slivers.
     /// </summary>
-    /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob, or not to the sliver.</exception>
+    /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob or to the sliver.</exception>
     /// <exception cref="NotEnoughSymbolsException">There are too few distinct symbols.</exception>
     /// <exception cref="InconsistentSliverException">
-    /// The symbols are right, but the sliver they decode to is not the metadata's. Thrown only if all symbols are proven along the
-    /// other axis, without which there is no proof.
+    /// The symbols are valid, but the decoded sliver does not match the metadata. This is thrown only if all symbols have proofs against
+    /// the other axis, which an inconsistency proof requires.
     /// </exception>
-    /// <exception cref="InvalidSliverException">The same, but some symbol is proven along the sliver itself.</exception>
+    /// <exception cref="InvalidSliverException">
+    /// The decoded sliver does not match the metadata, but at least one symbol has a proof against the target sliver itself.
+    /// </exception>
     public static Sliver Recover(
         IReadOnlyCollection<GeneralRecoverySymbol> symbols, Axis axis, SliverIndex target, VerifiedBlobMetadata metadata)
     {
@@ -37,8 +39,8 @@ public static class SliverRecovery
     }
 
     /// <summary>
-    /// Decodes a sliver and checks nothing. Symbols of a wrong size and further symbols of the same sliver are dropped; of the rest,
-    /// exactly the needed number is used, the first ones.
+    /// Decodes a sliver without verifying anything. Symbols of the wrong size and duplicates from the same sliver are ignored. Decoding
+    /// uses the first of the remaining symbols, and only as many as it requires.
     /// </summary>
     /// <exception cref="NotEnoughSymbolsException">There are too few usable symbols.</exception>
     public static Sliver Decode(
@@ -82,7 +84,7 @@ public static class SliverRecovery
         }
     }
 
-    /// <summary>The same slice of every received symbol, by code index.</summary>
+    /// <summary>Provides the same slice of every received symbol, by code index.</summary>
     private readonly unsafe struct ReceivedSymbols(ReadOnlyMemory<byte>[] symbols, int offset, int size) : ISourceSymbols
     {
         public int Size => size;
@@ -95,10 +97,10 @@ public static class SliverRecovery
     }
 }
 
-/// <summary>Fewer distinct symbols of the right size than recovering a sliver takes.</summary>
+/// <summary>Thrown when there are too few distinct symbols of the correct size to recover a sliver.</summary>
 public sealed class NotEnoughSymbolsException : ProtocolException
 {
-    /// <summary>With how many usable symbols there were and how many it takes.</summary>
+    /// <summary>Creates the exception from the numbers of usable and required symbols.</summary>
     public NotEnoughSymbolsException(int available, int required)
         : base($"Recovering the sliver takes {required} distinct symbols; there are {available}.")
     {
@@ -106,9 +108,9 @@ public sealed class NotEnoughSymbolsException : ProtocolException
         Required = required;
     }
 
-    /// <summary>Usable symbols there were.</summary>
+    /// <summary>The number of usable symbols.</summary>
     public int Available { get; }
 
-    /// <summary>Symbols it takes.</summary>
+    /// <summary>The number of symbols that recovery requires.</summary>
     public int Required { get; }
 }

@@ -1,17 +1,17 @@
 namespace Walrus.Core.Recovery;
 
-/// <summary>Why a recovery symbol is refused.</summary>
+/// <summary>The reason why a recovery symbol was rejected.</summary>
 public enum SymbolFault
 {
-    /// <summary>A sliver index is not below the number of shards.</summary>
+    /// <summary>A sliver index is greater than or equal to the number of shards.</summary>
     IndexOutOfRange,
 
-    /// <summary>The symbol is not as long as symbols of this blob are.</summary>
+    /// <summary>The symbol's length differs from the blob's symbol size.</summary>
     WrongLength,
 
-    /// <summary>The cell does not lie on the sliver to recover.</summary>
+    /// <summary>The cell is not part of the sliver to recover.</summary>
     OffTarget,
 
-    /// <summary>The proof does not lead to the root of the source sliver.</summary>
+    /// <summary>The Merkle proof does not match the root of the source sliver.</summary>
     InvalidProof,
 }

@@ -5,12 +5,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>A cell of the expanded matrix: where a primary and a secondary sliver cross.</summary>
-/// <param name="Primary">Row.</param>
-/// <param name="Secondary">Column.</param>
+/// <summary>Identifies the cell of the expanded matrix at which a primary and a secondary sliver intersect.</summary>
+/// <param name="Primary">The row, which is the index of the primary sliver.</param>
+/// <param name="Secondary">The column, which is the index of the secondary sliver.</param>
 public readonly record struct SymbolId(SliverIndex Primary, SliverIndex Secondary) : IBcs<SymbolId>
 {
-    /// <summary>Parses the text form, such as <c>999-32</c>.</summary>
+    /// <summary>Tries to parse a string such as <c>999-32</c>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out SymbolId id)
     {
         id = default;
@@ -21,12 +21,12 @@ public readonly record struct SymbolId(SliverIndex Primary, SliverIndex Secondar
         return true;
     }
 
-    /// <summary>Parses the text form, such as <c>999-32</c>.</summary>
-    /// <exception cref="FormatException">The text is not two 16-bit numbers joined by a hyphen.</exception>
+    /// <summary>Parses a string such as <c>999-32</c>.</summary>
+    /// <exception cref="FormatException">The string is not two 16-bit numbers joined by a hyphen.</exception>
     public static SymbolId Parse(string text) =>
         TryParse(text, out SymbolId id) ? id : throw new FormatException($"'{text}' is not a symbol id such as 999-32.");
 
-    /// <summary>Row and column, decimal, joined by a hyphen.</summary>
+    /// <summary>Formats the row and the column as decimal numbers, joined by a hyphen.</summary>
     public override string ToString() => $"{Primary}-{Secondary}";
 
     /// <inheritdoc/>

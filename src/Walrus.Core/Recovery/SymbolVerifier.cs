@@ -7,10 +7,10 @@ namespace Walrus.Core.Recovery;
 public static class SymbolVerifier
 {
     /// <summary>
-    /// Requires that a symbol lies on the sliver to recover and belongs to the blob; it may be proven along either axis. Returns it in
-    /// the form that decoding takes.
+    /// Verifies that a symbol belongs to the blob and is part of the sliver to recover, and converts it for decoding. The symbol's proof
+    /// may be against either axis.
     /// </summary>
-    /// <exception cref="InvalidSymbolException">It does not; the exception says why.</exception>
+    /// <exception cref="InvalidSymbolException">The symbol is not valid. The exception gives the reason.</exception>
     public static DecodingSymbol Verify(GeneralRecoverySymbol symbol, Axis axis, SliverIndex target, VerifiedBlobMetadata metadata)
     {
         RequireBelongs(symbol, metadata);
@@ -19,14 +19,14 @@ public static class SymbolVerifier
         return new DecodingSymbol(symbol.IndexOn(axis.Orthogonal()), symbol.Symbol.Data);
     }
 
-    /// <summary>Requires that a symbol belongs to the blob, wherever it lies.</summary>
+    /// <summary>Throws if a symbol does not belong to the blob. The symbol may be from any cell.</summary>
     internal static void RequireBelongs(GeneralRecoverySymbol symbol, VerifiedBlobMetadata metadata)
     {
         if (FindFault(symbol, metadata) is { } fault)
             throw new InvalidSymbolException(fault, symbol.Id);
     }
 
-    /// <summary>Why a symbol does not belong to the blob, wherever it lies; null if it does.</summary>
+    /// <summary>Returns the reason why a symbol does not belong to the blob, or null if it does. The symbol may be from any cell.</summary>
     internal static SymbolFault? FindFault(GeneralRecoverySymbol symbol, VerifiedBlobMetadata metadata)
     {
         int shards = metadata.Parameters.Shards;
@@ -39,7 +39,7 @@ public static class SymbolVerifier
     }
 }
 
-/// <summary>A recovery symbol does not belong to its blob, or not to the sliver to recover.</summary>
+/// <summary>Thrown when a recovery symbol does not belong to its blob or to the sliver to recover.</summary>
 public sealed class InvalidSymbolException : ProtocolException
 {
     /// <summary>Creates the exception with the symbol and the reason.</summary>

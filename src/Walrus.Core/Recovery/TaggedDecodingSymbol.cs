@@ -4,8 +4,10 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>A decoding symbol that names the axis of the sliver it helps to recover (Walrus's <c>EitherDecodingSymbol</c>).</summary>
-/// <param name="Axis">Axis of the sliver to recover.</param>
+/// <summary>
+/// A decoding symbol that includes the axis of the sliver to recover. It corresponds to <c>EitherDecodingSymbol</c> in Walrus.
+/// </summary>
+/// <param name="Axis">The axis of the sliver to recover.</param>
 /// <param name="Symbol">The symbol.</param>
 public sealed record TaggedDecodingSymbol(Axis Axis, DecodingSymbol Symbol) : IBcs<TaggedDecodingSymbol>
 {

@@ -6,8 +6,8 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A public key: a point of G1 other than infinity. What exists has been checked to be on the curve and in the
-/// subgroup. BCS: 48 bytes without length.
+/// A BLS public key, which is a point of G1 other than infinity. Every instance is known to be on the curve and in the subgroup. The BCS
+/// encoding is 48 bytes without a length prefix.
 /// </summary>
 public sealed class BlsPublicKey : IEquatable<BlsPublicKey>, IBcs<BlsPublicKey>
 {
@@ -24,19 +24,19 @@ public sealed class BlsPublicKey : IEquatable<BlsPublicKey>, IBcs<BlsPublicKey>
 
     internal AffinePoint<Fp> Point { get; }
 
-    /// <summary>The 48 bytes.</summary>
+    /// <summary>The 48-byte compressed encoding.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 
-    /// <summary>The key with this compressed form.</summary>
+    /// <summary>Parses a key from its compressed encoding.</summary>
     /// <exception cref="InvalidKeyException">
-    /// The bytes are not 48, or no point of the curve, or one outside the subgroup, or infinity.
+    /// The input is not 48 bytes long, or the point is not on the curve, is outside the subgroup, or is infinity.
     /// </exception>
     public static BlsPublicKey Parse(ReadOnlySpan<byte> bytes) =>
         PointEncoding.ReadG1(bytes, out AffinePoint<Fp> point) is { } error
             ? throw new InvalidKeyException($"This is not a public key: {error}.")
             : new BlsPublicKey(point);
 
-    /// <summary>The key with this compressed form, if it is one.</summary>
+    /// <summary>Tries to parse a key from its compressed encoding.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out BlsPublicKey? key)
     {
         key = PointEncoding.ReadG1(bytes, out AffinePoint<Fp> point) is null ? new BlsPublicKey(point) : null;
@@ -44,10 +44,10 @@ public sealed class BlsPublicKey : IEquatable<BlsPublicKey>, IBcs<BlsPublicKey>
     }
 
     /// <summary>
-    /// The key that verifies the aggregate of signatures by all these keys over one message. Only for keys whose owners
-    /// proved that they possess them.
+    /// Returns the key that verifies the aggregate of these keys' signatures over the same message. Use it only with keys whose owners have
+    /// provided a proof of possession.
     /// </summary>
-    /// <exception cref="InvalidKeyException">There is no key, or they cancel out.</exception>
+    /// <exception cref="InvalidKeyException">There are no keys, or they sum to infinity.</exception>
     public static BlsPublicKey Aggregate(IEnumerable<BlsPublicKey> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -72,13 +72,13 @@ public sealed class BlsPublicKey : IEquatable<BlsPublicKey>, IBcs<BlsPublicKey>
     /// <inheritdoc/>
     public override int GetHashCode() => BitConverter.ToInt32(_bytes, Length - sizeof(int));
 
-    /// <summary>Whether both are the same key.</summary>
+    /// <summary>Returns whether the keys are equal.</summary>
     public static bool operator ==(BlsPublicKey? left, BlsPublicKey? right) => left is null ? right is null : left.Equals(right);
 
-    /// <summary>Whether the keys differ.</summary>
+    /// <summary>Returns whether the keys differ.</summary>
     public static bool operator !=(BlsPublicKey? left, BlsPublicKey? right) => !(left == right);
 
-    /// <summary>Lowercase hexadecimal without prefix.</summary>
+    /// <summary>Formats the key as lowercase hexadecimal digits, without a prefix.</summary>
     public override string ToString() => Convert.ToHexStringLower(_bytes);
 
     /// <inheritdoc/>

@@ -5,18 +5,18 @@ using Walrus.Core.Signatures.Hashing;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A storage node's protocol key. Signing takes the same steps for every key, as far as the
-/// runtime lets a program say; the implementation is not audited.
+/// A storage node's protocol key. Signing runs in constant time with respect to the key, as far as the runtime allows. The implementation
+/// has not been audited.
 /// </summary>
 public sealed class BlsSecretKey
 {
     /// <summary>Length in bytes.</summary>
     public const int Length = SecretScalar.Length;
 
-    /// <summary>The shortest seed, in bytes.</summary>
+    /// <summary>The minimum length of a seed in bytes.</summary>
     public const int MinSeedLength = 32;
 
-    /// <summary>The longest seed, in bytes.</summary>
+    /// <summary>The maximum length of a seed in bytes.</summary>
     public const int MaxSeedLength = 1024;
 
     private const byte KeyTextFlag = 0x04;
@@ -29,11 +29,13 @@ public sealed class BlsSecretKey
         PublicKey = new BlsPublicKey(SecretMultiple.OfGenerator(scalar).ToAffine());
     }
 
-    /// <summary>The key that verifies what this one signs.</summary>
+    /// <summary>The public key that verifies this key's signatures.</summary>
     public BlsPublicKey PublicKey { get; }
 
-    /// <summary>The key whose scalar these 32 bytes are, big-endian.</summary>
-    /// <exception cref="InvalidKeyException">There are not 32 bytes, or the scalar is zero or not below the order of the group.</exception>
+    /// <summary>Creates a key from a 32-byte big-endian scalar.</summary>
+    /// <exception cref="InvalidKeyException">
+    /// The input is not 32 bytes long, or the scalar is zero or not less than the group order.
+    /// </exception>
     public static BlsSecretKey FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Length)
@@ -44,10 +46,10 @@ public sealed class BlsSecretKey
     }
 
     /// <summary>
-    /// The key that belongs to a seed: KeyGen of draft-irtf-cfrg-bls-signature-05 (HKDF-SHA-256 of the seed, 48 bytes,
-    /// modulo the order of the group), with empty key information. The same seed always gives the same key.
+    /// Deterministically derives a key from a seed, using KeyGen from draft-irtf-cfrg-bls-signature-05 with empty key information. That
+    /// algorithm reduces 48 bytes of HKDF-SHA-256 output modulo the group order.
     /// </summary>
-    /// <param name="seed">At least 32 bytes, as hard to guess as the key shall be.</param>
+    /// <param name="seed">A seed of at least 32 bytes. The key is only as hard to guess as the seed.</param>
     /// <exception cref="ArgumentOutOfRangeException">The seed is shorter than 32 or longer than 1024 bytes.</exception>
     public static BlsSecretKey FromSeed(ReadOnlySpan<byte> seed)
     {
@@ -56,8 +58,8 @@ public sealed class BlsSecretKey
         return new BlsSecretKey(SecretScalar.FromSeed(seed));
     }
 
-    /// <summary>The key in the text of a key file: base64 of 0x04 and the 32 bytes.</summary>
-    /// <exception cref="InvalidKeyException">The text has another form or names no key.</exception>
+    /// <summary>Parses the contents of a key file, which are the base64 encoding of 0x04 followed by the 32 key bytes.</summary>
+    /// <exception cref="InvalidKeyException">The string is malformed or does not contain a valid key.</exception>
     public static BlsSecretKey FromKeyText(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -69,7 +71,7 @@ public sealed class BlsSecretKey
         return key;
     }
 
-    /// <summary>The text of a key file.</summary>
+    /// <summary>Formats the key as the contents of a key file.</summary>
     public string ToKeyText()
     {
         Span<byte> bytes = stackalloc byte[Length + 1];
@@ -80,14 +82,16 @@ public sealed class BlsSecretKey
         return text;
     }
 
-    /// <summary>Signs the bytes themselves, not a hash of them. The same message always gives the same signature.</summary>
+    /// <summary>
+    /// Signs a message, which the caller does not need to hash first. The same message always produces the same signature.
+    /// </summary>
     public BlsSignature Sign(ReadOnlySpan<byte> message)
     {
-        // The point is of order r and the scalar below r, hence the multiple is not infinity.
+        // The point has order r and the scalar is less than r, so the multiple is not infinity.
         Point<Fields.Fp2, G2> point = new(RecentHashes.Of(message));
         return RecentSignatures.Add(new BlsSignature(SecretMultiple.OfG2(point, _scalar).ToAffine()));
     }
 
-    /// <summary>Names the public key; the secret one stays out of logs.</summary>
+    /// <summary>Returns a string that contains only the public key, so that the secret key never appears in logs.</summary>
     public override string ToString() => $"secret key of {PublicKey}";
 }

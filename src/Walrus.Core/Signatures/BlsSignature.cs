@@ -6,8 +6,8 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A signature, or the aggregate of several: a point of G2 other than infinity. What exists has been checked
-/// to be on the curve and in the subgroup. BCS: 96 bytes without length.
+/// A BLS signature or aggregate signature, which is a point of G2 other than infinity. Every instance is known to be on the curve and in
+/// the subgroup. The BCS encoding is 96 bytes without a length prefix.
 /// </summary>
 public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
 {
@@ -24,19 +24,19 @@ public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
 
     internal AffinePoint<Fp2> Point { get; }
 
-    /// <summary>The 96 bytes.</summary>
+    /// <summary>The 96-byte compressed encoding.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 
-    /// <summary>The signature with this compressed form.</summary>
+    /// <summary>Parses a signature from its compressed encoding.</summary>
     /// <exception cref="InvalidSignatureException">
-    /// The bytes are not 96, or no point of the curve, or one outside the subgroup, or infinity.
+    /// The input is not 96 bytes long, or the point is not on the curve, is outside the subgroup, or is infinity.
     /// </exception>
     public static BlsSignature Parse(ReadOnlySpan<byte> bytes) =>
         PointEncoding.ReadG2(bytes, out AffinePoint<Fp2> point) is { } error
             ? throw new InvalidSignatureException($"This is not a signature: {error}.")
             : new BlsSignature(point);
 
-    /// <summary>The signature with this compressed form, if it is one.</summary>
+    /// <summary>Tries to parse a signature from its compressed encoding.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out BlsSignature? signature)
     {
         signature = PointEncoding.ReadG2(bytes, out AffinePoint<Fp2> point) is null ? new BlsSignature(point) : null;
@@ -44,7 +44,9 @@ public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
     }
 
     /// <summary>Aggregates several signatures into one.</summary>
-    /// <exception cref="InvalidSignatureException">There is none, or they cancel out, which honest ones do not.</exception>
+    /// <exception cref="InvalidSignatureException">
+    /// There are no signatures, or they sum to infinity, which honest signatures do not.
+    /// </exception>
     public static BlsSignature Aggregate(IEnumerable<BlsSignature> signatures)
     {
         ArgumentNullException.ThrowIfNull(signatures);
@@ -65,13 +67,13 @@ public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
     /// <inheritdoc/>
     public override int GetHashCode() => BitConverter.ToInt32(_bytes, Length - sizeof(int));
 
-    /// <summary>Whether both are the same signature.</summary>
+    /// <summary>Returns whether the signatures are equal.</summary>
     public static bool operator ==(BlsSignature? left, BlsSignature? right) => left is null ? right is null : left.Equals(right);
 
-    /// <summary>Whether the signatures differ.</summary>
+    /// <summary>Returns whether the signatures differ.</summary>
     public static bool operator !=(BlsSignature? left, BlsSignature? right) => !(left == right);
 
-    /// <summary>Lowercase hexadecimal without prefix.</summary>
+    /// <summary>Formats the signature as lowercase hexadecimal digits, without a prefix.</summary>
     public override string ToString() => Convert.ToHexStringLower(_bytes);
 
     /// <inheritdoc/>

@@ -9,21 +9,21 @@ using Walrus.Core.Signatures.Pairings;
 
 namespace Walrus.Core.Signatures;
 
-/// <summary>Many signatures in one check.</summary>
+/// <summary>Includes batch verification, which checks many signatures at once.</summary>
 public static partial class BlsVerifier
 {
-    /// <summary>How many random bytes <see cref="VerifyBatch"/> takes for each signature.</summary>
+    /// <summary>The number of random bytes that <see cref="VerifyBatch"/> requires for each signature.</summary>
     public const int RandomnessPerSignature = 16;
 
     /// <summary>
-    /// Whether all signatures are valid, by one check of a random combination: one pairing for each distinct message, one for the
-    /// signatures together, and a single final exponentiation. An empty batch is valid.
+    /// Returns whether all signatures are valid, by checking a random linear combination of them. This costs one pairing per distinct
+    /// message, one pairing for all signatures, and a single final exponentiation. An empty batch is valid.
     /// </summary>
     /// <param name="batch">Signatures with their messages and keys.</param>
     /// <param name="randomness">
-    /// 16 bytes per signature that no signer could predict; then a batch with an invalid one passes with probability 2^-128.
+    /// 16 bytes per signature that no signer could predict. A batch with an invalid signature then passes with probability 2^-128.
     /// </param>
-    /// <exception cref="ArgumentException">There is too little randomness, or 16 bytes of it are all zero.</exception>
+    /// <exception cref="ArgumentException">There is too little randomness, or the 16 bytes for a signature are all zero.</exception>
     public static bool VerifyBatch(ReadOnlySpan<SignedBytes> batch, ReadOnlySpan<byte> randomness)
     {
         if (batch.IsEmpty)

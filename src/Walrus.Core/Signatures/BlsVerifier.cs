@@ -6,8 +6,8 @@ using Walrus.Core.Signatures.Pairings;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// Verification of the suite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_: a signature S of message m by key K is
-/// valid if e(K, H(m)) = e(generator, S). Not audited.
+/// Verifies signatures of the ciphersuite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_. A signature S of message m by key K is valid if e(K,
+/// H(m)) = e(generator, S). The implementation has not been audited.
 /// </summary>
 public static partial class BlsVerifier
 {
@@ -22,8 +22,9 @@ public static partial class BlsVerifier
     }
 
     /// <summary>
-    /// Whether <paramref name="signature"/> is the aggregate of signatures of one message by all of <paramref name="keys"/>, whose
-    /// owners proved that they possess them. Takes one check of pairings, however many the keys. No keys verify nothing.
+    /// Returns whether <paramref name="signature"/> is the aggregate of signatures over one message by all of <paramref name="keys"/>. Each
+    /// key must have a proof of possession. This costs one pairing check, regardless of the number of keys. Returns false if there are no
+    /// keys.
     /// </summary>
     public static bool VerifyAggregate(IEnumerable<BlsPublicKey> keys, ReadOnlySpan<byte> message, BlsSignature signature)
     {
@@ -32,7 +33,7 @@ public static partial class BlsVerifier
         return VerifySum(BlsPublicKey.Sum(keys), message, signature);
     }
 
-    /// <summary>The same for keys that are already added up; infinity verifies nothing.</summary>
+    /// <summary>Verifies an aggregate signature against keys that have already been summed. Returns false if the sum is infinity.</summary>
     internal static bool VerifySum(in Point<Fp, G1> keys, ReadOnlySpan<byte> message, BlsSignature signature) =>
         !keys.IsInfinity && Verify(keys.ToAffine(), message, signature);
 

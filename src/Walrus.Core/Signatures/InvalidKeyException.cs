@@ -1,8 +1,8 @@
 namespace Walrus.Core.Signatures;
 
-/// <summary>Bytes are not a key of BLS12-381.</summary>
+/// <summary>Thrown when bytes or a string do not contain a valid key.</summary>
 public sealed class InvalidKeyException : ProtocolException
 {
-    /// <summary>With a message that says what is wrong with them.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public InvalidKeyException(string message) : base(message) { }
 }

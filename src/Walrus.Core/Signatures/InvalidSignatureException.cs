@@ -1,8 +1,8 @@
 namespace Walrus.Core.Signatures;
 
-/// <summary>Bytes are not a signature of BLS12-381, or a signature does not belong to its message and keys.</summary>
+/// <summary>Thrown when bytes are not a valid BLS12-381 signature, or when a signature does not match its message and keys.</summary>
 public sealed class InvalidSignatureException : ProtocolException
 {
-    /// <summary>With a message that says what is wrong.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public InvalidSignatureException(string message) : base(message) { }
 }

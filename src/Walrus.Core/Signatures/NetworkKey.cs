@@ -8,8 +8,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// The P-256 key with which a storage node proves its identity in TLS. The ledger has the public key, and clients accept any
-/// certificate that carries it: no authority, host name or date matters to them.
+/// The P-256 key with which a storage node proves its identity in TLS. The public key is recorded on the ledger, and clients accept any
+/// certificate that contains it, regardless of its issuer, host name or validity period.
 /// </summary>
 public sealed class NetworkKey
 {
@@ -31,14 +31,14 @@ public sealed class NetworkKey
         PublicKey = Compress(_parameters) ?? throw new InvalidKeyException("The key is not on the curve P-256.");
     }
 
-    /// <summary>The public key as the ledger has it: a compressed point of 33 bytes.</summary>
+    /// <summary>The public key in the ledger's format, which is a 33-byte compressed point.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }
 
     /// <summary>Derives a key from at least 32 secret bytes. The same bytes always give the same key.</summary>
     public static NetworkKey FromSeed(ReadOnlySpan<byte> seed)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(seed.Length, ScalarLength, nameof(seed));
-        // Twice the length of the order, so that the remainder is uniform.
+        // The hash is twice as long as the group order, so that the remainder is close to uniform.
         BigInteger wide = new(SHA512.HashData(seed), isUnsigned: true, isBigEndian: true);
         byte[] digits = (wide % (Order - 1) + 1).ToByteArray(isUnsigned: true, isBigEndian: true);
         byte[] scalar = [.. new byte[ScalarLength - digits.Length], .. digits];
@@ -47,7 +47,7 @@ public sealed class NetworkKey
     }
 
     /// <summary>Reads a private key in PEM format, as OpenSSL writes it.</summary>
-    /// <exception cref="InvalidKeyException">The text is not an unencrypted private P-256 key.</exception>
+    /// <exception cref="InvalidKeyException">The string is not an unencrypted private P-256 key.</exception>
     public static NetworkKey FromPem(string pem)
     {
         try
@@ -62,7 +62,9 @@ public sealed class NetworkKey
         }
     }
 
-    /// <summary>The public key of a certificate in the form of <see cref="PublicKey"/>; empty if it is not a P-256 key.</summary>
+    /// <summary>
+    /// Returns a certificate's public key in the format of <see cref="PublicKey"/>, or an empty value if it is not a P-256 key.
+    /// </summary>
     public static ReadOnlyMemory<byte> PublicKeyOf(X509Certificate? certificate)
     {
         using ECDsa? key = (certificate as X509Certificate2)?.GetECDsaPublicKey();
@@ -70,7 +72,8 @@ public sealed class NetworkKey
     }
 
     /// <summary>
-    /// The chain policy for a peer whose key is pinned. It loads no authorities and downloads nothing that the peer names.
+    /// Creates the chain policy for a peer whose key is pinned. It loads no root certificates, and never downloads from URLs in the peer's
+    /// certificate.
     /// </summary>
     public static X509ChainPolicy CreateOfflinePolicy() => new()
     {
@@ -79,7 +82,7 @@ public sealed class NetworkKey
         DisableCertificateDownloads = true,
     };
 
-    /// <summary>The private key in PEM format (PKCS #8).</summary>
+    /// <summary>Exports the private key in PEM format (PKCS #8).</summary>
     public string ToPem()
     {
         using ECDsa key = ECDsa.Create(_parameters);
@@ -87,11 +90,11 @@ public sealed class NetworkKey
     }
 
     /// <summary>
-    /// A self-signed certificate with this key, for a server at <paramref name="host"/> or for a client. It does not expire.
+    /// Creates a self-signed certificate with this key, for a server at <paramref name="host"/> or for a client. It does not expire.
     /// </summary>
     public SslStreamCertificateContext CreateCertificate(string host)
     {
-        // The official client makes a trust anchor of the ledger's key under this name, so the issuer has to match it.
+        // The official client creates a trust anchor with this name from the key on the ledger, so the issuer name must match.
         string name = string.Concat(PublicKey[..4].ToArray().Select(static part => $"{part:x}")) + ".network.walrus.alt";
         X500DistinguishedNameBuilder subject = new();
         subject.AddCommonName(name);
@@ -107,7 +110,7 @@ public sealed class NetworkKey
         return SslStreamCertificateContext.Create(ForThisSystem(request.CreateSelfSigned(NotBefore, NotAfter)), null, offline: true);
     }
 
-    // The TLS of Windows cannot use a key that exists only in memory.
+    // TLS on Windows cannot use a key that exists only in memory.
     private static X509Certificate2 ForThisSystem(X509Certificate2 certificate)
     {
         if (!OperatingSystem.IsWindows())

@@ -6,15 +6,15 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// Multiples by secret numbers: the same steps whatever the number, and table entries chosen by going over the whole table.
+/// Constant-time multiplication by secret scalars. The steps do not depend on the scalar, and each lookup scans the whole table.
 /// </summary>
 internal static class SecretMultiple
 {
     private const int DigitBits = 4, TableSize = 1 << DigitBits;
 
     /// <summary>
-    /// A multiple of a point of G2. There -ψ multiplies by |x|, so that the four digits of the number to the base |x| go
-    /// through one run of 64 doublings, a bit of each at a time.
+    /// Multiplies a point of G2 by a scalar. On G2, -ψ multiplies by |x|, so the scalar's four base-|x| digits can share one sequence of 64
+    /// doublings, each of which consumes one bit of every digit.
     /// </summary>
     public static Point<Fp2, G2> OfG2(in Point<Fp2, G2> point, in SecretScalar scalar)
     {
@@ -41,7 +41,7 @@ internal static class SecretMultiple
         return result;
     }
 
-    /// <summary>A multiple of the generator of G1.</summary>
+    /// <summary>Multiplies the generator of G1 by a scalar.</summary>
     public static Point<Fp, G1> OfGenerator(in SecretScalar scalar)
     {
         Span<Point<Fp, G1>> multiples = new Point<Fp, G1>[TableSize];

@@ -5,10 +5,12 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Signatures;
 
-/// <summary>An integer from 1 to r - 1, four words, lowest first. Nothing here branches by its value once it is accepted.</summary>
+/// <summary>
+/// An integer from 1 to r - 1, stored as four words with the least significant first. After validation, no code branches on its value.
+/// </summary>
 internal readonly struct SecretScalar
 {
-    /// <summary>Length of the byte form.</summary>
+    /// <summary>The length of the encoding in bytes.</summary>
     public const int Length = 32;
 
     private const int Words = 4, WideLength = 48;
@@ -17,10 +19,10 @@ internal readonly struct SecretScalar
 
     private SecretScalar(ReadOnlySpan<ulong> words) => (_w0, _w1, _w2, _w3) = (words[0], words[1], words[2], words[3]);
 
-    /// <summary>The words of r, the order of both groups, lowest first.</summary>
+    /// <summary>The order r of both groups, with the least significant word first.</summary>
     public static ReadOnlySpan<ulong> Order => [0xffffffff00000001, 0x53bda402fffe5bfe, 0x3339d80809a1d805, 0x73eda753299d7d48];
 
-    /// <summary>Reads 32 bytes, big-endian; false if the integer is zero or not below r.</summary>
+    /// <summary>Reads a 32-byte big-endian integer. Returns false if it is zero or not less than r.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SecretScalar scalar)
     {
         Span<ulong> words = stackalloc ulong[Words];
@@ -36,7 +38,7 @@ internal readonly struct SecretScalar
         return any != 0 && borrow == 1;
     }
 
-    /// <summary>KeyGen of draft-irtf-cfrg-bls-signature-05, 2.3, with an empty key_info.</summary>
+    /// <summary>Implements KeyGen from section 2.3 of draft-irtf-cfrg-bls-signature-05, with an empty key_info.</summary>
     public static SecretScalar FromSeed(ReadOnlySpan<byte> seed)
     {
         Span<byte> input = stackalloc byte[seed.Length + 1];
@@ -72,7 +74,9 @@ internal readonly struct SecretScalar
         BinaryPrimitives.WriteUInt64BigEndian(destination[24..], _w0);
     }
 
-    /// <summary>The digits to the base |x|, lowest first: there are four, because r is below x^4.</summary>
+    /// <summary>
+    /// Writes the digits in base |x|, with the least significant first. Four digits are enough, because r is less than x^4.
+    /// </summary>
     public void WriteDigits(Span<ulong> digits)
     {
         Span<ulong> rest = [_w0, _w1, _w2, _w3];
@@ -80,7 +84,7 @@ internal readonly struct SecretScalar
             digits[i] = DivideByParameter(rest);
     }
 
-    // Bit by bit, since the time of a division instruction may depend on its operands.
+    // Divide one bit at a time, because the timing of a division instruction may depend on its operands.
     private static ulong DivideByParameter(Span<ulong> dividend)
     {
         const ulong Divisor = Point<Fp2, G2>.AbsoluteParameter;
@@ -100,7 +104,7 @@ internal readonly struct SecretScalar
         return remainder;
     }
 
-    // Bit by bit: shift in a bit, subtract r if that leaves something.
+    // Reduces modulo r by shifting in one bit at a time, and subtracting r whenever the result would be non-negative.
     private static SecretScalar Reduce(ReadOnlySpan<byte> wide)
     {
         Span<ulong> words = stackalloc ulong[Words];

@@ -5,15 +5,15 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// Adds up signatures that are not known to be in the subgroup yet, which is then checked once, of the sum. Enough for who only
-/// needs a valid aggregate: that is valid whatever it was added up from.
+/// Sums signatures without checking that each is in the subgroup, and then checks only the sum. This is sufficient for callers that only
+/// need a valid aggregate, because its validity does not depend on the individual terms.
 /// </summary>
 internal sealed class SignatureSum
 {
     private Point<Fp2, G2> _sum = Point<Fp2, G2>.Infinity;
     private bool _hasUnchecked;
 
-    /// <summary>Adds 96 bytes; false, and nothing added, if they are no point of the curve.</summary>
+    /// <summary>Adds a 96-byte signature. Returns false, and adds nothing, if the bytes are not a point on the curve.</summary>
     public bool TryAdd(ReadOnlySpan<byte> signature)
     {
         if (RecentSignatures.Find(signature) is { } known)
@@ -29,7 +29,7 @@ internal sealed class SignatureSum
         return true;
     }
 
-    /// <summary>The aggregate, if it is a signature: in the subgroup and not infinity.</summary>
+    /// <summary>Gets the aggregate. Returns false if the sum is infinity or is outside the subgroup.</summary>
     public bool TryFinish([NotNullWhen(true)] out BlsSignature? aggregate)
     {
         bool isSignature = !_sum.IsInfinity && (!_hasUnchecked || G2.Contains(_sum));
@@ -39,8 +39,8 @@ internal sealed class SignatureSum
 }
 
 /// <summary>
-/// The last few signatures that this process has made or added up. Finding their points again from their bytes would take two square roots
-/// each, which is a third of the work for a certificate. Knowing a point says nothing about who signed what: that is still verified.
+/// Caches the signatures that this process has recently created or aggregated. Decompressing a signature again would take two square roots,
+/// which is a third of the work for a certificate. The cache only saves parsing: the signatures are still verified.
 /// </summary>
 internal static class RecentSignatures
 {

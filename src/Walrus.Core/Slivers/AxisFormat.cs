@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>The tag of slivers and symbols on the wire (data plane 7.1).</summary>
+/// <summary>Reads and writes the axis tag of slivers and symbols in the wire format (data plane 7.1).</summary>
 internal static class AxisFormat
 {
     public static void Write(BcsWriter writer, Axis axis) => writer.Uleb((uint)axis);

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>A sliver does not belong to its blob.</summary>
+/// <summary>Thrown when a sliver does not match its blob's metadata.</summary>
 public sealed class InvalidSliverException : ProtocolException
 {
     /// <summary>Creates the exception with the sliver and the reason.</summary>

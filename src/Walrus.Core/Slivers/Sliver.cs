@@ -4,14 +4,14 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Slivers;
 
 /// <summary>
-/// A sliver: the symbols of one row (primary) or column (secondary) of a blob's message matrix. The wire form
-/// <c>SliverData</c> does not name the axis, which is known from the context; the tagged form does. Immutable.
+/// The symbols of one row (a primary sliver) or one column (a secondary sliver) of a blob's message matrix. The untagged wire format,
+/// <c>SliverData</c>, omits the axis, which must be known from the context. The tagged format includes it. This type is immutable.
 /// </summary>
 public sealed class Sliver
 {
     private const int TrailerLength = 2 * sizeof(ushort);
 
-    /// <summary>A sliver from its parts; the data are not copied.</summary>
+    /// <summary>Creates a sliver without copying the data.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The symbol size is not positive.</exception>
     public Sliver(Axis axis, SliverIndex index, int symbolSize, ReadOnlyMemory<byte> data)
     {
@@ -23,25 +23,25 @@ public sealed class Sliver
         Data = data;
     }
 
-    /// <summary>Row or column.</summary>
+    /// <summary>Whether the sliver is a row (primary) or a column (secondary).</summary>
     public Axis Axis { get; }
 
-    /// <summary>Which row or column.</summary>
+    /// <summary>The index of the row or column.</summary>
     public SliverIndex Index { get; }
 
-    /// <summary>Bytes of one symbol.</summary>
+    /// <summary>The size of one symbol in bytes.</summary>
     public int SymbolSize { get; }
 
-    /// <summary>The symbols one after another.</summary>
+    /// <summary>The concatenated symbols.</summary>
     public ReadOnlyMemory<byte> Data { get; }
 
-    /// <summary>Bytes of the untagged form of a sliver with this many data bytes.</summary>
+    /// <summary>Returns the length in bytes of the untagged form of a sliver with the given data length.</summary>
     public static int BcsLength(int dataLength) => UlebLength((uint)dataLength) + dataLength + TrailerLength;
 
-    /// <summary>Where the data begin in the untagged form of a sliver with this many data bytes.</summary>
+    /// <summary>Returns the offset of the data within the untagged form of a sliver with the given data length.</summary>
     public static int DataOffset(int dataLength) => UlebLength((uint)dataLength);
 
-    /// <summary>Data bytes of a sliver whose untagged form has this many bytes.</summary>
+    /// <summary>Returns the data length of a sliver whose untagged form has the given length.</summary>
     public static int DataLength(int bcsLength)
     {
         int length = bcsLength - TrailerLength - 1;
@@ -50,7 +50,7 @@ public sealed class Sliver
         return length;
     }
 
-    /// <summary>Appends the untagged form: data, symbol size, index.</summary>
+    /// <summary>Appends the untagged form, which consists of the data, the symbol size and the index.</summary>
     public void Write(BcsWriter writer)
     {
         writer.Bytes(Data.Span);
@@ -65,7 +65,7 @@ public sealed class Sliver
         Write(writer);
     }
 
-    /// <summary>The untagged form.</summary>
+    /// <summary>Serializes the sliver in the untagged form.</summary>
     public byte[] ToBytes()
     {
         BcsWriter writer = new(BcsLength(Data.Length));
@@ -73,7 +73,7 @@ public sealed class Sliver
         return writer.ToArray();
     }
 
-    /// <summary>Reads the untagged form; the data are copied.</summary>
+    /// <summary>Reads the untagged form and copies the data.</summary>
     /// <exception cref="BcsException">The bytes are not canonical, or the symbol size is 0.</exception>
     public static Sliver Read(ref BcsReader reader, Axis axis)
     {
@@ -81,7 +81,7 @@ public sealed class Sliver
         return new Sliver(axis, data, ref reader);
     }
 
-    /// <summary>Reads the tagged form; the data are copied.</summary>
+    /// <summary>Reads the tagged form and copies the data.</summary>
     /// <exception cref="BcsException">The bytes are not canonical, the axis is unknown, or the symbol size is 0.</exception>
     public static Sliver ReadTagged(ref BcsReader reader)
     {
@@ -89,8 +89,8 @@ public sealed class Sliver
         return Read(ref reader, axis);
     }
 
-    /// <summary>The sliver whose untagged form <paramref name="bytes"/> are, to the last byte. The data stay where they are.</summary>
-    /// <exception cref="BcsException">The bytes are truncated, not canonical or followed by others, or the symbol size is 0.</exception>
+    /// <summary>Parses the untagged form without copying the data. The sliver must occupy all of <paramref name="bytes"/>.</summary>
+    /// <exception cref="BcsException">The input is truncated, is not canonical, has trailing bytes, or has a symbol size of 0.</exception>
     public static Sliver FromBytes(ReadOnlyMemory<byte> bytes, Axis axis)
     {
         BcsReader reader = new(bytes.Span);

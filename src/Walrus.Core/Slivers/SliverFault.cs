@@ -1,20 +1,20 @@
 namespace Walrus.Core.Slivers;
 
-/// <summary>Why a sliver is refused.</summary>
+/// <summary>The reason why a sliver was rejected.</summary>
 public enum SliverFault
 {
-    /// <summary>Nothing is wrong with it.</summary>
+    /// <summary>The sliver is valid.</summary>
     None,
 
-    /// <summary>The sliver index is not below the number of shards.</summary>
+    /// <summary>The sliver index is greater than or equal to the number of shards.</summary>
     IndexOutOfRange,
 
-    /// <summary>The data are not as long as slivers of this blob are.</summary>
+    /// <summary>The length of the data differs from the blob's sliver length.</summary>
     WrongLength,
 
-    /// <summary>The symbol size is not that of this blob.</summary>
+    /// <summary>The symbol size differs from the blob's symbol size.</summary>
     WrongSymbolSize,
 
-    /// <summary>The expanded sliver has another Merkle root than the metadata says.</summary>
+    /// <summary>The Merkle root of the expanded sliver does not match the metadata.</summary>
     RootMismatch,
 }

@@ -3,11 +3,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>The two slivers that one shard holds of a blob: primary p and secondary n - 1 - p.</summary>
+/// <summary>The two slivers of a blob that one shard holds: primary sliver p and secondary sliver n - 1 - p.</summary>
 public sealed class SliverPair : IBcs<SliverPair>
 {
-    /// <summary>A pair of its two slivers.</summary>
-    /// <exception cref="ArgumentException">The slivers are not of the two axes in this order.</exception>
+    /// <summary>Creates a pair from its two slivers.</summary>
+    /// <exception cref="ArgumentException">The first sliver is not primary, or the second is not secondary.</exception>
     public SliverPair(Sliver primary, Sliver secondary)
     {
         if (primary.Axis != Axis.Primary || secondary.Axis != Axis.Secondary)
@@ -16,10 +16,10 @@ public sealed class SliverPair : IBcs<SliverPair>
         Secondary = secondary;
     }
 
-    /// <summary>The row.</summary>
+    /// <summary>The primary sliver, which is a row of the matrix.</summary>
     public Sliver Primary { get; }
 
-    /// <summary>The column.</summary>
+    /// <summary>The secondary sliver, which is a column of the matrix.</summary>
     public Sliver Secondary { get; }
 
     /// <summary>The sliver on <paramref name="axis"/>.</summary>

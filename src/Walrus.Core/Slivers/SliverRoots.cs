@@ -6,10 +6,13 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>Merkle roots of many slivers of one axis at once: expanded together, so that short symbols waste nothing.</summary>
+/// <summary>
+/// Computes the Merkle roots of many slivers of one axis. The slivers are expanded together, so that short symbols still fill the vectors.
+/// </summary>
 internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
 {
-    // Enough to fill the vectors with the shortest symbols; more would push their digests out of the cache and leave threads without work.
+    // This many lines fill the vectors even with the shortest symbols. More would evict their digests from the cache and leave threads
+    // idle.
     private const int MaxLines = 32;
 
     private readonly ISliverLines _slivers;
@@ -33,7 +36,7 @@ internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
 
     private int LineSize => _expander.Shape.Sources * _symbolSize;
 
-    /// <summary>Roots of <paramref name="count"/> slivers.</summary>
+    /// <summary>Computes the roots of <paramref name="count"/> slivers.</summary>
     public static Bytes32[] Compute(
         RedStuffParameters parameters, Axis axis, int symbolSize, int count, ISliverLines slivers, EncodingOptions options)
     {

@@ -7,8 +7,8 @@ namespace Walrus.Core.Slivers;
 /// <summary>Checks slivers against the metadata of their blob.</summary>
 public static class SliverVerifier
 {
-    /// <summary>Requires that a sliver belongs to the blob.</summary>
-    /// <exception cref="InvalidSliverException">It does not; the exception says why.</exception>
+    /// <summary>Verifies that a sliver belongs to the blob, and throws if it does not.</summary>
+    /// <exception cref="InvalidSliverException">The sliver does not match the metadata. The exception gives the reason.</exception>
     public static void Verify(Sliver sliver, VerifiedBlobMetadata metadata)
     {
         SliverFault fault = Check([sliver], metadata)[0];
@@ -17,7 +17,8 @@ public static class SliverVerifier
     }
 
     /// <summary>
-    /// The fault, if any, of each of several slivers of either axis. Short slivers cost much less together than one by one.
+    /// Checks several slivers of either axis, and returns the fault of each, if any. Checking short slivers together is much faster than
+    /// checking them one at a time.
     /// </summary>
     public static SliverFault[] Check(IReadOnlyList<Sliver> slivers, VerifiedBlobMetadata metadata, EncodingOptions? options = null)
     {
@@ -29,7 +30,7 @@ public static class SliverVerifier
         return faults;
     }
 
-    /// <summary>Checks everything about a sliver but its data.</summary>
+    /// <summary>Checks a sliver's index, length and symbol size, but not its contents.</summary>
     internal static SliverFault CheckShape(Sliver sliver, VerifiedBlobMetadata metadata)
     {
         if (sliver.Index.Value >= metadata.Parameters.Shards)

@@ -7,6 +7,6 @@ internal interface ICurve<TField> where TField : struct, IField<TField>
 {
     static abstract TField B { get; }
 
-    /// <summary>3 b <paramref name="value"/>, which for a small b takes additions alone.</summary>
+    /// <summary>Computes 3 · b · <paramref name="value"/>. For a small b, this needs only additions.</summary>
     static abstract TField TimesThreeB(in TField value);
 }

@@ -3,14 +3,16 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Signatures.Curves;
 
-/// <summary>Sums of multiples by public 128-bit numbers, which share their doublings (Straus); time depends on the numbers.</summary>
+/// <summary>
+/// Multi-scalar multiplication with shared doublings (Straus's method). It is not constant-time, so the 128-bit scalars must be public.
+/// </summary>
 internal static class MultiSum<TField, TCurve>
     where TField : struct, IField<TField>
     where TCurve : struct, ICurve<TField>
 {
     private const int DigitBits = 4, Digits = 128 / DigitBits, TableSize = 1 << DigitBits;
 
-    /// <summary>The sum of scalars[i] points[i].</summary>
+    /// <summary>Returns the sum of scalars[i] · points[i].</summary>
     public static Point<TField, TCurve> Of(ReadOnlySpan<AffinePoint<TField>> points, ReadOnlySpan<UInt128> scalars)
     {
         Debug.Assert(points.Length == scalars.Length);

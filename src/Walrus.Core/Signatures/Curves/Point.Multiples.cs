@@ -1,15 +1,20 @@
 namespace Walrus.Core.Signatures.Curves;
 
-/// <summary>Multiples of points.</summary>
+/// <summary>Includes scalar multiplication.</summary>
 internal readonly partial struct Point<TField, TCurve>
 {
-    /// <summary>The BLS parameter is -0xd201000000010000; curve, twist and pairing all derive from it.</summary>
+    /// <summary>
+    /// The absolute value of the BLS parameter, -0xd201000000010000. The curve, the twist and the pairing are all derived from it.
+    /// </summary>
     public const ulong AbsoluteParameter = 0xd201000000010000;
 
-    /// <summary>|x| times the point, x the parameter of the curve: 63 doubles and 5 sums.</summary>
+    /// <summary>Multiplies the point by |x|, where x is the curve parameter. This takes 63 doublings and 5 additions.</summary>
     public Point<TField, TCurve> TimesAbsoluteParameter() => Multiply([AbsoluteParameter]);
 
-    /// <summary>A multiple by a public number, words lowest first: time depends on the number.</summary>
+    /// <summary>
+    /// Multiplies the point by a scalar, given with its least significant word first. This is not constant-time, so the scalar must be
+    /// public.
+    /// </summary>
     public Point<TField, TCurve> Multiply(ReadOnlySpan<ulong> scalar)
     {
         Point<TField, TCurve> result = Infinity;

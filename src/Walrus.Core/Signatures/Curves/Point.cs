@@ -3,8 +3,8 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures.Curves;
 
 /// <summary>
-/// A point (X/Z, Y/Z); infinity is (0, 1, 0). Sums and doubles follow the complete formulas of Renes, Costello and Batina
-/// (2015, algorithms 7 and 9): because the order of both curves is odd, they have no exceptions, hence no branches.
+/// A point (X/Z, Y/Z) in projective coordinates, where infinity is (0, 1, 0). Addition and doubling use the complete formulas of Renes,
+/// Costello and Batina (2015, algorithms 7 and 9). Both curves have odd order, so the formulas have no special cases and need no branches.
 /// </summary>
 internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y, in TField z)
     where TField : struct, IField<TField>
@@ -56,8 +56,8 @@ internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y,
         return new Point<TField, TCurve>(halfX.Double(), y1 + y2, newZ);
     }
 
-    /// <summary>The point by its coordinates.</summary>
-    /// <exception cref="InvalidOperationException">The point is infinity; callers exclude that first.</exception>
+    /// <summary>Converts the point to affine coordinates.</summary>
+    /// <exception cref="InvalidOperationException">The point is infinity. Callers must check for that first.</exception>
     public AffinePoint<TField> ToAffine()
     {
         if (IsInfinity)
@@ -66,7 +66,7 @@ internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y,
         return new AffinePoint<TField>(X * scale, Y * scale);
     }
 
-    /// <summary>Whether both are the same point, whatever their Z.</summary>
+    /// <summary>Returns whether both values represent the same point, regardless of their Z coordinates.</summary>
     public bool IsSameAs(in Point<TField, TCurve> other) =>
         (X * other.Z - other.X * Z).IsZero && (Y * other.Z - other.Y * Z).IsZero && IsInfinity == other.IsInfinity;
 }

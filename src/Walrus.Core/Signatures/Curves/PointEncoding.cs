@@ -3,15 +3,16 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures.Curves;
 
 /// <summary>
-/// Compressed points: x big-endian (for G2 the imaginary part first), and in the three top bits whether the point is
-/// compressed, is infinity, and has the larger y (data plane 8.2). Reading reports what is wrong as a text, or null.
+/// Reads and writes compressed points (data plane 8.2). The x coordinate is big-endian, with the imaginary part first for G2. The top three
+/// bits indicate whether the point is compressed, is infinity, and has the larger y. The read methods return an error message, or null on
+/// success.
 /// </summary>
 internal static class PointEncoding
 {
-    /// <summary>Length of a point of G1.</summary>
+    /// <summary>The length of a compressed G1 point in bytes.</summary>
     public const int G1Length = Fp.Length;
 
-    /// <summary>Length of a point of G2.</summary>
+    /// <summary>The length of a compressed G2 point in bytes.</summary>
     public const int G2Length = 2 * Fp.Length;
 
     private const byte Compressed = 0x80, AtInfinity = 0x40, LargerY = 0x20, Flags = 0xe0;
@@ -49,7 +50,7 @@ internal static class PointEncoding
         return null;
     }
 
-    /// <summary>The 48 bytes of a point of G1.</summary>
+    /// <summary>Encodes a G1 point as 48 bytes.</summary>
     public static byte[] Write(in AffinePoint<Fp> point)
     {
         byte[] bytes = new byte[G1Length];
@@ -58,7 +59,7 @@ internal static class PointEncoding
         return bytes;
     }
 
-    /// <summary>The 96 bytes of a point of G2.</summary>
+    /// <summary>Encodes a G2 point as 96 bytes.</summary>
     public static byte[] Write(in AffinePoint<Fp2> point)
     {
         byte[] bytes = new byte[G2Length];

@@ -4,23 +4,23 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>Integers in and out of Montgomery form; bytes are big-endian, as points are written.</summary>
+/// <summary>Includes conversions to and from Montgomery form. Bytes are big-endian, as in the point encoding.</summary>
 internal readonly partial struct Fp
 {
-    /// <summary>Length of the byte form.</summary>
+    /// <summary>The length of the encoding in bytes.</summary>
     public const int Length = 48;
 
-    // R^2 and R 2^256, both mod p.
+    // These constants are R^2 mod p and R · 2^256 mod p.
     private static Fp RSquared => new(
         0xf4df1f341c341746, 0x0a76e6a609d104f1, 0x8de5476c4c95b6d5, 0x67eb88a9939d83c0, 0x9a793e85b519952d, 0x11988fe592cae3aa);
 
     private static Fp TwoTo256 => new(
         0x075b3cd7c5ce820f, 0x3ec6ba621c3edb0b, 0x168a13d82bff6bce, 0x87663c4bf8c449d2, 0x15f34c83ddc8d830, 0x0f9628b49caa2e85);
 
-    /// <summary>A small integer.</summary>
+    /// <summary>Converts a small integer to a field element.</summary>
     public static Fp FromInteger(ulong value) => new Fp(value, 0, 0, 0, 0, 0) * RSquared;
 
-    /// <summary>Reads 48 bytes; false if the integer is not below p.</summary>
+    /// <summary>Reads 48 bytes. Returns false if the integer is not less than p.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out Fp value)
     {
         Fp words = ReadWords(bytes);
@@ -35,7 +35,7 @@ internal readonly partial struct Fp
         return borrow == 1;
     }
 
-    /// <summary>A constant of the specification, from its hexadecimal digits.</summary>
+    /// <summary>Parses a constant from the specification from its hexadecimal digits.</summary>
     public static Fp FromHex(string digits)
     {
         byte[] bytes = Convert.FromHexString(digits.PadLeft(2 * Length, '0'));
@@ -44,7 +44,7 @@ internal readonly partial struct Fp
             : throw new ArgumentException(string.Create(CultureInfo.InvariantCulture, $"{digits} is not below p."), nameof(digits));
     }
 
-    /// <summary>The residue of 64 bytes, as hash_to_field wants it.</summary>
+    /// <summary>Reduces a 64-byte integer modulo p, as hash_to_field requires.</summary>
     [SkipLocalsInit]
     public static Fp FromWideBytes(ReadOnlySpan<byte> bytes)
     {
@@ -68,15 +68,15 @@ internal readonly partial struct Fp
         BinaryPrimitives.WriteUInt64BigEndian(destination[40..], words.L0);
     }
 
-    /// <summary>Whether the integer is odd: sgn0 of RFC 9380.</summary>
+    /// <summary>Whether the integer is odd. This is sgn0 in RFC 9380.</summary>
     public bool IsOdd => (ToWords().L0 & 1) != 0;
 
-    /// <summary>Whether the integer exceeds its negative, which is the sign that compressed points carry.</summary>
+    /// <summary>Whether the integer is greater than its negation. This is the sign bit of a compressed point.</summary>
     public bool IsLarger
     {
         get
         {
-            // a > p - a just when 2a - p does not borrow: zero aside, 2a is never p.
+            // a > p - a exactly when 2a - p does not borrow, because 2a never equals p.
             Fp words = ToWords();
             ulong carry = 0, borrow = 0;
             Limbs.Subtract(Limbs.Add(words.L0, words.L0, ref carry), P0, ref borrow);
@@ -89,7 +89,7 @@ internal readonly partial struct Fp
         }
     }
 
-    /// <summary>Hexadecimal digits of the integer.</summary>
+    /// <summary>Formats the integer as hexadecimal digits.</summary>
     public override string ToString()
     {
         Span<byte> bytes = stackalloc byte[Length];
@@ -97,7 +97,7 @@ internal readonly partial struct Fp
         return Convert.ToHexStringLower(bytes);
     }
 
-    // Out of Montgomery form: multiplication by the plain integer one.
+    // Multiplying by the plain integer 1 converts out of Montgomery form.
     private Fp ToWords() => this * new Fp(1, 0, 0, 0, 0, 0);
 
     private static Fp ReadWords(ReadOnlySpan<byte> bytes) => new(

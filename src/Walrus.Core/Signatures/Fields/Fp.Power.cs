@@ -2,21 +2,23 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>Powers: the reciprocal and both kinds of roots come from the one exponent (p - 3) / 4.</summary>
+/// <summary>
+/// Includes exponentiation. The inverse, the square root and the inverse square root all use the same exponent, (p - 3) / 4.
+/// </summary>
 internal readonly partial struct Fp
 {
-    /// <summary>(p - 3) / 4, lowest word first.</summary>
+    /// <summary>The exponent (p - 3) / 4, with the least significant word first.</summary>
     public static ReadOnlySpan<ulong> RootExponent =>
         [0xee7fbfffffffeaaa, 0x07aaffffac54ffff, 0xd9cc34a83dac3d89, 0xd91dd2e13ce144af, 0x92c6e9ed90d2eb35, 0x0680447a8e5ff9a6];
 
     /// <summary>
-    /// e = a^((p-3)/4): a e is a root of a if there is one, and of -a otherwise, because p = 3 mod 4;
-    /// e is the reciprocal of that root, up to sign; e^4 a is the reciprocal of a.
+    /// Computes e = a^((p-3)/4). Because p = 3 mod 4, a·e is a square root of a if one exists, and of -a otherwise. Up to sign, e is the
+    /// inverse of that root, and e^4·a is the inverse of a.
     /// </summary>
     [SkipLocalsInit]
     public Fp PowRootExponent()
     {
-        // Four bits at a time. The exponent is fixed, hence so is the path through the table.
+        // This uses a 4-bit window. The exponent is constant, so the table accesses do not depend on the input.
         Span<Fp> powers = stackalloc Fp[16];
         powers[0] = One;
         for (int i = 1; i < powers.Length; i++)

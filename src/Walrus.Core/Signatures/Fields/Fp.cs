@@ -4,8 +4,9 @@ using System.Runtime.Intrinsics.X86;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// An integer modulo the prime p of BLS12-381, held as a R mod p with R = 2^384 (Montgomery form) in six words, lowest first,
-/// always below p. No operation branches or looks up by value, except where its name says otherwise.
+/// An integer a modulo the prime p of BLS12-381. It is stored in Montgomery form as a·R mod p, with R = 2^384, in six words with the least
+/// significant first, and is always less than p. Operations have no value-dependent branches or lookups, unless their names imply
+/// otherwise.
 /// </summary>
 internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
 {
@@ -13,19 +14,19 @@ internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
     public const ulong P0 = 0xb9feffffffffaaab, P1 = 0x1eabfffeb153ffff, P2 = 0x6730d2a0f6b0f624,
         P3 = 0x64774b84f38512bf, P4 = 0x4b1ba7b6434bacd7, P5 = 0x1a0111ea397fe69a;
 
-    /// <summary>-1/p mod 2^64.</summary>
+    /// <summary>The Montgomery constant -1/p mod 2^64.</summary>
     public const ulong NegatedInverse = 0x89f3fffcfffcfffd;
 
     /// <summary>The words of the Montgomery form.</summary>
     public readonly ulong L0, L1, L2, L3, L4, L5;
 
-    /// <summary>From words that already are a Montgomery form below p.</summary>
+    /// <summary>Creates an element from words that are already in Montgomery form and less than p.</summary>
     public Fp(ulong l0, ulong l1, ulong l2, ulong l3, ulong l4, ulong l5) =>
         (L0, L1, L2, L3, L4, L5) = (l0, l1, l2, l3, l4, l5);
 
     public static Fp Zero => default;
 
-    /// <summary>R mod p.</summary>
+    /// <summary>The element 1, whose Montgomery form is R mod p.</summary>
     public static Fp One => new(
         0x760900000002fffd, 0xebf4000bc40c0002, 0x5f48985753c758ba, 0x77ce585370525745, 0x5c071a97a256ec6d, 0x15f65ec3fa80e493);
 
@@ -66,7 +67,7 @@ internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
         ? Montgomery<Bmi2Product>.Multiply(left, right)
         : Montgomery<PortableProduct>.Multiply(left, right);
 
-    /// <summary>a b + c d, with one reduction, where two products would have two.</summary>
+    /// <summary>Computes a·b + c·d with one reduction instead of two.</summary>
     public static Fp SumOfProducts(in Fp a, in Fp b, in Fp c, in Fp d) => Bmi2.X64.IsSupported
         ? Montgomery<Bmi2Product>.MultiplyAdd(a, b, c, d)
         : Montgomery<PortableProduct>.MultiplyAdd(a, b, c, d);
@@ -79,7 +80,7 @@ internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
 
     public Fp Double() => this + this;
 
-    /// <summary>A value below 2p, given by its words, reduced below p.</summary>
+    /// <summary>Reduces a value that is less than 2p, given as words, to a value that is less than p.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Fp Reduce(ulong t0, ulong t1, ulong t2, ulong t3, ulong t4, ulong t5)
     {

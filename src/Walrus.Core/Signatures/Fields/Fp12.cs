@@ -1,6 +1,6 @@
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>C0 + C1 w with w^2 = v, hence w^6 = ξ: where pairings take their values.</summary>
+/// <summary>An element C0 + C1 w, where w^2 = v and therefore w^6 = ξ. Pairings produce values in this field.</summary>
 internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
 {
     public readonly Fp6 C0 = c0, C1 = c1;
@@ -21,7 +21,7 @@ internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
         return new Fp12(c0, product + product);
     }
 
-    /// <summary>The product with a + b v + c v w, the shape of a line through points of the twist.</summary>
+    /// <summary>Multiplies by the sparse element a + b v + c v w, which is the form of a line through points of the twist.</summary>
     public Fp12 TimesLine(in Fp2 a, in Fp2 b, in Fp2 c)
     {
         Fp6 p0 = C0.TimesSparse(a, b);
@@ -29,7 +29,7 @@ internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
         return new Fp12(p0 + p1.TimesV(), (C0 + C1).TimesSparse(a, b + c) - p0 - p1);
     }
 
-    /// <summary>C0 - C1 w: the p^6-th power, and the reciprocal of elements of the cyclotomic subgroup.</summary>
+    /// <summary>Returns C0 - C1 w. This is the p^6-th power, and also the inverse for elements of the cyclotomic subgroup.</summary>
     public Fp12 Conjugate() => new(C0, -C1);
 
     public Fp12 Invert()
@@ -38,14 +38,14 @@ internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
         return new Fp12(C0 * scale, -(C1 * scale));
     }
 
-    /// <summary>The p-th power.</summary>
+    /// <summary>Raises the element to the p-th power.</summary>
     public Fp12 Frobenius() => new(
         new Fp6(C0.C0.Conjugate(), C0.C1.Conjugate() * Gamma.Powers[2], C0.C2.Conjugate() * Gamma.Powers[4]),
         new Fp6(C1.C0.Conjugate() * Gamma.Powers[1], C1.C1.Conjugate() * Gamma.Powers[3], C1.C2.Conjugate() * Gamma.Powers[5]));
 
     /// <summary>
-    /// The square of an element of the cyclotomic subgroup (Granger and Scott): three squares in Fp4, whose
-    /// elements are pairs of coefficients of w^i and w^(i+3).
+    /// Squares an element of the cyclotomic subgroup (Granger and Scott). This takes three squarings in Fp4, whose elements are the pairs
+    /// of coefficients of w^i and w^(i+3).
     /// </summary>
     public Fp12 SquareCyclotomic()
     {
@@ -57,7 +57,7 @@ internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
             new Fp6(c1.TimesXi().Triple() + C1.C0.Double(), a1.Triple() + C1.C1.Double(), b1.Triple() + C1.C2.Double()));
     }
 
-    // (a + b u)^2 with u^2 = ξ.
+    // Computes (a + b u)^2, where u^2 = ξ.
     private static (Fp2 C0, Fp2 C1) SquareFp4(in Fp2 a, in Fp2 b)
     {
         Fp2.MultiplyTwo(a, b, a + b, a + b.TimesXi(), out Fp2 ab, out Fp2 mixed);

@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>C0 + C1 i with i^2 = -1: the field of G2's coordinates.</summary>
+/// <summary>An element C0 + C1 i, where i^2 = -1. The coordinates of G2 are in this field.</summary>
 internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
 {
     public readonly Fp C0 = c0, C1 = c1;
@@ -50,16 +50,16 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
 
     public Fp2 Double() => this + this;
 
-    /// <summary>Three times the value.</summary>
+    /// <summary>Multiplies the element by 3.</summary>
     public Fp2 Triple() => Double() + this;
 
-    /// <summary>C0 - C1 i, which also is the p-th power.</summary>
+    /// <summary>Returns C0 - C1 i, which is also the p-th power.</summary>
     public Fp2 Conjugate() => new(C0, -C1);
 
-    /// <summary>The product with ξ = 1 + i, of which the towers above take roots.</summary>
+    /// <summary>Multiplies by ξ = 1 + i, the non-residue that defines the higher extension fields.</summary>
     public Fp2 TimesXi() => new(C0 - C1, C0 + C1);
 
-    /// <summary>The product with the conjugate: C0^2 + C1^2.</summary>
+    /// <summary>Returns the norm C0^2 + C1^2, which is the product with the conjugate.</summary>
     public Fp Norm() => C0.Square() + C1.Square();
 
     public Fp2 Invert()
@@ -68,10 +68,10 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
         return new Fp2(C0 * scale, -(C1 * scale));
     }
 
-    /// <summary>sgn0 of RFC 9380: the parity of the first coefficient that is not zero.</summary>
+    /// <summary>Whether the first non-zero coefficient is odd. This is sgn0 in RFC 9380.</summary>
     public bool IsOdd => C0.IsZero ? C1.IsOdd : C0.IsOdd;
 
-    /// <summary>Whether the value comes after its negative, the imaginary part deciding first.</summary>
+    /// <summary>Whether the element is lexicographically greater than its negation, comparing the imaginary parts first.</summary>
     public bool IsLarger => C1.IsZero ? C0.IsLarger : C1.IsLarger;
 
     public bool Equals(Fp2 other) => C0 == other.C0 && C1 == other.C1;

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>C0 + C1 v + C2 v^2 with v^3 = ξ = 1 + i.</summary>
+/// <summary>An element C0 + C1 v + C2 v^2, where v^3 = ξ = 1 + i.</summary>
 internal readonly struct Fp6(in Fp2 c0, in Fp2 c1, in Fp2 c2) : IEquatable<Fp6>
 {
     public readonly Fp2 C0 = c0, C1 = c1, C2 = c2;
@@ -15,7 +15,7 @@ internal readonly struct Fp6(in Fp2 c0, in Fp2 c1, in Fp2 c2) : IEquatable<Fp6>
 
     public static Fp6 operator -(in Fp6 value) => new(-value.C0, -value.C1, -value.C2);
 
-    /// <summary>Six products instead of nine.</summary>
+    /// <summary>Multiplies two elements with six Fp2 multiplications instead of nine.</summary>
     public static Fp6 operator *(in Fp6 left, in Fp6 right)
     {
         Fp2.MultiplyTwo(left.C0, right.C0, left.C1, right.C1, out Fp2 p0, out Fp2 p1);
@@ -24,7 +24,7 @@ internal readonly struct Fp6(in Fp2 c0, in Fp2 c1, in Fp2 c2) : IEquatable<Fp6>
         return new Fp6(p0 + (p12 - p1 - p2).TimesXi(), p01 - p0 - p1 + p2.TimesXi(), p02 - p0 - p2 + p1);
     }
 
-    /// <summary>The product with b0 + b1 v.</summary>
+    /// <summary>Multiplies by b0 + b1 v.</summary>
     public Fp6 TimesSparse(in Fp2 b0, in Fp2 b1)
     {
         Fp2.MultiplyTwo(C0, b0, C2, b1, out Fp2 p00, out Fp2 p21);
@@ -32,14 +32,14 @@ internal readonly struct Fp6(in Fp2 c0, in Fp2 c1, in Fp2 c2) : IEquatable<Fp6>
         return new Fp6(p00 + p21.TimesXi(), (C0 + C1) * (b0 + b1) - p00 - p11, p20 + p11);
     }
 
-    /// <summary>The product with b1 v.</summary>
+    /// <summary>Multiplies by b1 v.</summary>
     public Fp6 TimesSparse(in Fp2 b1)
     {
         Fp2.MultiplyTwo(C0, b1, C1, b1, out Fp2 p0, out Fp2 p1);
         return new Fp6((C2 * b1).TimesXi(), p0, p1);
     }
 
-    /// <summary>The product with v.</summary>
+    /// <summary>Multiplies by v.</summary>
     public Fp6 TimesV() => new(C2.TimesXi(), C0, C1);
 
     public Fp6 Invert()

@@ -15,18 +15,18 @@ internal interface IField<TSelf> where TSelf : struct, IField<TSelf>
 
     static abstract TSelf operator *(in TSelf left, in TSelf right);
 
-    /// <summary>a b and c d, which may cost less together than one after the other.</summary>
+    /// <summary>Computes a·b and c·d, which may be faster than two separate multiplications.</summary>
     static abstract void MultiplyTwo(in TSelf a, in TSelf b, in TSelf c, in TSelf d, out TSelf ab, out TSelf cd);
 
-    /// <summary>The squares of two values.</summary>
+    /// <summary>Squares two values.</summary>
     static abstract void SquareTwo(in TSelf a, in TSelf b, out TSelf aa, out TSelf bb);
 
     TSelf Square();
 
-    /// <summary>Twice the value.</summary>
+    /// <summary>Multiplies the value by 2.</summary>
     TSelf Double();
 
-    /// <summary>The reciprocal; zero for zero.</summary>
+    /// <summary>Returns the multiplicative inverse, or zero if the value is zero.</summary>
     TSelf Invert();
 
     bool IsZero { get; }

@@ -3,23 +3,24 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>The 128-bit product of two words, which processors offer in different ways.</summary>
+/// <summary>Computes the 128-bit product of two words. The best instruction for this depends on the processor.</summary>
 internal unsafe interface IWideProduct
 {
     /// <summary>
-    /// The upper word; the lower one goes to <paramref name="low"/>, memory that one computation can use for all its products.
+    /// Returns the upper word of the product, and writes the lower word to <paramref name="low"/>. A computation can reuse that memory for
+    /// all of its products.
     /// </summary>
     static abstract ulong Multiply(ulong a, ulong b, ulong* low);
 }
 
-/// <summary>By the MULX instruction of x86 processors with BMI2.</summary>
+/// <summary>Multiplies with the MULX instruction of x86 processors that support BMI2.</summary>
 internal readonly unsafe struct Bmi2Product : IWideProduct
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Multiply(ulong a, ulong b, ulong* low) => Bmi2.X64.MultiplyNoFlags(a, b, low);
 }
 
-/// <summary>By whatever the runtime has for this processor.</summary>
+/// <summary>Multiplies with the runtime's portable implementation.</summary>
 internal readonly unsafe struct PortableProduct : IWideProduct
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -3,27 +3,27 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Numbers below 2^384 as seven limbs of 56 bits, lowest first. A word has room for the sum of 256 limbs, so that sums of products
-/// carry once at the end, not at every term: a carry costs the runtime a comparison and two moves.
+/// Represents numbers below 2^384 as seven 56-bit limbs, with the least significant first. A word can hold the sum of 256 limbs, so a sum
+/// of products propagates carries once at the end instead of after every term. The JIT needs a comparison and two moves for each carry.
 /// </summary>
 internal static unsafe class LimbForm
 {
-    /// <summary>Limbs of a number.</summary>
+    /// <summary>The number of limbs.</summary>
     public const int Count = 7;
 
-    /// <summary>Bits of a limb.</summary>
+    /// <summary>The number of bits in a limb.</summary>
     public const int Bits = 56;
 
-    /// <summary>How far a factor is shifted left for the upper word of a product to be its upper limb.</summary>
+    /// <summary>The left shift that is applied to one factor so that the upper word of a product is its upper limb.</summary>
     public const int Shift = 64 - Bits;
 
-    /// <summary>The bits of one limb.</summary>
+    /// <summary>The mask that selects the bits of one limb.</summary>
     public const ulong Mask = (1UL << Bits) - 1;
 
-    /// <summary>Bits of the last limb up to 2^384.</summary>
+    /// <summary>The number of bits of the last limb that are below 2^384.</summary>
     public const int LastBits = 384 - (Count - 1) * Bits;
 
-    /// <summary>The limbs of p, shifted.</summary>
+    /// <summary>The limbs of p, each shifted left by 8 bits.</summary>
     public static ReadOnlySpan<ulong> ShiftedModulus =>
     [
         Fp.P0 << 8, (Fp.P0 >> 56 | Fp.P1 << 8) << 8, (Fp.P1 >> 48 | Fp.P2 << 16) << 8, (Fp.P2 >> 40 | Fp.P3 << 24) << 8,
@@ -43,7 +43,7 @@ internal static unsafe class LimbForm
         limbs[6] = value.L5 >> 16;
     }
 
-    /// <summary>Writes the limbs of a number, shifted.</summary>
+    /// <summary>Writes the limbs of a number, each shifted left by 8 bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void SplitShifted(in Fp value, ulong* limbs)
     {
@@ -57,8 +57,8 @@ internal static unsafe class LimbForm
     }
 
     /// <summary>
-    /// The number of a value below 2p that stands in sums of limb products: <paramref name="rest"/> at bit 0, and the others, still
-    /// with their carries, every 56 bits from bit 8 on.
+    /// Combines sums of limb products, whose total is less than 2p, into a field element. <paramref name="rest"/> starts at bit 0. The
+    /// other sums start at bit 8, are 56 bits apart, and still contain their carries.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Fp Join(ulong rest, ulong t1, ulong t2, ulong t3, ulong t4, ulong t5, ulong t6, ulong t7)

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>Steps of multi-word arithmetic whose carries are numbers, not branches.</summary>
+/// <summary>Branch-free building blocks for multi-word arithmetic.</summary>
 internal static class Limbs
 {
-    /// <summary><paramref name="a"/> + <paramref name="b"/> + carry; leaves the carry out, 0 or 1.</summary>
+    /// <summary>Returns <paramref name="a"/> + <paramref name="b"/> + carry, and sets the carry to 0 or 1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Add(ulong a, ulong b, ref ulong carry)
     {
@@ -15,7 +15,7 @@ internal static class Limbs
         return sum;
     }
 
-    /// <summary><paramref name="a"/> - <paramref name="b"/> - borrow; leaves the borrow out, 0 or 1.</summary>
+    /// <summary>Returns <paramref name="a"/> - <paramref name="b"/> - borrow, and sets the borrow to 0 or 1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Subtract(ulong a, ulong b, ref ulong borrow)
     {
@@ -25,11 +25,11 @@ internal static class Limbs
         return difference;
     }
 
-    /// <summary><paramref name="left"/> where the mask is all ones, <paramref name="right"/> where it is zero.</summary>
+    /// <summary>Returns <paramref name="left"/> if the mask is all ones, or <paramref name="right"/> if it is zero.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Select(ulong mask, ulong left, ulong right) => right ^ ((left ^ right) & mask);
 
-    /// <summary>All ones if the words are the same, zero otherwise.</summary>
+    /// <summary>Returns all ones if the words are equal, and zero otherwise.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong EqualMask(ulong a, ulong b)
     {

@@ -4,19 +4,19 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Montgomery multiplication modulo p with R = 2^384, of one product or of a sum of two: for every limb of the second factors
-/// a row of limb products, then a row of reduction. A sum of two costs one reduction, not two.
+/// Montgomery multiplication modulo p with R = 2^384, for one product or a sum of two products. Each limb of the second factors adds a row
+/// of limb products, followed by a row of reduction. A sum of two products needs only one reduction.
 /// </summary>
 /// <remarks>
-/// Seven rows of at most two products and one reduction leave less than 2^62 in a sum of limbs. The result is below 2p before its
-/// last reduction, because p is below R/9: (2 p^2 + p R) / R is below 3p/2.
+/// After seven rows of at most two products and one reduction, each accumulator is less than 2^62. The result is less than 2p before its
+/// final reduction, because p is less than R/9, and so (2 p^2 + p R) / R is less than 3p/2.
 /// </remarks>
 internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduct
 {
-    // A pair of factors: the first one's limbs shifted, then the second one's.
+    // A pair of factors is stored as the shifted limbs of the first factor, followed by the limbs of the second.
     private const int Pair = 2 * LimbForm.Count;
 
-    /// <summary>a b / R mod p, for a and b below p.</summary>
+    /// <summary>Computes a·b / R mod p. Both factors must be less than p.</summary>
     [SkipLocalsInit]
     public static Fp Multiply(in Fp a, in Fp b)
     {
@@ -25,7 +25,7 @@ internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduc
         return Sum(1, pairs, pairs + Pair);
     }
 
-    /// <summary>(a b + c d) / R mod p, for factors below p.</summary>
+    /// <summary>Computes (a·b + c·d) / R mod p. All factors must be less than p.</summary>
     [SkipLocalsInit]
     public static Fp MultiplyAdd(in Fp a, in Fp b, in Fp c, in Fp d)
     {
@@ -43,7 +43,7 @@ internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduc
     }
 
     /// <summary>
-    /// A sum of products; inlined with a constant number of them. The sums of limbs change their roles from step to step.
+    /// Computes a sum of products. It is inlined so that the number of products is a constant. The accumulators rotate roles at each step.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Fp Sum(int products, ulong* pairs, ulong* low)
@@ -62,7 +62,9 @@ internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduc
         return LimbForm.Join(t6 >> LimbForm.LastBits, t7, t0, t1, t2, t3, t4, t5);
     }
 
-    /// <summary>Adds the products with a limb and the multiple of p that makes the lowest limb vanish, and passes on its carry.</summary>
+    /// <summary>
+    /// Adds the products for one limb, adds the multiple of p that clears the lowest limb, and propagates that limb's carry.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Step(
         int products, ulong* pairs, int limb, ulong* p, ulong* low,
@@ -100,7 +102,7 @@ internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduc
         Accumulate(limb, shifted[6], low, ref t6, ref t7);
     }
 
-    /// <summary>Adds the two limbs of a product to the sums of their places.</summary>
+    /// <summary>Adds the low and high limbs of a product to their accumulators.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Accumulate(ulong limb, ulong shifted, ulong* low, ref ulong sum, ref ulong next)
     {

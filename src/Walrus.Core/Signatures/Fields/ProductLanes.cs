@@ -7,31 +7,31 @@ using Lanes = System.Runtime.Intrinsics.Vector256<ulong>;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Two products in Fp2 at once with AVX2. Each of their four coefficients is a sum of two products modulo p, and takes one lane.
-/// Nothing branches or looks up by value.
+/// Computes two Fp2 products at once with AVX2. Each of the four resulting coefficients is a sum of two products modulo p, and uses one
+/// lane. There are no value-dependent branches or lookups.
 /// </summary>
 /// <remarks>
-/// Numbers have 14 limbs of 28 bits, so the Montgomery reduction divides by 2^392; the right factors are shifted by 8 bits to make that R.
-/// A negated factor is 2p - x, with limbs below 2^29. A sum of limbs therefore stays below 14 · 4 · 2^56 and its carry, less than 2^62,
-/// and a result below (3 p^2 + p R) / R, less than 2p.
+/// Numbers have 14 limbs of 28 bits, so the Montgomery reduction divides by 2^392. The right-hand factors are shifted by 8 bits so that the
+/// net divisor is R. A negated factor is 2p - x, with limbs below 2^29. Each accumulator therefore stays below 14 · 4 · 2^56 plus its
+/// carry, which is less than 2^62. The result stays below (3 p^2 + p R) / R, which is less than 2p.
 /// </remarks>
 internal static unsafe class ProductLanes
 {
     private const int Count = 14, Bits = 28, RightShift = Count * Bits - 384;
     private const int VectorSize = 32;
 
-    // Places among the constants, behind the limbs of p.
+    // Indices into the table of constants, which starts with the limbs of p.
     private const int TwiceModulus = Count, NegatedInverse = 2 * Count, LimbMask = NegatedInverse + 1;
 
-    // Controls of shuffles and blends, in 32-bit halves of lanes: even lanes are real parts, odd ones imaginary parts.
+    // Control bytes for shuffles and blends of 32-bit half lanes. Even lanes hold real parts, and odd lanes hold imaginary parts.
     private const byte Swapped = 0b01_00_11_10, RealTwice = 0b01_00_01_00, ImaginaryTwice = 0b11_10_11_10, RealLanes = 0b0011_0011;
 
-    // Lives as long as the process.
+    // This memory is never freed.
     private static readonly Lanes* Constants = CreateConstants();
 
     private static Lanes Mask => Vector256.Create((1UL << Bits) - 1);
 
-    /// <summary>a b and c d.</summary>
+    /// <summary>Computes a·b and c·d.</summary>
     [SkipLocalsInit]
     public static void Multiply(in Fp2 a, in Fp2 b, in Fp2 c, in Fp2 d, out Fp2 ab, out Fp2 cd)
     {
@@ -52,11 +52,13 @@ internal static unsafe class ProductLanes
         Join(sums, out ab, out cd);
     }
 
-    /// <summary>For each limb of the right factors, two rows of products and the multiple of p that makes the lowest limb vanish.</summary>
+    /// <summary>
+    /// For each limb of the right-hand factors, adds two rows of products and the multiple of p that clears the lowest limb.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static void Sum(Lanes* left, Lanes* right, Lanes* p, Lanes* sums)
     {
-        // The registers have room for ten of the sums.
+        // Only ten of the accumulators fit in registers.
         Lanes t0 = default, t1 = default, t2 = default, t3 = default, t4 = default,
             t5 = default, t6 = default, t7 = default, t8 = default, t9 = default;
         sums[10] = sums[11] = sums[12] = sums[13] = default;
@@ -101,7 +103,7 @@ internal static unsafe class ProductLanes
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Lanes Times(Lanes x, Lanes* y) => Avx2.Multiply(x.AsUInt32(), *(Vector256<uint>*)y);
 
-    /// <summary>Turns sums of limbs whose value is below 2p into the limbs of a number below p.</summary>
+    /// <summary>Converts accumulators whose total is less than 2p to the limbs of a number that is less than p.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Reduce(Lanes* sums, Lanes* p, Lanes* lessModulus)
     {
@@ -164,7 +166,8 @@ internal static unsafe class ProductLanes
     }
 
     /// <summary>
-    /// Stores two neighbouring words of every coefficient. An element is the six words of its real part, then those of its imaginary part.
+    /// Stores two adjacent words of every coefficient. An element consists of the six words of its real part, followed by the six words of
+    /// its imaginary part.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Store(Lanes low, Lanes high, ref ulong first, ref ulong second, nuint word)

@@ -1,24 +1,24 @@
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Square roots, for reading compressed points and for mapping to the curve. Their inputs are public, so they may branch.
+/// Computes square roots for decompressing points and for mapping to the curve. The inputs are public, so these methods may branch.
 /// </summary>
 internal static class SquareRoot
 {
-    // A root of -5. The norm of Z = -(2 + i), the constant of the map to the curve, is 5, which is not a square.
+    // A square root of -5. The map to the curve uses the constant Z = -(2 + i), whose norm is 5, which is not a square.
     private static readonly Fp RootOfMinusFive =
         Fp.FromHex("186417302d5a65347a88b0f999ab2b504614aa5e2eebdeb1a014c40bceb7d2306c12a6d436befcf94d39c9db7b263cd4");
 
     private static readonly Fp2 Z = -new Fp2(Fp.FromInteger(2), Fp.One);
 
-    /// <summary>A root of <paramref name="value"/>, if it has one.</summary>
+    /// <summary>Computes a square root of <paramref name="value"/>. Returns false if there is none.</summary>
     public static bool TryOf(in Fp value, out Fp root)
     {
         root = value * value.PowRootExponent();
         return root.Square() == value;
     }
 
-    /// <summary>A root of <paramref name="value"/>, if it has one.</summary>
+    /// <summary>Computes a square root of <paramref name="value"/>. Returns false if there is none.</summary>
     public static bool TryOf(in Fp2 value, out Fp2 root)
     {
         Fp norm = value.Norm();
@@ -30,8 +30,8 @@ internal static class SquareRoot
     }
 
     /// <summary>
-    /// Root of <paramref name="numerator"/> / <paramref name="denominator"/>, or, if there is none, of Z times that
-    /// (sqrt_ratio of RFC 9380, F.2.1). No division: the quotient is made one of an element by an integer.
+    /// Computes a square root of <paramref name="numerator"/> / <paramref name="denominator"/> or, if there is none, of Z times that
+    /// quotient (sqrt_ratio in RFC 9380, F.2.1). To avoid a division, the quotient is rewritten with a denominator in Fp.
     /// </summary>
     /// <returns>Whether the quotient is a square.</returns>
     public static bool OfQuotient(in Fp2 numerator, in Fp2 denominator, out Fp2 root)
@@ -42,7 +42,7 @@ internal static class SquareRoot
         bool isSquare = rootOfNorm.Square() == norm;
         if (!isSquare)
         {
-            // rootOfNorm is a root of -norm; what is wanted is one of 5 norm, the norm of Z value.
+            // rootOfNorm is a square root of -norm. Convert it to a square root of 5 · norm, which is the norm of Z · value.
             rootOfNorm *= RootOfMinusFive;
             value *= Z;
         }
@@ -52,8 +52,8 @@ internal static class SquareRoot
     }
 
     /// <summary>
-    /// Root of <paramref name="value"/> / <paramref name="divisor"/>, a square, given a root of the norm of the value.
-    /// (x + y i)^2 = a + b i means x^2 = (a + n) / 2 or (a - n) / 2, where n^2 = a^2 + b^2, and y = b / (2 x).
+    /// Computes a square root of <paramref name="value"/> / <paramref name="divisor"/>, which must be a square, from a square root of the
+    /// value's norm. If (x + y i)^2 = a + b i, then x^2 = (a + n) / 2 or (a - n) / 2, where n^2 = a^2 + b^2, and y = b / (2 x).
     /// </summary>
     private static Fp2 WithNorm(in Fp2 value, in Fp divisor, in Fp rootOfNorm)
     {

@@ -5,17 +5,19 @@ using Lanes = System.Runtime.Intrinsics.Vector256<ulong>;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>Sums and differences in Fp2 with AVX2: the twelve words fill three vectors. Nothing branches or looks up by value.</summary>
+/// <summary>
+/// Adds and subtracts in Fp2 with AVX2, holding the twelve words in three vectors. There are no value-dependent branches or lookups.
+/// </summary>
 /// <remarks>
-/// C# has no addition with carry, so all carries are found at once. Each word gets one bit that says whether it overflows, and one that
-/// says whether it would pass a carry on. Adding these two masks as numbers makes the processor's own carry run through them.
+/// C# has no add-with-carry operation, so all carries are computed at once. One bit mask marks the words that overflow, and another marks
+/// the words that would propagate an incoming carry. Adding the two masks as integers makes the processor propagate the carries.
 /// </remarks>
 internal static class SumLanes
 {
-    // The top word of a coefficient carries into nothing.
+    // The top word of a coefficient is excluded, because it must not carry into the next coefficient.
     private const uint LowerWords = 0b011111_011111;
 
-    // Controls of shuffles and blends.
+    // Control bytes for shuffles and blends.
     private const byte SecondLane = 0b01_01_01_01, FourthLane = 0b11_11_11_11, UpperHalf = 0b1111_0000;
 
     private static Words Modulus
@@ -57,7 +59,7 @@ internal static class SumLanes
         return new Words(x.A - y.A - borrows.A, x.B - y.B - borrows.B, x.C - y.C - borrows.C);
     }
 
-    /// <summary>The carry into each word, 0 or 1.</summary>
+    /// <summary>Returns the carry into each word, which is 0 or 1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Words Propagate(uint overflows, uint passes)
     {
@@ -73,7 +75,9 @@ internal static class SumLanes
     private static uint Signs(Lanes a, Lanes b, Lanes c) =>
         a.ExtractMostSignificantBits() | b.ExtractMostSignificantBits() << 4 | c.ExtractMostSignificantBits() << 8;
 
-    /// <summary>Each coefficient of <paramref name="x"/> that is not negative, or else that of the other.</summary>
+    /// <summary>
+    /// Selects each coefficient from <paramref name="x"/> if it is non-negative there, and from the other value otherwise.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Fp2 ChooseBySign(Words x, Words other)
     {
@@ -95,7 +99,7 @@ internal static class SumLanes
     private static Words Load(in Fp2 value) =>
         new(Vector256.LoadUnsafe(in value.C0.L0), Vector256.LoadUnsafe(in value.C0.L0, 4), Vector256.LoadUnsafe(in value.C0.L0, 8));
 
-    /// <summary>The six words of the real part, then those of the imaginary part.</summary>
+    /// <summary>The six words of the real part, followed by the six words of the imaginary part.</summary>
     [method: MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly struct Words(Lanes a, Lanes b, Lanes c)
     {

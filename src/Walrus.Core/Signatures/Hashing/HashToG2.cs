@@ -4,16 +4,16 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Signatures.Hashing;
 
-/// <summary>hash_to_curve of the suite BLS12381G2_XMD:SHA-256_SSWU_RO_ (RFC 9380, 8.8.2).</summary>
+/// <summary>Implements hash_to_curve for the suite BLS12381G2_XMD:SHA-256_SSWU_RO_ (RFC 9380, 8.8.2).</summary>
 internal static class HashToG2
 {
-    /// <summary>The tag of the protocol's signatures (data plane 8.2).</summary>
+    /// <summary>The domain separation tag for the protocol's signatures (data plane 8.2).</summary>
     public static ReadOnlySpan<byte> SignatureTag => "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_"u8;
 
-    // 64 bytes for an integer below p: the residue is then uniform but for 2^-128.
+    // Reducing 64 bytes modulo p gives a result that is uniform except for a bias of 2^-128.
     private const int WideLength = 64;
 
-    /// <summary>The point of G2 that stands for a message.</summary>
+    /// <summary>Hashes a message to a point of G2.</summary>
     public static Point<Fp2, G2> Hash(ReadOnlySpan<byte> message, ReadOnlySpan<byte> tag)
     {
         Span<byte> uniform = stackalloc byte[4 * WideLength];
@@ -21,27 +21,27 @@ internal static class HashToG2
         return G2.ClearCofactor(MapToCurve(ReadElement(uniform)) + MapToCurve(ReadElement(uniform[(2 * WideLength)..])));
     }
 
-    /// <summary>map_to_curve: a point of the curve, in general not of G2.</summary>
+    /// <summary>Implements map_to_curve. The result is on the curve, but generally not in G2.</summary>
     public static Point<Fp2, G2> MapToCurve(in Fp2 u)
     {
         (Fp2 numerator, Fp2 denominator, Fp2 y) = SimplifiedSwu.Map(u);
         return Isogeny.Map(numerator, denominator, y);
     }
 
-    /// <summary>hash_to_field for one element: two integers of 64 bytes.</summary>
+    /// <summary>Implements hash_to_field for one element, by reading two 64-byte integers.</summary>
     public static Fp2 ReadElement(ReadOnlySpan<byte> uniform) =>
         new(Fp.FromWideBytes(uniform), Fp.FromWideBytes(uniform[WideLength..]));
 }
 
-/// <summary>expand_message_xmd with SHA-256 (RFC 9380, 5.3.1).</summary>
+/// <summary>Implements expand_message_xmd with SHA-256 (RFC 9380, 5.3.1).</summary>
 internal static class MessageExpansion
 {
     private const int DigestLength = SHA256.HashSizeInBytes, BlockLength = 64;
 
-    /// <summary>Fills <paramref name="output"/>, at most 8160 bytes, with bytes that depend on the message and the tag alone.</summary>
-    /// <param name="message">What is hashed.</param>
-    /// <param name="tag">Domain separation tag, at most 255 bytes.</param>
-    /// <param name="output">Where the bytes go.</param>
+    /// <summary>Fills <paramref name="output"/> with bytes that are derived from the message and the tag.</summary>
+    /// <param name="message">The message to hash.</param>
+    /// <param name="tag">The domain separation tag, which must be at most 255 bytes long.</param>
+    /// <param name="output">The destination, which must be at most 8160 bytes long.</param>
     public static void Expand(ReadOnlySpan<byte> message, ReadOnlySpan<byte> tag, Span<byte> output)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(output.Length, 255 * DigestLength);
@@ -76,20 +76,20 @@ internal static class MessageExpansion
 }
 
 /// <summary>
-/// The simplified Shallue-van de Woestijne-Ulas map from Fp2 to the curve y^2 = x^3 + 240 i x + 1012 (1 + i), which is
-/// isogenous to that of G2 (RFC 9380, 6.6.2 and 8.8.2). The x coordinate stays a quotient, to save a division.
+/// The simplified Shallue-van de Woestijne-Ulas map from Fp2 to the curve y^2 = x^3 + 240 i x + 1012 (1 + i), which is isogenous to the
+/// curve of G2 (RFC 9380, 6.6.2 and 8.8.2). The x coordinate is returned as a fraction to avoid a division.
 /// </summary>
 internal static class SimplifiedSwu
 {
-    /// <summary>Coefficients of the isogenous curve.</summary>
+    /// <summary>The coefficient A of the isogenous curve.</summary>
     public static readonly Fp2 A = new(Fp.Zero, Fp.FromInteger(240));
 
-    /// <summary>Coefficients of the isogenous curve.</summary>
+    /// <summary>The coefficient B of the isogenous curve.</summary>
     public static readonly Fp2 B = new(Fp.FromInteger(1012), Fp.FromInteger(1012));
 
     private static readonly Fp2 Z = -new Fp2(Fp.FromInteger(2), Fp.One);
 
-    /// <summary>The point (numerator / denominator, y) that <paramref name="u"/> maps to.</summary>
+    /// <summary>Maps <paramref name="u"/> to the point (numerator / denominator, y).</summary>
     public static (Fp2 Numerator, Fp2 Denominator, Fp2 Y) Map(in Fp2 u)
     {
         Fp2 zuu = Z * u.Square();

@@ -3,7 +3,9 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Signatures.Hashing;
 
-/// <summary>The isogeny of degree three onto the curve of G2 (RFC 9380, E.3): four polynomials in x, lowest coefficient first.</summary>
+/// <summary>
+/// The 3-isogeny to the curve of G2 (RFC 9380, E.3). It is defined by four polynomials in x, listed with the lowest coefficient first.
+/// </summary>
 internal static class Isogeny
 {
     private static readonly Fp2[] XNumerator =
@@ -34,7 +36,9 @@ internal static class Isogeny
 
     private static readonly Fp2[] YDenominator = [SmallPair(-432, -432), SmallPair(0, -216), SmallPair(18, -18), Fp2.One];
 
-    /// <summary>The image of the point (<paramref name="numerator"/> / <paramref name="denominator"/>, <paramref name="y"/>).</summary>
+    /// <summary>
+    /// Applies the isogeny to the point (<paramref name="numerator"/> / <paramref name="denominator"/>, <paramref name="y"/>).
+    /// </summary>
     public static Point<Fp2, G2> Map(in Fp2 numerator, in Fp2 denominator, in Fp2 y)
     {
         Fp2 xNumerator = Evaluate(XNumerator, numerator, denominator);
@@ -45,7 +49,7 @@ internal static class Isogeny
         return z.IsZero ? Point<Fp2, G2>.Infinity : new Point<Fp2, G2>(xNumerator * yDenominator, yNumerator * xDenominator, z);
     }
 
-    // The polynomial times the denominator to its degree.
+    // Evaluates the polynomial at numerator / denominator, and scales the result by denominator^degree.
     private static Fp2 Evaluate(Fp2[] coefficients, in Fp2 numerator, in Fp2 denominator)
     {
         Fp2 value = coefficients[^1];

@@ -6,17 +6,17 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures.Hashing;
 
 /// <summary>
-/// The points of the last few messages. The nodes of a process sign, and then verify, the same bytes; finding their point is half
-/// of the work of signing. Messages and points are public.
+/// Caches the curve points of recently hashed messages. The nodes in a process sign and then verify the same bytes, and hashing to the
+/// curve is half of the cost of signing. The messages and points are public data.
 /// </summary>
 internal static class RecentHashes
 {
     private const int Slots = 256;
 
-    // A slot is replaced whole, so that no reader sees half of an entry.
+    // Slots are replaced atomically, so a reader never sees a partial entry.
     private static readonly Entry?[] Entries = new Entry?[Slots];
 
-    /// <summary>The point of G2 that stands for a message of the protocol.</summary>
+    /// <summary>Hashes a protocol message to a point of G2.</summary>
     public static AffinePoint<Fp2> Of(ReadOnlySpan<byte> message)
     {
         Span<byte> bytes = stackalloc byte[SHA256.HashSizeInBytes];
@@ -35,7 +35,7 @@ internal static class RecentHashes
 
         public Bytes32 Digest => digest;
 
-        // Nodes sign at the same moment: the second waits for the first instead of repeating its work.
+        // Nodes often sign the same message concurrently. The lock makes later callers wait for the result instead of repeating the work.
         public AffinePoint<Fp2> PointOf(ReadOnlySpan<byte> message)
         {
             lock (_gate)

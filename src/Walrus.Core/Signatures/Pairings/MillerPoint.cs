@@ -4,8 +4,8 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures.Pairings;
 
 /// <summary>
-/// One pair of a product of pairings under way: the multiple T of Q that the Miller loop has reached, and what tangents and
-/// chords through T take at P. Lines are scaled by elements that the final exponentiation removes.
+/// The Miller loop state for one pair (P, Q) in a product of pairings. It tracks the current multiple T of Q, and evaluates the tangents
+/// and chords through T at P. The lines are scaled by factors that the final exponentiation removes.
 /// </summary>
 internal struct MillerPoint(in AffinePoint<Fp> p, in AffinePoint<Fp2> q)
 {

@@ -9,7 +9,7 @@ internal static class PairingProduct
     /// <summary>Whether the product of the pairings is one.</summary>
     public static bool IsOne(MillerPoint[] pairs) => FinalExponentiation.Power(MillerLoop(pairs)).Equals(Fp12.One);
 
-    /// <summary>The product before the final exponentiation.</summary>
+    /// <summary>Computes the product of the pairings, without the final exponentiation.</summary>
     public static Fp12 MillerLoop(MillerPoint[] pairs)
     {
         Fp12 value = Fp12.One;
@@ -24,21 +24,21 @@ internal static class PairingProduct
                 value = pairs[i].Add(value);
         }
 
-        // The parameter is negative, and so is the loop's exponent.
+        // The curve parameter is negative, so the result must be conjugated.
         return value.Conjugate();
     }
 }
 
 /// <summary>
-/// The power 3 (p^12 - 1) / r, which maps the Miller loop's value to a root of unity. The factor 3, prime to r, makes the
-/// exponent (x - 1)² (x + p) (x² + p² - 1) + 3 after the easy part (Hayashida, Hayasaka and Teruya, 2020).
+/// Raises the result of the Miller loop to the power 3 (p^12 - 1) / r, which maps it to a root of unity. The factor 3 is coprime to r, and
+/// makes the exponent after the easy part (x - 1)² (x + p) (x² + p² - 1) + 3 (Hayashida, Hayasaka and Teruya, 2020).
 /// </summary>
 internal static class FinalExponentiation
 {
-    /// <summary>The power of <paramref name="value"/>, which is not zero.</summary>
+    /// <summary>Applies the final exponentiation to <paramref name="value"/>, which must not be zero.</summary>
     public static Fp12 Power(in Fp12 value)
     {
-        // (p^6 - 1) (p² + 1): from here on the conjugate is the reciprocal.
+        // The easy part has the exponent (p^6 - 1) (p² + 1). After it, the conjugate equals the inverse.
         Fp12 easy = value.Conjugate() * value.Invert();
         Fp12 m = easy.Frobenius().Frobenius() * easy;
 
@@ -49,7 +49,7 @@ internal static class FinalExponentiation
         return t * m.SquareCyclotomic() * m;
     }
 
-    // The power x, negative: that of |x|, conjugated.
+    // Raises the value to the power x. Because x is negative, this computes the power |x| and conjugates the result.
     private static Fp12 PowerOfParameter(in Fp12 value)
     {
         Fp12 result = value;
