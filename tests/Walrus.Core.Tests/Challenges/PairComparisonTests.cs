@@ -63,7 +63,7 @@ public sealed class PairComparisonTests
     [Fact]
     public void Who_proves_every_value_is_right()
     {
-        // Here the own slivers are the damaged ones, and what the other shard has is what was encoded.
+        // In this test, the local slivers are damaged and the other shard has the correct values.
         byte[] right = _own[Other.Value].ToArray();
         _own[Other.Value][0] ^= 1;
         _own[Other.Value][^1] ^= 1;

@@ -9,7 +9,7 @@ public sealed class ShardAnsweringTests
 {
     private static readonly Bytes32 Seed = Blake2b256.Hash("seed"u8);
 
-    /// <summary>Blocks of every kind of length, many more than are extended at once.</summary>
+    /// <summary>Uses blocks of many different lengths, and many more blocks than fit in one batch.</summary>
     [Theory]
     [InlineData(4)]
     [InlineData(7)]

@@ -7,8 +7,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Tests.Encoding;
 
 /// <summary>
-/// Managed memory of operations on whole blobs of 1000 shards once they have run before, whatever the size of the blob; everything
-/// large is pooled.
+/// Checks the managed allocations of whole-blob operations at 1000 shards after warm-up. They must not depend on the size of the blob,
+/// because all large buffers are pooled.
 /// </summary>
 public sealed class AllocationTests
 {

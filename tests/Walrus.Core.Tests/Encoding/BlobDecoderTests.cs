@@ -118,7 +118,7 @@ public sealed class BlobDecoderTests
     [Fact]
     public void Padding_that_is_not_zero_is_inconsistent()
     {
-        // One byte less than five full rows of nine symbols: the last byte of row 4 is padding.
+        // The blob is one byte shorter than five full rows of nine symbols, so the last byte of row 4 is padding.
         EncodedBlob honest = new(13, RandomBytes(5 * 9 * 4 - 1, seed: 8));
         DishonestBlob blob = new(honest, row: 4, lastByte: 1);
         Sliver[] rows = [.. Enumerable.Range(0, 5).Select(blob.Primary)];

@@ -20,7 +20,7 @@ public sealed class DecodeVectorTests
             Sliver[] slivers = [.. expected.SliversBcsHex.Select(hex => Sliver.FromBytes(Convert.FromHexString(hex), Axis.Primary))];
             Assert.Equal(expected.SliverIndices, slivers.Select(sliver => (int)sliver.Index.Value));
 
-            // The metadata of the decoded bytes serves here for its length alone.
+            // The decoder uses this metadata only for the blob's length.
             byte[] decoded = new BlobDecoder(honest).Decode(slivers, ConsistencyCheck.Skip);
             Assert.Equal(expected.DecodedHex, Convert.ToHexStringLower(decoded));
             Assert.Equal(expected.BlobIdOfDecoded, honest.BlobId.ToString());

@@ -7,16 +7,16 @@ using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Encoding;
 
-/// <summary>A blob whose writer put something else in one primary sliver, with metadata that every single sliver agrees with.</summary>
+/// <summary>A blob whose writer tampered with one primary sliver, and then created metadata that every individual sliver matches.</summary>
 internal sealed class DishonestBlob
 {
     private readonly EncodedBlob _honest;
     private readonly Sliver _foreign;
 
-    /// <summary>Random bytes in the sliver.</summary>
+    /// <summary>Replaces the sliver's data with random bytes.</summary>
     public DishonestBlob(EncodedBlob honest, int row, int seed) : this(honest, row, data => new Random(seed).NextBytes(data)) { }
 
-    /// <summary>Another last byte.</summary>
+    /// <summary>Changes only the last byte of the sliver.</summary>
     public DishonestBlob(EncodedBlob honest, int row, byte lastByte) : this(honest, row, data => data[^1] = lastByte) { }
 
     private DishonestBlob(EncodedBlob honest, int row, Action<byte[]> change)

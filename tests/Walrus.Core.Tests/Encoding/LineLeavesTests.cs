@@ -10,7 +10,7 @@ public sealed class LineLeavesTests
 {
     private const int SymbolSize = 300;
 
-    /// <summary>Three slices, the last of which is no whole number of blocks.</summary>
+    /// <summary>Splits each symbol into three slices. The last slice is not a whole number of blocks.</summary>
     private static readonly LinePacking Packing = new(SymbolSize, maxLines: 1, targetBytes: 128);
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class LineLeavesTests
         {
             CodeShape shape = new(sources, recoveries);
             using LineLeaves leaves = new(shape, Packing, 1);
-            // Twice: what was gathered for one line must not reach the next.
+            // Run twice to check that data gathered for one line does not leak into the next.
             for (int round = 0; round < 2; round++)
             {
                 byte[] symbols = Symbols(shape, seed: sources + round);
@@ -56,7 +56,7 @@ public sealed class LineLeavesTests
         Assert.Equal(lines.SelectMany(DigestsOf), leaves.Digests(lines.Length).ToArray());
     }
 
-    // Segments come in memory of their own, at strides of their own, as the sources and the chunks of recovery symbols do.
+    // Each segment has its own buffer and stride, like the real source symbols and chunks of recovery symbols.
     private static void Add(LineLeaves leaves, CodeShape shape, int line, int slice, byte[] symbols, Span<byte> states)
     {
         leaves.Add(line, 1, slice, Segment(0, shape.Sources, SymbolSize + 7), states);

@@ -5,7 +5,7 @@ using Walrus.Core.Tests.ErasureCoding;
 
 namespace Walrus.Core.Tests.Encoding;
 
-/// <summary>The expanded matrix by the definition (data plane 3, 4.4), symbol by symbol.</summary>
+/// <summary>Computes the expanded matrix one symbol at a time, directly from the definition (data plane 3, 4.4).</summary>
 internal sealed class PlainEncoding
 {
     private readonly RedStuffParameters _parameters;

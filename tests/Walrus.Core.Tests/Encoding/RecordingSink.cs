@@ -4,7 +4,9 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Tests.Encoding;
 
-/// <summary>Requires that every byte of the wanted slivers is written exactly once, and nothing else.</summary>
+/// <summary>
+/// A sink that checks that every byte of the requested slivers is written exactly once, and that nothing else is written.
+/// </summary>
 internal sealed class RecordingSink : ISliverSink
 {
     private readonly Dictionary<(int Pair, Axis Axis), int[]> _writes = [];

@@ -13,7 +13,7 @@ public sealed class SlabTests
     [InlineData(3)]
     public void Encoding_slab_by_slab_changes_nothing(int threads)
     {
-        // Symbols of several slices, the last of which may be short; one slice a slab.
+        // The symbols span several slices, of which the last may be short. Each slab holds one slice.
         EncodingOptions options = new() { MaxDegreeOfParallelism = threads };
         foreach (BlobCase blob in VectorFile.Load<BlobFile>("blobs.json").Cases.Where(blob => blob.SymbolSize > 1024 && blob.NShards <= 31))
         {

@@ -5,10 +5,13 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Tests.Encoding;
 
-/// <summary>Slivers that lie in memory, which the encoder writes and reads itself, are those that it hands to any other sink.</summary>
+/// <summary>
+/// Checks that the encoder produces the same slivers when it accesses a sink's memory directly as when it writes to any other sink.
+/// </summary>
 public sealed class SliverMemoryTests
 {
-    // Several columns a run, at last with more bytes of slivers than caches hold; then one, of one slice or of several, also with more.
+    // The first cases encode several columns per run. The others encode one column per run, in one or several slices. The last case of each
+    // group has more sliver data than fits in the CPU caches.
     public static TheoryData<int, int> Blobs => new()
     {
         { 31, 2 }, { 31, 66 }, { 31, 512 }, { 200, 110 }, { 31, 514 }, { 31, 1024 }, { 31, 1026 }, { 31, 3000 }, { 31, 8780 },
@@ -63,7 +66,7 @@ public sealed class SliverMemoryTests
         }
     }
 
-    // The last symbol is not full.
+    // The blob does not fill its last symbol.
     private static byte[] Blob(RedStuffParameters parameters, int symbolSize)
     {
         byte[] bytes = new byte[parameters.SourceSymbols * symbolSize - 1];
@@ -72,7 +75,7 @@ public sealed class SliverMemoryTests
         return bytes;
     }
 
-    /// <summary>Hides that the slivers lie in memory.</summary>
+    /// <summary>Wraps an in-memory sink so that the encoder treats it as an ordinary sink.</summary>
     private sealed class Handed(MemorySliverSink slivers) : ISliverSink
     {
         public MemorySliverSink Slivers => slivers;

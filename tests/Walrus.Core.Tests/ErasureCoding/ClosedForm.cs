@@ -3,10 +3,12 @@ using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;
 
-/// <summary>The code by its generator matrix (data plane 4.4): slow, and independent of the transforms.</summary>
+/// <summary>Implements the code with its generator matrix (data plane 4.4). This is slow, but independent of the transforms.</summary>
 internal static class ClosedForm
 {
-    /// <summary>Coefficient of source <paramref name="source"/> in recovery symbol <paramref name="recovery"/>.</summary>
+    /// <summary>
+    /// Returns the coefficient of source symbol <paramref name="source"/> in recovery symbol <paramref name="recovery"/>.
+    /// </summary>
     public static ushort Coefficient(int sources, int recoveries, int recovery, int source)
     {
         int a = (int)BitOperations.RoundUpToPowerOf2((uint)sources), b = (int)BitOperations.RoundUpToPowerOf2((uint)recoveries);
@@ -16,7 +18,7 @@ internal static class ClosedForm
         return CantorField.Divide((ushort)(x >> BitOperations.Log2((uint)c)), (ushort)(x ^ (isHigh ? recovery : source)));
     }
 
-    /// <summary>All symbols from the sources.</summary>
+    /// <summary>Returns the source symbols followed by their recovery symbols.</summary>
     public static byte[][] Encode(byte[][] sources, int recoveries)
     {
         byte[][] symbols = new byte[sources.Length + recoveries][];
@@ -37,7 +39,7 @@ internal static class ClosedForm
         return symbols;
     }
 
-    /// <summary>Element <paramref name="index"/> of a symbol (data plane 4.2).</summary>
+    /// <summary>Returns field element <paramref name="index"/> of a symbol (data plane 4.2).</summary>
     public static ushort Element(byte[] symbol, int index)
     {
         (int low, int high) = Places(symbol.Length, index);

@@ -2,10 +2,12 @@ using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;
 
-/// <summary>Runs the transforms on symbols in arrays; the bytes around them must stay as they are.</summary>
+/// <summary>Runs the transforms on symbols in arrays, and checks that the surrounding bytes are not modified.</summary>
 internal static unsafe class CodeRunner
 {
-    /// <summary>All symbols from sources that each hold the symbols of several lines.</summary>
+    /// <summary>
+    /// Returns the source symbols followed by their recovery symbols. Each array holds one symbol for each of several lines.
+    /// </summary>
     public static byte[][] Encode(TransformEngine engine, CodeShape shape, byte[][] sources, int lines)
     {
         int size = sources[0].Length / lines;

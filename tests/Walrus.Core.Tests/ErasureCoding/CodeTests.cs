@@ -3,7 +3,7 @@ using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;
 
-/// <summary>The transforms against the closed form, in every tier of this processor.</summary>
+/// <summary>Compares the transforms with the closed form, for every tier that this processor supports.</summary>
 public sealed class CodeTests
 {
     public static TheoryData<string> Tiers => [.. TransformEngine.Available.Select(tier => tier.Name)];
@@ -24,7 +24,7 @@ public sealed class CodeTests
     [MemberData(nameof(Tiers))]
     public void Recovery_symbols_are_those_of_the_closed_form_for_every_symbol_size(string tier)
     {
-        // Sizes around the blocks of the wire form, and so many lines that the planes are exactly full, one short, or one over.
+        // Use sizes around the block boundaries of the wire format, and line counts that fill the planes exactly, or are one under or over.
         for (int size = 2; size <= 130; size += 2)
         {
             foreach (int lines in new[] { 1, 2, 3, 64, 128 / size + 1 })

@@ -3,7 +3,7 @@ using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;
 
-/// <summary>Transforms of which only the positions before some end count give there what whole ones give.</summary>
+/// <summary>Checks that truncated transforms produce the same results as full transforms at the positions that they cover.</summary>
 public sealed unsafe class TransformEdgeTests
 {
     private const int Largest = 128;
@@ -43,7 +43,7 @@ public sealed unsafe class TransformEdgeTests
         using NativeMemoryBlock planes = NativePool.Rent(Largest * Layout.Stride);
         for (int size = 1; size <= Largest; size *= 2)
         {
-            // The factors of the last delta are not of the subfield while the size is small.
+            // For small sizes, the last delta produces factors outside the subfield.
             foreach (int delta in new[] { 0, size, 5 * size, 2048 - size })
             {
                 for (int end = 1; end <= size; end++)

@@ -13,17 +13,17 @@ using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Fuzzing;
 
-/// <summary>One reader of bytes from outside.</summary>
-/// <param name="Name">What it reads.</param>
-/// <param name="Honest">Bytes that it takes.</param>
-/// <param name="Rewrite">Reads bytes and gives the form of what was read.</param>
+/// <summary>A parser of untrusted bytes.</summary>
+/// <param name="Name">The name of the format.</param>
+/// <param name="Honest">A valid input.</param>
+/// <param name="Rewrite">Parses the bytes and serializes the result again.</param>
 public sealed record BinaryForm(string Name, byte[] Honest, Func<byte[], byte[]> Rewrite)
 {
     /// <inheritdoc/>
     public override string ToString() => Name;
 }
 
-/// <summary>Every reader of bytes in the library.</summary>
+/// <summary>Lists every binary parser in the library.</summary>
 internal static class BinaryForms
 {
     private static readonly EncodedBlob Blob = new(7, [.. Enumerable.Range(1, 100).Select(i => (byte)i)]);
@@ -31,7 +31,6 @@ internal static class BinaryForms
     private static readonly ProtocolMessage Confirmation =
         new(new Epoch(1), new StorageConfirmation(Blob.Metadata.BlobId, BlobPersistence.Deletable(default)));
 
-    /// <summary>All of them.</summary>
     public static IEnumerable<BinaryForm> All => [.. Values(), .. Symbols(), .. Messages(), .. Others()];
 
     private static IEnumerable<BinaryForm> Values()
@@ -113,7 +112,7 @@ internal static class BinaryForms
                 reader.End();
                 return Tagged(read.WriteTagged);
             });
-            // Whatever a sliver says of itself, it is compared with the metadata without harm.
+            // Verifying a sliver against the metadata must be safe, whatever index and symbol size the sliver claims.
             yield return new($"{axis} sliver of a blob", Blob.Sliver(axis, 3).ToBytes(), bytes =>
             {
                 SliverVerifier.Verify(Sliver.FromBytes(bytes, axis), Blob.Metadata);

@@ -5,12 +5,12 @@ using Walrus.Core.Bcs;
 namespace Walrus.Core.Tests.Fuzzing;
 
 /// <summary>
-/// Damaged and random input for everything that reads: it is refused by an exception of the contract or read, and then it is the
-/// canonical form of what was read. Memory is bounded by <see cref="Allowance"/>. The seed of a failure is printed.
+/// Feeds corrupted and random input to every parser. Each input must either be rejected with a documented exception, or be the canonical
+/// encoding of the parsed value. Allocations are limited by <see cref="Allowance"/>. A failure prints its seed.
 /// </summary>
 public sealed class FuzzTests
 {
-    // The dearest byte is one of a vector of symbols: an object with two more behind it for every four.
+    // The worst case is a vector of symbols, which allocates three objects for every four bytes of input.
     private const int BytesPerByte = 100;
     private const int Overhead = 16_384;
 
@@ -95,7 +95,7 @@ public sealed class FuzzTests
         }
         catch (Exception exception) when (exception is ProtocolException or FormatException or JsonException)
         {
-            // Refused as the contract says; anything else fails the test.
+            // These are the documented ways to reject input. Any other exception fails the test.
         }
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Allowance(length));

@@ -9,19 +9,19 @@ using Walrus.Core.Tests.Signatures;
 
 namespace Walrus.Core.Tests.Fuzzing;
 
-/// <summary>One reader of text from outside.</summary>
-/// <param name="Name">What it reads.</param>
-/// <param name="Honest">A text that it takes.</param>
-/// <param name="Rewrite">Reads a text and gives the canonical text of what was read; null or an exception of its contract, if it is
-/// refused.</param>
+/// <summary>A parser of untrusted text.</summary>
+/// <param name="Name">The name of the format.</param>
+/// <param name="Honest">A valid input.</param>
+/// <param name="Rewrite">
+/// Parses a string and formats the result canonically. For invalid input, it returns null or throws a documented exception.
+/// </param>
 public sealed record TextForm(string Name, string Honest, Func<string, string?> Rewrite);
 
-/// <summary>Every reader of text in the library.</summary>
+/// <summary>Lists every text parser in the library.</summary>
 internal static class TextForms
 {
     private static readonly BlobId Blob = new(new Bytes32([.. Enumerable.Range(100, 32).Select(i => (byte)i)]));
 
-    /// <summary>All of them.</summary>
     public static IEnumerable<TextForm> All => [.. Identifiers(), .. Documents()];
 
     private static IEnumerable<TextForm> Identifiers()

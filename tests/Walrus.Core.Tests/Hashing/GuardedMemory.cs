@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Core.Tests.Hashing;
 
-/// <summary>Memory between two pages that nobody may touch: code that reads or writes a byte too far ends the process.</summary>
+/// <summary>Memory between two inaccessible guard pages, so that any out-of-bounds read or write crashes the process.</summary>
 internal sealed unsafe partial class GuardedMemory : IDisposable
 {
     private const int None = 0, ReadWrite = 3;
@@ -12,7 +12,7 @@ internal sealed unsafe partial class GuardedMemory : IDisposable
     private readonly nuint _mappingSize;
     private readonly nuint _page = (nuint)Environment.SystemPageSize;
 
-    /// <summary>Room for <paramref name="size"/> bytes.</summary>
+    /// <summary>Allocates at least <paramref name="size"/> bytes.</summary>
     public GuardedMemory(int size)
     {
         nuint inner = ((nuint)size + _page - 1) / _page * _page;
@@ -31,13 +31,13 @@ internal sealed unsafe partial class GuardedMemory : IDisposable
         Assert.Equal(0, Protect(_mapping + (nint)_page, inner, ReadWrite));
     }
 
-    /// <summary>Bytes that may be touched.</summary>
+    /// <summary>The number of accessible bytes.</summary>
     public int Size { get; }
 
-    /// <summary>The first <paramref name="size"/> bytes, right after a guard.</summary>
+    /// <summary>Returns the first <paramref name="size"/> bytes, which directly follow a guard page.</summary>
     public Span<byte> AtStart(int size) => new Span<byte>((byte*)_mapping + _page, Size)[..size];
 
-    /// <summary>The last <paramref name="size"/> bytes, right before a guard.</summary>
+    /// <summary>Returns the last <paramref name="size"/> bytes, which directly precede a guard page.</summary>
     public Span<byte> AtEnd(int size) => new Span<byte>((byte*)_mapping + _page, Size)[^size..];
 
     /// <inheritdoc/>

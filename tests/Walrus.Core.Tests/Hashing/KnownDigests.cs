@@ -1,15 +1,15 @@
 namespace Walrus.Core.Tests.Hashing;
 
-/// <summary>Known answers of an independent implementation of BLAKE2b.</summary>
+/// <summary>Test vectors that were computed with an independent implementation of BLAKE2b.</summary>
 internal static class KnownDigests
 {
-    /// <summary>Digest of "abc".</summary>
+    /// <summary>The digest of "abc".</summary>
     public const string Abc = "bddd813c634239723171ef3fee98579b94964e3bb1cb3e427262c8c068d52319";
 
-    /// <summary>Digest of the digests, one after another, of the <see cref="Message"/>s of 0 to 300 bytes.</summary>
+    /// <summary>The digest of the concatenated digests of every <see cref="Message"/> from 0 to 300 bytes long.</summary>
     public const string OfAllUpTo300 = "c4b0acb1fb7af637ddfa67231c62850c9027189d2f1042d736ba99ffec45a666";
 
-    /// <summary>Digests of <see cref="Message"/>s, by length in bytes.</summary>
+    /// <summary>The digest of the <see cref="Message"/> of each length.</summary>
     public static readonly TheoryData<int, string> ByLength = new()
     {
         { 0, "0e5751c026e543b2e8ab2eb06099daa1d1e5df47778f7787faab45cdf12fe3a8" },
@@ -42,7 +42,7 @@ internal static class KnownDigests
         { 65534, "8bbf481d8433c7321a92f00db45b6382063d1a8d1c50e8d20b3a357b1afed978" },
     };
 
-    /// <summary>Byte i is 31 i + 7.</summary>
+    /// <summary>Creates a message in which byte i is 31 i + 7.</summary>
     public static byte[] Message(int length)
     {
         byte[] message = new byte[length];

@@ -6,7 +6,7 @@ using Walrus.Core.Tests.Merkle;
 
 namespace Walrus.Core.Tests.Hashing;
 
-/// <summary>Every width that this processor has, against one message at a time.</summary>
+/// <summary>Compares every vector width that this processor supports with hashing one message at a time.</summary>
 public unsafe class LaneHasherTests
 {
     private static readonly int[] BlockEdges =

@@ -11,7 +11,7 @@ public class AllocationTests
         byte[] symbols = MerkleHasherTests.Bytes(1, 64_000);
         byte[] digests = new byte[32_000];
         byte[] states = new byte[LeafStates.Size(100)];
-        // Enough leaves of two bytes for their table to be there.
+        // Hash enough two-byte leaves to trigger the creation of their lookup table.
         for (int round = 0; round < 70; round++)
             HashEverything(symbols, digests, states);
         long before = GC.GetAllocatedBytesForCurrentThread();

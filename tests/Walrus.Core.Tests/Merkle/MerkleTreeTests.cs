@@ -46,7 +46,7 @@ public class MerkleTreeTests
     [Fact]
     public void Padding_is_recorded_as_empty_at_every_odd_level()
     {
-        // Six leaves: the level above has three nodes, so its last one has an empty sibling.
+        // With six leaves, the next level has three nodes, so its last node has an empty sibling.
         MerkleProof proof = MerkleTree.FromLeaves(new byte[6], 1).Proof(5);
         Assert.Equal([true, false, true], proof.Path.Select(node => node.IsDigest));
     }

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Tests.Merkle;
 
-/// <summary>The definition of data plane 5 written down as it stands, one hash at a time.</summary>
+/// <summary>A direct implementation of the definition in data plane 5, which computes one hash at a time.</summary>
 internal static class NaiveTree
 {
     public static Bytes32 Leaf(ReadOnlySpan<byte> leaf) => Blake2b256.Hash([0, .. leaf]);

@@ -8,7 +8,7 @@ using Walrus.Core.Tests.Signatures;
 
 namespace Walrus.Core.Tests.Messages;
 
-/// <summary>Certificates of the data plane's vectors, with real signatures.</summary>
+/// <summary>Checks the certificates in the data plane's test vectors, using real signatures.</summary>
 public sealed class CertificateVectorTests
 {
     private static readonly JsonElement[] Vectors = [.. MessageVectors.Load("messages.json").Each("certificates")];

@@ -8,7 +8,7 @@ using Walrus.Core.Tests.Signatures;
 
 namespace Walrus.Core.Tests.Messages;
 
-/// <summary>The message layouts of the control plane's vectors.</summary>
+/// <summary>Checks the message layouts against the control plane's test vectors.</summary>
 public sealed class LedgerMessageVectorTests
 {
     [Fact]
@@ -46,7 +46,7 @@ public sealed class LedgerMessageVectorTests
 
     private static ulong Number(JsonElement given, string name) => ulong.Parse(given.Text(name), CultureInfo.InvariantCulture);
 
-    // A u256, little-endian.
+    // Converts a decimal string to a little-endian 256-bit integer.
     private static Bytes32 Integer(string digits)
     {
         byte[] bytes = new byte[32];

@@ -6,7 +6,7 @@ using Walrus.Core.Tests.Signatures;
 
 namespace Walrus.Core.Tests.Messages;
 
-/// <summary>A committee whose members' keys tests have.</summary>
+/// <summary>A committee whose secret keys are available to tests.</summary>
 internal sealed class SigningCommittee
 {
     public SigningCommittee(Epoch epoch, params ushort[] weights)

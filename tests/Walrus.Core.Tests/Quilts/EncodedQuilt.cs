@@ -7,7 +7,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Tests.Quilts;
 
-/// <summary>A quilt after it was encoded: its columns are the secondary slivers of the blob.</summary>
+/// <summary>An encoded quilt. Its columns are the secondary slivers of the blob.</summary>
 internal sealed class EncodedQuilt
 {
     private readonly MemorySliverSink _slivers;

@@ -4,7 +4,7 @@ namespace Walrus.Core.Tests.Quilts;
 
 internal static class QuiltBytes
 {
-    /// <summary>All bytes of a source.</summary>
+    /// <summary>Reads all bytes of a source.</summary>
     public static byte[] Of(IBlobSource source)
     {
         byte[] bytes = new byte[source.Length];

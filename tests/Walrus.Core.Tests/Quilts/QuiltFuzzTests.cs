@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Quilts;
 
 public sealed class QuiltFuzzTests
 {
-    // Strings of two bytes a character, and tags of sixteen bytes for every two: what a hostile byte may cost at most.
+    // The allocation limit per input byte. Strings need two bytes per character, and a tag needs sixteen bytes for two bytes of input.
     private const int BytesPerByte = 40;
     private const int Overhead = 20_000;
 
@@ -76,7 +76,7 @@ public sealed class QuiltFuzzTests
         }
         catch (InvalidQuiltException)
         {
-            // What is refused costs no more than what is read.
+            // Rejected input is subject to the same allocation limit as accepted input.
         }
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, (long)input * BytesPerByte + Overhead);

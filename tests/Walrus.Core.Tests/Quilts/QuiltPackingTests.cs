@@ -54,7 +54,7 @@ public sealed class QuiltPackingTests
 
     private static QuiltRefusal Refusal(Func<int> pack) => Assert.Throws<QuiltRefusedException>(() => pack()).Reason;
 
-    // As the specification says it, with nothing that is clever.
+    // This is a direct, unoptimized implementation of the specification.
     private static bool Fits(RedStuffParameters parameters, int size, int indexSize, long[] sizes)
     {
         decimal column = parameters.PrimarySymbols * size;

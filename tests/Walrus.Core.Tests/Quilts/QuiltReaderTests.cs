@@ -78,22 +78,22 @@ public sealed class QuiltReaderTests
     }
 
     [Theory]
-    [InlineData("02040000000002000161")] // another version
-    [InlineData("01200000000002000161")] // longer than the columns
-    [InlineData("010000000000")] // no identifier
-    [InlineData("01040000000202000161")] // unknown flags
-    [InlineData("01040000000005000161")] // an identifier beyond the end
-    [InlineData("01040000000002000261")] // an identifier longer than its part
-    [InlineData("0105000000000300016100")] // bytes after the identifier
-    [InlineData("010400000000020001ff")] // no Unicode
-    [InlineData("01040000000102000161")] // tags announced, and missing
-    [InlineData("010700000001020001610100ff")] // tags that are none
+    [InlineData("02040000000002000161")] // The version is unknown.
+    [InlineData("01200000000002000161")] // The patch is longer than its columns.
+    [InlineData("010000000000")] // The identifier is missing.
+    [InlineData("01040000000202000161")] // The flags are unknown.
+    [InlineData("01040000000005000161")] // The identifier extends past the end of the patch.
+    [InlineData("01040000000002000261")] // The identifier is longer than its field.
+    [InlineData("0105000000000300016100")] // The identifier field has trailing bytes.
+    [InlineData("010400000000020001ff")] // The identifier is not valid UTF-8.
+    [InlineData("01040000000102000161")] // The tags flag is set, but the tags are missing.
+    [InlineData("010700000001020001610100ff")] // The tags field is malformed.
     public void A_damaged_patch_is_refused(string hex) => Assert.Throws<InvalidQuiltException>(() => Read(hex));
 
     [Theory]
     [InlineData("01040000000002000161", 0)]
     [InlineData("01060000000002000161", 2)]
-    [InlineData("01070000000102000161010000", 0)] // no tags, but a part for them
+    [InlineData("01070000000102000161010000", 0)] // The tags field is present but empty.
     public void A_sound_patch_is_read(string hex, int size)
     {
         QuiltPatchData patch = Read(hex);
@@ -105,7 +105,7 @@ public sealed class QuiltReaderTests
     [Fact]
     public void A_patch_is_no_longer_than_its_length_field_can_say()
     {
-        // Four bytes say what it is called.
+        // The identifier field takes four bytes.
         const long Most = uint.MaxValue - 4;
         Assert.Single(Quilt.Build(new(1000), [new QuiltInput("a", new UnreadSource(Most))]).Index.Patches);
         QuiltRefusedException refused = Assert.Throws<QuiltRefusedException>(
@@ -113,7 +113,7 @@ public sealed class QuiltReaderTests
         Assert.Equal(QuiltRefusal.PatchTooLarge, refused.Reason);
     }
 
-    // In columns of fourteen bytes.
+    // Reads a patch from a stream that is padded to fourteen bytes.
     private static QuiltPatchData Read(string hex) =>
         QuiltPatchFormat.Read(new MemoryBlobSource(Convert.FromHexString(hex.PadRight(2 * 14, '0'))));
 

@@ -8,7 +8,8 @@ public sealed class QuiltTagsTests
     [Fact]
     public void Keys_are_in_the_order_of_their_bcs_form()
     {
-        // Shorter keys first, until the length itself takes two bytes: 128 is written 80 01, after 7f and before all of 81 … .
+        // Shorter keys sort first, until the length prefix needs two bytes. A length of 128 is encoded as 80 01, which sorts after 7f and
+        // before any prefix that starts with 81.
         string longKey = new('a', 128), longerKey = new('a', 127 + 128 + 1);
         QuiltTags tags = new([new("zz", "1"), new(longKey, "2"), new("é", "3"), new("b", "4"), new(longerKey, "5"), new("aa", "6")]);
         Assert.Equal(["b", "aa", "zz", "é", longKey, longerKey], tags.Entries.Select(tag => tag.Key));

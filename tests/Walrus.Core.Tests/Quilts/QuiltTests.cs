@@ -77,7 +77,7 @@ public sealed class QuiltTests
     [Fact]
     public void Patches_are_sorted_by_bytes_not_by_characters()
     {
-        // By UTF-16 the second would come first: it starts with a surrogate.
+        // In UTF-16 order, the second name would come first because it starts with a surrogate.
         string[] names = ["\uFB01", "\U0001F600"];
         Quilt quilt = Quilt.Build(new(7), names.Reverse().Select(name => new QuiltInput(name, new MemoryBlobSource(new byte[1]))));
         Assert.Equal(names, quilt.Index.Patches.Select(patch => patch.Identifier));

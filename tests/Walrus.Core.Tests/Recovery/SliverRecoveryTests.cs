@@ -66,7 +66,7 @@ public sealed class SliverRecoveryTests
         proof.Verify(blob.Metadata);
         Assert.Throws<InvalidInconsistencyProofException>(() => proof.Verify(honest.Metadata));
 
-        // Along the lost sliver itself nothing can be proven.
+        // A symbol whose proof is against the lost sliver itself cannot be used in an inconsistency proof.
         SliverExpansion foreign = new(blob.Primary(1), honest.Parameters);
         symbols[0] = foreign.RecoverySymbol(new SliverIndex(0));
         Assert.Throws<InvalidSliverException>(() => { SliverRecovery.Recover(symbols, Axis.Primary, target, blob.Metadata); });

@@ -11,7 +11,7 @@ public sealed class SymbolTests
 {
     private static readonly EncodedBlob Blob = new(7, [.. Enumerable.Range(0, 30).Select(i => (byte)(31 * i + 7))]);
 
-    // Cell (6, 2), proven along secondary sliver 2.
+    // This is cell (6, 2), with a proof against secondary sliver 2.
     private static readonly GeneralRecoverySymbol Sample = Blob.Expand(Axis.Secondary, 2).RecoverySymbol(new SliverIndex(6));
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Walrus.Core.Tests.Signatures;
 
 public sealed class BatchTests
 {
-    // Two messages by three keys, so that some pairings are shared.
+    // Three keys each sign the same two messages, so that some pairings are shared.
     private static readonly SignedBytes[] Batch = [.. Enumerable.Range(0, 6).Select(i => Sign(i / 2, [(byte)(i % 2)]))];
 
     private static readonly Gen<byte[]> Randomness = Gen.Byte.Array[16 * 6];

@@ -10,7 +10,7 @@ public sealed class BlsSecretKeyTests
     private static readonly byte[] Seed = Convert.FromHexString(
         "c55257c360c07c72029aebc1b53c05ed0362ada38ead3e3e9efa3708e53495531f09a6987599d18264c1e1c92f2cf141630c7a3c4ab7c81b2f001698e7463b04");
 
-    // The master key of EIP-2333's first test case, which is KeyGen of the same seed.
+    // The expected value is the master key of the first test case in EIP-2333, which applies KeyGen to the same seed.
     [Fact]
     public void Seeds_give_the_keys_of_KeyGen()
     {

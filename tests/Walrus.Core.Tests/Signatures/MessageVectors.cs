@@ -3,7 +3,9 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Signatures;
 
-/// <summary>Test vectors of messages, signatures and certificates, whose shapes are too many for types.</summary>
+/// <summary>
+/// Reads the test vectors for messages, signatures and certificates as raw JSON, because they have too many shapes to model as types.
+/// </summary>
 internal static class MessageVectors
 {
     public static JsonElement Load(string file) => VectorFile.Load<JsonElement>(file);

@@ -5,7 +5,7 @@ namespace Walrus.Core.Tests.Signatures;
 
 public sealed class NetworkKeyTests
 {
-    // The key whose secret is 1 has the curve's generator as its public key; that of 3 has an even y.
+    // For the secret 1, the public key is the curve's generator. For the secret 3, the public key has an even y.
     [Theory]
     [InlineData(1, "036b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296")]
     [InlineData(3, "025ecbe4d1a6330a44c8f7ef951d4bf165e6c6b721efada985fb41661bc6e7fd6c")]

@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Signatures;
 /// <summary>Keys for tests.</summary>
 internal static class Signers
 {
-    /// <summary>A key that depends on the number alone.</summary>
+    /// <summary>Derives a deterministic key from a number.</summary>
     public static BlsSecretKey Key(int number) => BlsSecretKey.FromSeed(Numbers.ToBytes(number, 32));
 
     /// <summary>The public key of a small scalar.</summary>

@@ -66,7 +66,7 @@ public sealed class PointTests
             iter: 20);
     }
 
-    // Equal and opposite points, infinity, and other multiples of Z. Neither curve has a point of order two: their orders are odd.
+    // Covers equal points, opposite points, infinity and scaled coordinates. Both curves have odd order, so there is no point of order two.
     private static void AssertNoExceptions<TField, TCurve>(Point<TField, TCurve> p)
         where TField : struct, IField<TField>
         where TCurve : struct, ICurve<TField>
@@ -91,7 +91,7 @@ public sealed class PointTests
         return value;
     }
 
-    // The textbook's case distinction.
+    // This is the textbook addition formula, with its special cases.
     private static Point<TField, TCurve> ChordAndTangent<TField, TCurve>(AffinePoint<TField> p, AffinePoint<TField> q)
         where TField : struct, IField<TField>
         where TCurve : struct, ICurve<TField>

@@ -7,10 +7,10 @@ using Walrus.Core.Tests.Signatures.Fields;
 
 namespace Walrus.Core.Tests.Signatures.Curves;
 
-/// <summary>Points inside and outside the subgroups.</summary>
+/// <summary>Generates points inside and outside the subgroups.</summary>
 internal static class Points
 {
-    /// <summary>The generator that the specification of the curve names.</summary>
+    /// <summary>The standard generator from the curve's specification.</summary>
     public static readonly AffinePoint<Fp2> GeneratorOfG2 = new(
         new Fp2(
             Hex("024aa2b2f08f0a91260805272dc51051c6e47ad4fa403b02b4510b647ae3d1770bac0326a805bbefd48056c8c121bdb8"),
@@ -19,7 +19,7 @@ internal static class Points
             Hex("0ce5d527727d6e118cc9cdc6da2e351aadfd9baa8cbdd3a76d429a695160d12c923ac9cc3baca289e193548608b82801"),
             Hex("0606c4a02ea734cc32acd2b02bc28b99cb3e287e85a763af267492ab572e99ab3f370d275cec1da1aaa9075ff05f79be")));
 
-    /// <summary>Points of G1's curve, almost never of G1.</summary>
+    /// <summary>Random points on the curve of G1, which are almost never in the subgroup.</summary>
     public static readonly Gen<Point<Fp, G1>> OnCurve = Gen.Select(Numbers.Fp, Gen.Bool, (x, larger) =>
     {
         Fp y;
@@ -28,7 +28,7 @@ internal static class Points
         return new Point<Fp, G1>(new AffinePoint<Fp>(x, larger ? y : -y));
     });
 
-    /// <summary>Points of G2's curve, almost never of G2.</summary>
+    /// <summary>Random points on the curve of G2, which are almost never in the subgroup.</summary>
     public static readonly Gen<Point<Fp2, G2>> OnTwist = Gen.Select(Numbers.Fp2, Gen.Bool, (x, larger) =>
     {
         Fp2 y;
@@ -37,11 +37,11 @@ internal static class Points
         return new Point<Fp2, G2>(new AffinePoint<Fp2>(x, larger ? y : -y));
     });
 
-    /// <summary>Points of G1.</summary>
+    /// <summary>Random points of G1.</summary>
     public static readonly Gen<Point<Fp, G1>> InG1 =
         Numbers.BelowR.Select(k => new Point<Fp, G1>(G1.Generator).Multiply(Numbers.ToWords(k)));
 
-    /// <summary>Points of G2.</summary>
+    /// <summary>Random points of G2.</summary>
     public static readonly Gen<Point<Fp2, G2>> InG2 = Gen.Byte.Array[8].Select(bytes => HashToG2.Hash(bytes, HashToG2.SignatureTag));
 
     public static Point<TField, TCurve> TimesOrder<TField, TCurve>(this Point<TField, TCurve> point)

@@ -6,13 +6,13 @@ using Walrus.Core.Tests.Signatures.Fields;
 
 namespace Walrus.Core.Tests.Signatures.Curves;
 
-/// <summary>The checks by endomorphisms against the definition: r times the point is infinity.</summary>
+/// <summary>Compares the endomorphism-based subgroup checks with the definition, which is that r times the point is infinity.</summary>
 public sealed class SubgroupTests
 {
-    // #E / r, from the parameter.
+    // The cofactor #E / r, computed from the curve parameter.
     private static readonly BigInteger CofactorOfG1 = BigInteger.Pow(Numbers.X - 1, 2) / 3;
 
-    // h_eff of RFC 9380, 8.8.2.
+    // This is h_eff from RFC 9380, 8.8.2.
     private static readonly BigInteger EffectiveCofactorOfG2 = BigInteger.Parse(
         "0bc69f08f2ee75b3584c6a0ea91b352888e2a8e9145ad7689986ff031508ffe1329c2f178731db95"
         + "6d82bf015d1212b02ec0ec69d7477c1ae954cbc06689f6a359894c0adebbf6b4e8020005aaa95551",
@@ -51,7 +51,8 @@ public sealed class SubgroupTests
     public void Points_of_small_order_are_not_in_G1(int order)
     {
         Assert.Equal(BigInteger.Zero, CofactorOfG1 % order);
-        // The group is not cyclic there: the order of its exponent's part suffices to reach points of order dividing `order`.
+        // This part of the group is not cyclic, so a multiple without these prime factors is enough to get a point whose order divides
+        // `order`.
         Points.OnCurve.ForAll(
             p =>
             {

@@ -94,7 +94,7 @@ public sealed class FpTests
             Assert.Equal(limbs[i] << LimbForm.Shift, shifted[i]);
         Assert.Equal(Words(x), Enumerable.Range(0, LimbForm.Count)
             .Aggregate(BigInteger.Zero, (sum, i) => sum + ((BigInteger)limbs[i] << (LimbForm.Bits * i))));
-        // Bits 0 to 7, and from bit 8 on in steps of 56.
+        // Join takes bits 0 to 7 first, and then 56-bit limbs starting at bit 8.
         BigInteger above = Words(x) >> 8;
         ulong[] sums = [.. Enumerable.Range(0, LimbForm.Count).Select(i => (ulong)((above >> (LimbForm.Bits * i)) & LimbForm.Mask))];
         Assert.Equal(x, LimbForm.Join(x.L0 & 0xff, sums[0], sums[1], sums[2], sums[3], sums[4], sums[5], sums[6]));
@@ -113,7 +113,7 @@ public sealed class FpTests
             Assert.Equal((a * b + c * d) % Numbers.P, Numbers.ToInteger(multiplyAdd(x, y, z, w)));
         }, iter: 2000);
 
-        // The largest words there are, which fill the sums of limbs most.
+        // The largest possible words produce the largest accumulator values.
         Fp largest = new(Fp.P0 - 1, Fp.P1, Fp.P2, Fp.P3, Fp.P4, Fp.P5);
         BigInteger value = Numbers.ToInteger(largest);
         Assert.Equal(value * value % Numbers.P, Numbers.ToInteger(multiply(largest, largest)));

@@ -4,17 +4,17 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Tests.Signatures.Fields;
 
-/// <summary>Plain integers beside field elements, and generators of both.</summary>
+/// <summary>Converts between integers and field elements, and generates random values of both.</summary>
 internal static class Numbers
 {
-    /// <summary>The parameter of the curve; p and r are polynomials in it.</summary>
+    /// <summary>The curve parameter. Both p and r are polynomials in it.</summary>
     public static readonly BigInteger X = -new BigInteger(0xd201000000010000);
 
     public static readonly BigInteger R = BigInteger.Pow(X, 4) - BigInteger.Pow(X, 2) + 1;
 
     public static readonly BigInteger P = BigInteger.Pow(X - 1, 2) * R / 3 + X;
 
-    /// <summary>Integers below p, those at its edges and between words often.</summary>
+    /// <summary>Random integers below p, biased towards the ends of the range and towards powers of two.</summary>
     public static readonly Gen<BigInteger> BelowP = Gen.Frequency(
         (6, Gen.Byte.Array[64].Select(bytes => new BigInteger(bytes, isUnsigned: true) % P)),
         (1, Gen.Int[0, 3].Select(offset => new BigInteger(offset))),

@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Signatures.Fields;
 
 public class ProductLanesTests
 {
-    // The edges that matter to limbs are those of the Montgomery form.
+    // The generated integers are used directly as the Montgomery form, because its edge cases are what matters for the limbs.
     private static readonly Gen<Fp2> Elements =
         Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
 

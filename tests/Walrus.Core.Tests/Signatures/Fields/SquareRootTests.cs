@@ -5,10 +5,10 @@ namespace Walrus.Core.Tests.Signatures.Fields;
 
 public sealed class SquareRootTests
 {
-    // The constant of the map to the curve.
+    // The constant Z that the map to the curve uses.
     private static readonly Fp2 Z = -new Fp2(Fp.FromInteger(2), Fp.One);
 
-    // Real and imaginary values are special cases of the formulas.
+    // Purely real and purely imaginary values are special cases in the formulas.
     private static readonly Gen<Fp2> Any = Gen.Frequency(
         (4, Numbers.Fp2),
         (1, Numbers.Fp.Select(a => new Fp2(a, Fp.Zero))),

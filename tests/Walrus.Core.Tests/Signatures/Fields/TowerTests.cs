@@ -3,7 +3,9 @@ using Walrus.Core.Signatures.Fields;
 
 namespace Walrus.Core.Tests.Signatures.Fields;
 
-/// <summary>The towers against polynomials: in i over the integers modulo p, in w over Fp2 with w^6 = 1 + i.</summary>
+/// <summary>
+/// Compares the extension fields with polynomial arithmetic: in i over the integers modulo p, and in w over Fp2 with w^6 = 1 + i.
+/// </summary>
 public sealed class TowerTests
 {
     private static readonly Fp2 Xi = Fp2.One.TimesXi();
@@ -62,7 +64,7 @@ public sealed class TowerTests
             Assert.Equal(Fp12.One, cyclotomic * cyclotomic.Conjugate());
         });
 
-    /// <summary>Square and multiply.</summary>
+    /// <summary>Computes a power with the square-and-multiply algorithm.</summary>
     internal static T Power<T>(T value, System.Numerics.BigInteger exponent, T one, Func<T, T, T> multiply)
     {
         T result = one;

@@ -4,7 +4,7 @@ namespace Walrus.Core.Tests.Signatures.Hashing;
 
 public sealed class MessageExpansionTests
 {
-    // RFC 9380, K.1.
+    // These test vectors are from RFC 9380, K.1.
     [Theory]
     [InlineData("", "68a985b87eb6b46952128911f2a4412bbc302a9d759667f87f7a21d803f07235")]
     [InlineData("abc", "d8ccab23b5985ccea865c6c97b6e5b8350e794e603b4b97902f53a8a0d605615")]

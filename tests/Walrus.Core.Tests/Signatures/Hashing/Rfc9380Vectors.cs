@@ -1,9 +1,9 @@
 namespace Walrus.Core.Tests.Signatures.Hashing;
 
-/// <summary>One vector of RFC 9380, J.10.1; elements of Fp2 are the real and the imaginary part in hexadecimal.</summary>
+/// <summary>One test vector from RFC 9380, J.10.1. Each Fp2 element is given as its real and imaginary parts in hexadecimal.</summary>
 internal sealed record HashVector(string Message, string[] U0, string[] U1, string[] Q0, string[] Q1, string[] P);
 
-/// <summary>RFC 9380, J.10.1: BLS12381G2_XMD:SHA-256_SSWU_RO_.</summary>
+/// <summary>The test vectors for BLS12381G2_XMD:SHA-256_SSWU_RO_ from RFC 9380, J.10.1.</summary>
 internal static class Rfc9380Vectors
 {
     public const string Tag = "QUUX-V01-CS02-with-BLS12381G2_XMD:SHA-256_SSWU_RO_";
