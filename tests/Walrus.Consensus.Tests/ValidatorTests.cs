@@ -5,7 +5,7 @@ public sealed class ValidatorTests
     private readonly Bench _node = new();
 
     [Fact]
-    public void Without_work_no_round_starts()
+    public void No_round_starts_until_there_is_work()
     {
         for (int tick = 0; tick < 8; tick++)
             _node.Fire(TimerKind.Resend);
@@ -16,7 +16,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_vote_is_synced_then_goes_to_the_proposer_and_later_to_all()
+    public void A_vote_is_persisted_then_sent_to_the_proposer_and_later_broadcast()
     {
         Output[] outputs = _node.Receive(_node.Proposal(_node.Block()));
         Vote vote = Assert.IsType<Output.Persist>(outputs[0]).Record.Prevote!;
@@ -26,7 +26,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_restarted_node_keeps_its_lock_and_can_hand_out_the_block()
+    public void A_restarted_node_keeps_its_lock_and_can_serve_the_locked_block()
     {
         Proposal proposal = _node.Proposal(_node.Block());
         _node.Receive(proposal);
@@ -39,7 +39,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_journal_that_is_older_than_the_record_catches_up_without_voting()
+    public void A_node_whose_journal_is_behind_its_signing_record_catches_up_without_voting()
     {
         _node.Restart(new SigningRecord(2));
         _node.Receive(_node.Proposal(_node.Block()));
@@ -49,7 +49,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_without_its_record_votes_after_a_block_that_is_dated_a_minute_after_its_start()
+    public void A_node_that_lost_its_record_resumes_voting_after_a_block_dated_a_minute_after_startup()
     {
         Bench node = new(hasRecord: false);
         node.Receive(node.Proposal(node.Block()));
@@ -62,7 +62,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_without_its_record_shows_that_it_is_needed_and_its_operator_can_override()
+    public void A_node_that_lost_its_record_reports_a_missing_quorum_and_votes_after_an_override()
     {
         Bench node = new(hasRecord: false);
         node.Receive(node.Vote(2, Step.Prevote, null));
@@ -79,7 +79,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_proposal_that_overtakes_the_last_commit_is_kept()
+    public void A_proposal_that_arrives_before_the_previous_commit_is_kept()
     {
         Bench ahead = new();
         ahead.Receive(0, ahead.Decision(ahead.Block()));
@@ -89,7 +89,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_that_is_far_behind_asks_once_for_each_batch()
+    public void A_node_that_is_far_behind_sends_one_request_per_batch()
     {
         _node.Receive(2, new Request(100, 0));
         _node.Receive(3, new Request(100, 0));
@@ -99,7 +99,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void Repeated_requests_and_crowds_of_strangers_get_limited_answers()
+    public void Responses_to_repeated_requests_and_to_non_members_are_limited()
     {
         for (int i = 0; i < 20; i++)
             _node.Receive(0, _node.Decision(_node.Block()));
@@ -112,7 +112,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void The_journal_may_skip_a_height_but_never_repeat_one()
+    public void StartHeight_can_skip_a_height_but_throws_if_a_height_is_repeated()
     {
         Input skip = new Input.StartHeight(_node.Context with { Height = 3 });
         _node.Handle(skip);

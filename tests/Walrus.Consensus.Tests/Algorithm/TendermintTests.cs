@@ -17,7 +17,7 @@ public sealed class TendermintTests
     [Theory]
     [InlineData(0, false)]
     [InlineData(2, true)]
-    public void Only_prevotes_after_the_lock_release_it(int validRound, bool accepted)
+    public void A_lock_is_released_only_by_prevotes_from_a_later_round(int validRound, bool accepted)
     {
         Candidate locked = _node.Block(round: 1), other = _node.Block(validRound);
         _node.Receive(_node.Proposal(locked, round: 1));
@@ -28,7 +28,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void A_proposer_repeats_its_valid_value_with_the_certificate()
+    public void A_proposer_proposes_its_valid_value_again_with_the_certificate()
     {
         Candidate block = LockInRoundZero();
         EnterRound(3);
@@ -52,7 +52,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void One_member_cannot_move_the_round_but_two_can()
+    public void Skipping_to_a_later_round_requires_votes_from_two_members()
     {
         _node.Receive(_node.Vote(0, Step.Prevote, null, round: 1));
         _node.Receive(_node.Vote(0, Step.Precommit, null, round: 1));
@@ -62,7 +62,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void The_precommits_of_an_earlier_round_decide()
+    public void Precommits_from_an_earlier_round_decide_the_block()
     {
         Candidate block = LockInRoundZero();
         EnterRound(2);
@@ -87,7 +87,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void A_repeated_block_is_not_checked_for_time()
+    public void The_timestamp_of_a_reproposed_block_is_not_checked()
     {
         Candidate block = _node.Block(aheadMs: -90_000);
         EnterRound(1);
@@ -96,7 +96,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void A_block_may_repeat_a_date_that_is_ahead_of_the_clock()
+    public void A_block_may_reuse_the_previous_timestamp_even_if_it_is_ahead_of_the_clock()
     {
         _node.Receive(0, _node.Decision(_node.Block(aheadMs: 3500)));
         Candidate block = _node.Block(aheadMs: 3500);

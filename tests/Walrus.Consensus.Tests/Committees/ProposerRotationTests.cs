@@ -8,11 +8,11 @@ public sealed class ProposerRotationTests
     [InlineData(6, 5, 1)]
     [InlineData(100, 67, 33)]
     [InlineData(1000, 667, 333)]
-    public void A_quorum_is_above_two_thirds_and_the_faulty_are_below_one(int shards, int quorum, int faulty) =>
+    public void Quorum_is_above_two_thirds_and_MaxFaulty_is_below_one_third(int shards, int quorum, int faulty) =>
         Assert.Equal((quorum, faulty), (Committee(shards).Quorum, Committee(shards).MaxFaulty));
 
     [Fact]
-    public void Turns_follow_the_weights_and_each_round_has_another_proposer()
+    public void Turns_are_proportional_to_weight_and_each_round_has_a_different_proposer()
     {
         int[] weights = [50, 1, 19, 30], turns = new int[4];
         ProposerRotation rotation = ProposerRotation.Start(Committee(weights), 0);
@@ -27,7 +27,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void A_turn_lasts_four_seconds_and_no_date_skips_the_next()
+    public void A_turn_lasts_four_seconds_and_a_late_timestamp_does_not_skip_the_next_turn()
     {
         ProposerRotation first = ProposerRotation.Start(Committee(1, 1, 1, 1), 0);
         Assert.Equal(first.ProposerOf(0), Decide(first, 0, 3999).ProposerOf(0));
@@ -36,7 +36,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void Two_dead_members_of_seven_cost_two_rounds_every_two_minutes()
+    public void Two_offline_members_out_of_seven_cause_two_failed_rounds_every_two_minutes()
     {
         ProposerRotation rotation = ProposerRotation.Start(Committee(15, 15, 14, 14, 14, 14, 14), 0);
         int failed = 0;
@@ -50,7 +50,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void Less_than_a_third_is_passed_over_and_the_stored_parts_give_the_same_order()
+    public void Less_than_a_third_of_members_are_skipped_and_a_restored_rotation_has_the_same_order()
     {
         ProposerRotation rotation = Decide(ProposerRotation.Start(Committee(1, 1, 1, 1, 1, 1, 1), 0), round: 20, timestampMs: 1);
         ProposerRotation loaded = new(rotation.Validators, rotation.Turn, rotation.TurnStartedMs, rotation.Absences);

@@ -21,7 +21,7 @@ public sealed class InterleavingTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Without_the_lock_an_interleaving_forks() => Assert.True(Explore(faulty: 2, forgetsLock: true).Forks);
+    public void Without_locking_some_interleaving_causes_a_fork() => Assert.True(Explore(faulty: 2, forgetsLock: true).Forks);
 
     /// <summary>
     /// Returns the facts that can be formed from the honest nodes' messages, assuming that the faulty node signs anything.

@@ -47,7 +47,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void An_invalid_block_from_the_proposer_gets_a_nil_prevote_and_its_certified_body_still_decides()
+    public void A_proposal_with_an_invalid_body_gets_a_nil_prevote_but_the_valid_body_can_be_decided()
     {
         Candidate block = _node.Block();
         _node.Receive(_node.Proposal(Spoil(block)));
@@ -58,7 +58,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void A_flood_from_one_member_fills_two_rounds_and_is_reported_once()
+    public void Flooding_by_one_member_stores_only_two_rounds_and_is_reported_once()
     {
         for (int i = 0; i < 4000; i++)
         {
@@ -87,7 +87,7 @@ public sealed class MessageIntakeTests
     [Theory]
     [InlineData(8)]
     [InlineData(3)]
-    public void A_forged_vote_does_not_spoil_the_certificate(int signatureBytes)
+    public void A_forged_vote_is_rejected_and_does_not_invalidate_the_certificate(int signatureBytes)
     {
         Bench proposer = new(self: 0);
         Candidate block = proposer.Block();
@@ -104,7 +104,7 @@ public sealed class MessageIntakeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Two_votes_for_one_step_are_evidence(bool afterTheDecision)
+    public void Conflicting_votes_for_the_same_step_are_reported_as_a_double_vote(bool afterTheDecision)
     {
         (Vote first, Vote second) = (_node.Vote(2, Step.Precommit, _node.Block()), _node.Vote(2, Step.Precommit, null));
         if (afterTheDecision)
@@ -115,7 +115,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void A_forged_vote_is_not_evidence()
+    public void A_forged_vote_is_not_reported_as_a_double_vote()
     {
         _node.Receive(_node.Vote(2, Step.Prevote, _node.Block()) with { Signature = new byte[8] });
         _node.Receive(_node.Vote(2, Step.Prevote, null));

@@ -13,14 +13,14 @@ public sealed class MessageSignerTests
     private readonly MessageSigner _signer = new(new Echo(), Filled(0xaa), new ValidatorSet(7, [new Member(default, 1)]), height: 258);
 
     [Fact]
-    public void A_vote_signs_network_height_round_step_and_envelope()
+    public void A_vote_signature_covers_the_network_height_round_step_and_envelope()
     {
         Assert.Equal(Prefix + "0100", Hex(_signer.SignVote(5, Step.Prevote, null, 0).Signature));
         Assert.Equal(Prefix + "0201" + EnvelopeHash, Hex(_signer.SignVote(5, Step.Precommit, Envelope.Hash, 0).Signature));
     }
 
     [Fact]
-    public void A_proposal_also_signs_its_valid_round()
+    public void A_proposal_signature_also_covers_the_valid_round()
     {
         (Candidate block, QuorumCertificate prevotes) = (new(Envelope, 0, default), new(258, 3, Step.Prevote, Envelope.Hash, [0], []));
         Assert.Equal(Prefix + "0001" + EnvelopeHash + "ffffffff", Hex(_signer.SignProposal(5, block, null).Signature));

@@ -23,10 +23,10 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [InlineData(Weakening.Lock)]
     [InlineData(Weakening.Sync)]
     [InlineData(Weakening.Quorum)]
-    public void A_weakened_rule_forks_within_the_seeds_of_the_gate(Weakening rule) => FindSeed(rule, static checks => checks.Fork);
+    public void Weakening_a_safety_rule_causes_a_fork_for_some_seed(Weakening rule) => FindSeed(rule, static checks => checks.Fork);
 
     [Fact]
-    public void Without_the_rule_for_a_lost_record_an_honest_node_signs_twice() =>
+    public void Without_the_lost_record_rule_an_honest_node_signs_twice() =>
         FindSeed(Weakening.LostRecord, static checks => checks.DoubleSigning);
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [Theory]
     [InlineData(7, 145)]
     [InlineData(100, 157)]
-    public void A_good_round_costs_three_signature_checks_whatever_the_committee(int nodes, int certificateBytes)
+    public void A_successful_round_needs_three_signature_checks_regardless_of_committee_size(int nodes, int certificateBytes)
     {
         const int ProposalBytes = 1190, VoteBytes = 145;
 
