@@ -7,7 +7,7 @@ public sealed class LruCacheTests
     private readonly LruCache<int, string> _cache = new(capacity: 10);
 
     [Fact]
-    public void The_values_unused_for_longest_make_room()
+    public void Least_recently_used_values_are_evicted_first()
     {
         _cache.GetOrAdd(1, "one", weight: 3);
         _cache.GetOrAdd(2, "two", weight: 3);
@@ -19,7 +19,7 @@ public sealed class LruCacheTests
     }
 
     [Fact]
-    public void A_value_beyond_the_capacity_displaces_nothing()
+    public void A_value_larger_than_the_capacity_is_not_cached_and_evicts_nothing()
     {
         _cache.GetOrAdd(1, "one");
         Assert.Equal("two", _cache.GetOrAdd(2, "two", weight: 11));
@@ -27,7 +27,7 @@ public sealed class LruCacheTests
     }
 
     [Fact]
-    public void The_first_value_of_a_key_stays_until_it_is_removed()
+    public void GetOrAdd_returns_the_existing_value_until_it_is_removed()
     {
         string first = _cache.GetOrAdd(1, "first");
         _cache.Remove(1, "second");

@@ -27,7 +27,7 @@ public sealed unsafe class NativePoolTests
     }
 
     [Fact]
-    public void Bytes_outside_a_block_or_of_a_returned_one_are_refused()
+    public void Slicing_out_of_range_or_after_disposal_throws()
     {
         NativeMemoryBlock block = _pool.Take(10);
         Assert.Throws<ArgumentOutOfRangeException>(() => block.Slice(5, 6));
@@ -41,7 +41,7 @@ public sealed unsafe class NativePoolTests
     }
 
     [Fact]
-    public void The_block_returned_last_is_used_first()
+    public void The_most_recently_returned_block_is_reused_first()
     {
         nint[] returned = Use(2);
         using NativeMemoryBlock next = _pool.Take(Size - 1);
@@ -51,7 +51,7 @@ public sealed unsafe class NativePoolTests
     [Theory]
     [InlineData(Size * 3 / 2, true)]
     [InlineData(Size * 2, false)]
-    public void A_somewhat_larger_block_is_lent_and_returns_at_its_own_size(long larger, bool isLent)
+    public void A_slightly_larger_block_is_reused_and_keeps_its_capacity(long larger, bool isLent)
     {
         _pool.Take(larger).Dispose();
         using (NativeMemoryBlock block = _pool.Take(Size))
@@ -60,7 +60,7 @@ public sealed unsafe class NativePoolTests
     }
 
     [Fact]
-    public void Idle_blocks_stay_within_the_limit_and_make_room_for_another_size()
+    public void Idle_blocks_are_freed_to_keep_the_pool_within_its_limit()
     {
         Use(4);
         Assert.Equal(3 * Size, _pool.IdleBytes);
@@ -71,7 +71,7 @@ public sealed unsafe class NativePoolTests
     }
 
     [Fact]
-    public void Unused_blocks_go_back_to_the_system_after_every_burst()
+    public void Unused_blocks_are_freed_after_the_idle_timeout()
     {
         for (int burst = 0; burst < 2; burst++)
         {

@@ -14,7 +14,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void The_seed_picks_the_known_blocks(int number)
+    public void Selected_blocks_match_the_test_vectors(int number)
     {
         ChallengeQuestion question = Blobs(Cases[number]).Question;
         Assert.Equal(Cases[number].Challenged, question.Blobs.Select(blob => blob.Id.Bytes.ToString()));
@@ -28,7 +28,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Shards_give_the_known_answers(int number)
+    public void Shard_answers_match_the_test_vectors(int number)
     {
         AnsweredBlobs blobs = Blobs(Cases[number]);
         ShardAnswers[] answers = [.. Enumerable.Range(0, Cases[number].NShards).Select(shard => blobs.Answer(shard))];
@@ -39,7 +39,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Both_shards_of_a_pair_have_the_known_values(int number)
+    public void Both_shards_of_a_pair_compute_the_values_in_the_test_vectors(int number)
     {
         PairCase pair = Cases[number].Pair;
         AnsweredBlobs blobs = Blobs(Cases[number]);
@@ -56,7 +56,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Cells_lie_where_the_slivers_of_two_shards_cross(int number)
+    public void Cells_are_located_where_the_slivers_of_two_shards_intersect(int number)
     {
         AnsweredBlobs blobs = Blobs(Cases[number]);
         foreach (ValueCase expected in Cases[number].Values)
@@ -73,7 +73,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Other_values_give_other_answers(int number)
+    public void Wrong_values_produce_a_different_answer(int number)
     {
         PairCase pair = Cases[number].Pair;
         Bytes32 seed = new(Convert.FromHexString(Cases[number].Seed));

@@ -30,7 +30,7 @@ public sealed class PairComparisonTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void A_symbol_proves_what_it_is_known_to_prove(int number)
+    public void Cell_proofs_are_accepted_or_rejected_as_in_the_test_vectors(int number)
     {
         DisputeCase known = Known.Cases[number];
         EncodedBlob blob = new(Known.NShards, Known.Generator.Bytes(Known.Size));
@@ -49,10 +49,10 @@ public sealed class PairComparisonTests
     }
 
     [Fact]
-    public void Equal_answers_agree() => Assert.Equal(PairVerdict.Agreement, Judge(_ownAnswer, null));
+    public void Equal_answers_result_in_agreement() => Assert.Equal(PairVerdict.Agreement, Judge(_ownAnswer, null));
 
     [Fact]
-    public void Silence_and_values_that_were_not_committed_are_disputed()
+    public void Missing_or_uncommitted_values_result_in_a_dispute()
     {
         byte[] theirs = Changed(0);
         Assert.Equal(PairVerdict.Dispute, Judge(AnswerOf(theirs), null));
@@ -61,7 +61,7 @@ public sealed class PairComparisonTests
     }
 
     [Fact]
-    public void Who_proves_every_value_is_right()
+    public void The_local_sliver_is_blamed_only_if_the_other_shard_proves_every_difference()
     {
         // In this test, the local slivers are damaged and the other shard has the correct values.
         byte[] right = _own[Other.Value].ToArray();
@@ -75,11 +75,11 @@ public sealed class PairComparisonTests
     }
 
     [Fact]
-    public void Who_proves_another_value_is_disputed() =>
+    public void A_proof_of_a_different_value_results_in_a_dispute() =>
         Assert.Equal(PairVerdict.Dispute, Judge(AnswerOf(Changed(0)), Changed(0), ProofOf));
 
     [Fact]
-    public void Excused_blobs_do_not_count()
+    public void Differences_in_excused_blobs_are_ignored()
     {
         BlobId excused = _blobs.Question.Blobs[0].Id;
         Assert.Equal(PairVerdict.Agreement, Judge(AnswerOf(Changed(0)), Changed(0), excused: excused));

@@ -15,7 +15,7 @@ public sealed class ShardAnsweringTests
     [InlineData(7)]
     [InlineData(10)]
     [InlineData(16)]
-    public void Answers_are_the_hashes_of_the_plain_values(int shards)
+    public void Answers_equal_the_hashes_of_directly_computed_values(int shards)
     {
         AnsweredBlobs blobs = new(shards, Seed, Contents(60, maxSize: 200 * shards * shards / 2));
         ValuesInMemory values = new(blobs.Question);
@@ -29,7 +29,7 @@ public sealed class ShardAnsweringTests
     }
 
     [Fact]
-    public void Any_two_shards_agree()
+    public void Any_two_shards_compute_the_same_answer_for_each_other()
     {
         AnsweredBlobs blobs = new(10, Seed, Contents(20, maxSize: 5000));
         ShardAnswers[] answers = [.. Enumerable.Range(0, 10).Select(shard => blobs.Answer(shard))];
@@ -37,7 +37,7 @@ public sealed class ShardAnsweringTests
     }
 
     [Fact]
-    public void Slivers_that_are_excused_count_as_zeros()
+    public void Excused_slivers_are_treated_as_zeros()
     {
         AnsweredBlobs blobs = new(7, Seed, Contents(20, maxSize: 3000));
         BlobId denied = blobs.Question.Blobs[3].Id, inconsistent = blobs.Question.Blobs[18].Id;
@@ -53,14 +53,14 @@ public sealed class ShardAnsweringTests
     }
 
     [Fact]
-    public void A_question_about_nothing_has_an_answer()
+    public void A_challenge_without_blobs_is_answered_with_the_hash_of_no_values()
     {
         AnsweredBlobs none = new(4, Seed, []);
         Assert.Equal(AnswerFormat.Answer(Seed, new ShardIndex(0), new ShardIndex(3), []), none.Answer(0)[new ShardIndex(3)]);
     }
 
     [Fact]
-    public void Blocks_that_were_not_asked_for_are_refused()
+    public void Missing_extra_or_malformed_input_throws()
     {
         ChallengeQuestion question = new AnsweredBlobs(4, Seed, [[1, 2, 3]]).Question;
         using ShardAnswering answering = new(question, new ShardIndex(0));

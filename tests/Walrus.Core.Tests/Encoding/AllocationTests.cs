@@ -20,7 +20,7 @@ public sealed class AllocationTests
     [InlineData(1_000)]
     [InlineData(600_000)]
     [InlineData(3_000_000)]
-    public void An_encoding_takes_2_KiB_beside_its_metadata(int size)
+    public void Encoding_allocates_at_most_2_KiB_in_addition_to_the_metadata(int size)
     {
         MemoryBlobSource source = new(Bytes(size));
         Discarding sink = new();
@@ -29,7 +29,7 @@ public sealed class AllocationTests
     }
 
     [Fact]
-    public void Slabs_take_little_more()
+    public void Encoding_in_slabs_stays_within_the_same_allocation_limit()
     {
         BlobEncoder encoder = new(Parameters) { MaxParity = 1 };
         MemoryBlobSource source = new(Bytes(500_000));
@@ -41,7 +41,7 @@ public sealed class AllocationTests
     [InlineData(Axis.Primary, 666)]
     [InlineData(Axis.Primary, 0)]
     [InlineData(Axis.Secondary, 333)]
-    public void Decoding_and_verifying_takes_some_bytes_for_every_sliver(Axis axis, int firstSliver)
+    public void Decoding_and_verifying_allocate_at_most_160_bytes_per_sliver(Axis axis, int firstSliver)
     {
         MemoryBlobSource source = new(Bytes(600_000));
         int count = Parameters.SymbolsPerSliver(axis.Orthogonal());

@@ -15,7 +15,7 @@ public sealed class BlobDecoderTests
         Gen.Select(Gen.Int[4, 130], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 120_000]), Gen.Enum<Axis>(), Gen.Int);
 
     [Fact]
-    public void Any_sufficient_set_of_slivers_gives_the_blob() => Cases.ForAll(
+    public void Any_sufficient_set_of_slivers_decodes_to_the_original_blob() => Cases.ForAll(
         test =>
         {
             EncodedBlob blob =
@@ -31,7 +31,7 @@ public sealed class BlobDecoderTests
     [InlineData(Axis.Primary, 1)]
     [InlineData(Axis.Primary, 667)]
     [InlineData(Axis.Secondary, 300)]
-    public void A_thousand_shards_decode_from_parity(Axis axis, int first)
+    public void A_blob_with_1000_shards_is_decoded_from_parity_slivers(Axis axis, int first)
     {
         EncodedBlob blob = new(1000, RandomBytes(460_000, seed: 4));
         int needed = blob.Parameters.SymbolsPerSliver(axis.Orthogonal());
@@ -42,7 +42,7 @@ public sealed class BlobDecoderTests
     [Theory]
     [InlineData(Axis.Primary, 5)]
     [InlineData(Axis.Secondary, 9)]
-    public void Too_few_distinct_slivers_are_refused(Axis axis, int needed)
+    public void Too_few_distinct_slivers_are_rejected(Axis axis, int needed)
     {
         Sliver[] slivers = [.. Enumerable.Range(0, needed - 1).Select(i => blob(i)), blob(0), blob(0)];
         NotEnoughSliversException error = Assert.Throws<NotEnoughSliversException>(() => { Decode(slivers); });
@@ -53,10 +53,10 @@ public sealed class BlobDecoderTests
     }
 
     [Fact]
-    public void No_slivers_at_all_are_refused() => Assert.Throws<NotEnoughSliversException>(() => { Decode([]); });
+    public void An_empty_set_of_slivers_is_rejected() => Assert.Throws<NotEnoughSliversException>(() => { Decode([]); });
 
     [Fact]
-    public void Slivers_of_another_shape_are_refused()
+    public void Slivers_with_the_wrong_length_symbol_size_index_or_axis_are_rejected()
     {
         Sliver good = Blob.Sliver(Axis.Primary, 0);
         Refuse(SliverFault.WrongLength, new Sliver(Axis.Primary, good.Index, good.SymbolSize, good.Data[1..]));
@@ -69,14 +69,14 @@ public sealed class BlobDecoderTests
     }
 
     [Fact]
-    public void A_target_of_another_length_is_refused() =>
+    public void A_target_with_the_wrong_length_is_rejected() =>
         Assert.Throws<ArgumentException>(
             () => new BlobDecoder(Blob.Metadata).Decode([], new MemoryBlobTarget(new byte[1]), ConsistencyCheck.Skip));
 
     [Theory]
     [InlineData(Axis.Primary)]
     [InlineData(Axis.Secondary)]
-    public void A_file_takes_the_blob(Axis axis)
+    public void A_blob_can_be_decoded_into_a_file(Axis axis)
     {
         string path = Path.GetTempFileName();
         try
@@ -96,7 +96,7 @@ public sealed class BlobDecoderTests
     }
 
     [Fact]
-    public void A_blob_with_one_foreign_sliver_is_inconsistent_for_every_reader()
+    public void A_blob_with_one_tampered_sliver_is_inconsistent_whichever_slivers_are_used()
     {
         DishonestBlob blob = new(Blob, row: 1, seed: 6);
         Sliver[] with = [.. new[] { 1, 5, 6, 7, 8 }.Select(blob.Primary)], without = [.. new[] { 0, 5, 6, 7, 8 }.Select(blob.Primary)];
@@ -116,7 +116,7 @@ public sealed class BlobDecoderTests
     }
 
     [Fact]
-    public void Padding_that_is_not_zero_is_inconsistent()
+    public void Non_zero_padding_fails_the_consistency_check()
     {
         // The blob is one byte shorter than five full rows of nine symbols, so the last byte of row 4 is padding.
         EncodedBlob honest = new(13, RandomBytes(5 * 9 * 4 - 1, seed: 8));

@@ -18,7 +18,7 @@ public sealed class BlobEncoderTests
             });
 
     [Fact]
-    public void The_regression_blob_has_its_id()
+    public void The_regression_test_blob_has_the_expected_id()
     {
         byte[] bytes = "walrus blob id v1 regression test"u8.ToArray();
         BlobId id = new BlobEncoder(new RedStuffParameters(10)).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
@@ -26,7 +26,7 @@ public sealed class BlobEncoderTests
     }
 
     [Fact]
-    public void Slivers_and_roots_are_those_of_the_definition() => Blobs.ForAll(
+    public void Slivers_and_roots_match_the_reference_implementation() => Blobs.ForAll(
         blob =>
         {
             EncodedBlob encoded = new(blob.Shards, blob.Bytes);
@@ -56,7 +56,7 @@ public sealed class BlobEncoderTests
         print: blob => $"{blob.Shards} shards, {blob.Bytes.Length} bytes");
 
     [Fact]
-    public void Chosen_slivers_are_the_same_as_among_all() => Gen.Select(Blobs, Gen.Int[0, 39].HashSet[0, 5]).ForAll(
+    public void Encoding_selected_slivers_matches_encoding_all_slivers() => Gen.Select(Blobs, Gen.Int[0, 39].HashSet[0, 5]).ForAll(
         (blob, chosen) =>
         {
             int[] pairs = [.. chosen.Where(pair => pair < blob.Shards)];
@@ -79,7 +79,7 @@ public sealed class BlobEncoderTests
         iter: 40);
 
     [Fact]
-    public void A_file_encodes_like_memory()
+    public void A_file_source_produces_the_same_blob_id_as_a_memory_source()
     {
         byte[] bytes = Encode("a file of a few bytes, " + new string('x', 5000));
         string path = Path.GetTempFileName();
@@ -115,7 +115,7 @@ public sealed class BlobEncoderTests
     }
 
     [Fact]
-    public void A_cancelled_encoding_stops()
+    public void Cancellation_stops_the_encoding()
     {
         using CancellationTokenSource cancelled = new();
         Reports reports = new() { OnReport = cancelled.Cancel };
@@ -126,7 +126,7 @@ public sealed class BlobEncoderTests
     }
 
     [Fact]
-    public void What_cannot_be_encoded_is_refused()
+    public void Oversized_blobs_and_invalid_arguments_are_rejected()
     {
         RedStuffParameters parameters = new(4);
         BlobEncoder encoder = new(parameters);
@@ -140,7 +140,7 @@ public sealed class BlobEncoderTests
     }
 
     [Fact]
-    public void An_error_of_the_sink_ends_the_encoding()
+    public void An_exception_from_the_sink_propagates_to_the_caller()
     {
         BlobEncoder encoder = new(new RedStuffParameters(4));
         Assert.Throws<KeyNotFoundException>(

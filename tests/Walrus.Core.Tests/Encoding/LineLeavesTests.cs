@@ -19,7 +19,7 @@ public sealed class LineLeavesTests
     [InlineData(16)]
     [InlineData(33)]
     [InlineData(66)]
-    public void Segments_of_all_lengths_hash_like_single_symbols(int recoveries)
+    public void Segments_of_any_length_produce_the_same_digests_as_individual_symbols(int recoveries)
     {
         Assert.Equal(3, Packing.Slices);
         for (int sources = 1; sources <= 130; sources++)
@@ -41,7 +41,7 @@ public sealed class LineLeavesTests
     [InlineData(67, 33)]
     [InlineData(34, 66)]
     [InlineData(4, 6)]
-    public void Lines_take_turns_slice_by_slice(int sources, int recoveries)
+    public void Interleaving_the_slices_of_several_lines_produces_the_correct_digests(int sources, int recoveries)
     {
         CodeShape shape = new(sources, recoveries);
         byte[][] lines = [Symbols(shape, 1), Symbols(shape, 2), Symbols(shape, 3)];

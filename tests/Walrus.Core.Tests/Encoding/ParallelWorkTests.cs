@@ -9,7 +9,7 @@ public sealed class ParallelWorkTests
     [InlineData(4, 100)]
     [InlineData(4, 3)]
     [InlineData(4, 0)]
-    public void Every_unit_is_worked_off_once_and_every_worker_let_go(int threads, int units)
+    public void Every_unit_is_processed_once_and_every_worker_is_disposed(int threads, int units)
     {
         Counter counter = new(units);
         ParallelWork.Run(units, Threads(threads), () => new Worker(counter, failing: -1));
@@ -23,7 +23,7 @@ public sealed class ParallelWorkTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void The_caller_gets_the_exception_itself_and_no_worker_goes_on(int threads)
+    public void A_failing_unit_stops_all_workers_and_its_exception_is_rethrown_unwrapped(int threads)
     {
         Counter counter = new(10_000_000);
         Assert.Throws<IOException>(() => ParallelWork.Run(counter.Done.Length, Threads(threads), () => new Worker(counter, failing: 10)));
@@ -34,7 +34,7 @@ public sealed class ParallelWorkTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void Cancelled_work_says_so(int threads)
+    public void Cancellation_throws_OperationCanceledException(int threads)
     {
         using CancellationTokenSource source = new();
         Counter counter = new(1000) { OnUnit = unit => { if (unit == 5) source.Cancel(); } };

@@ -11,7 +11,7 @@ public sealed class SlabTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public void Encoding_slab_by_slab_changes_nothing(int threads)
+    public void Encoding_in_slabs_produces_the_same_slivers_and_id(int threads)
     {
         // The symbols span several slices, of which the last may be short. Each slab holds one slice.
         EncodingOptions options = new() { MaxDegreeOfParallelism = threads };

@@ -19,7 +19,7 @@ public sealed class SliverMemoryTests
 
     [Theory]
     [MemberData(nameof(Blobs))]
-    public void All_slivers_are_the_same(int shards, int symbolSize)
+    public void Encoding_all_slivers_gives_the_same_result_with_either_kind_of_sink(int shards, int symbolSize)
     {
         RedStuffParameters parameters = new(shards);
         byte[] blob = Blob(parameters, symbolSize);
@@ -41,7 +41,7 @@ public sealed class SliverMemoryTests
 
     [Theory]
     [MemberData(nameof(Blobs))]
-    public void Chosen_slivers_are_the_same(int shards, int symbolSize)
+    public void Encoding_selected_slivers_gives_the_same_result_with_either_kind_of_sink(int shards, int symbolSize)
     {
         RedStuffParameters parameters = new(shards);
         byte[] blob = Blob(parameters, symbolSize);

@@ -9,7 +9,7 @@ namespace Walrus.Core.Tests.Encoding;
 public sealed class SliverSliceTests
 {
     [Fact]
-    public void Slices_of_systematic_slivers_make_up_any_range() =>
+    public void Any_range_can_be_read_from_slices_of_systematic_slivers() =>
         Gen.Select(Gen.Int[4, 20], Gen.Int[0, 3000], Gen.Int[0, 3000], Gen.Int[0, 3000]).ForAll((shards, size, from, count) =>
         {
             byte[] bytes = new byte[size];
@@ -29,10 +29,10 @@ public sealed class SliverSliceTests
     [InlineData(10, 1)]
     [InlineData(5, 6)]
     [InlineData(long.MaxValue, 1)]
-    public void Ranges_outside_the_blob_are_refused(long offset, long length) =>
+    public void Ranges_outside_the_blob_are_rejected(long offset, long length) =>
         Assert.Throws<ArgumentOutOfRangeException>(() => SliverSlice.Covering(new RedStuffParameters(4), 10, offset, length));
 
     [Fact]
-    public void Blobs_that_do_not_fit_are_refused() =>
+    public void Oversized_blobs_are_rejected() =>
         Assert.Throws<BlobTooLargeException>(() => SliverSlice.Covering(new RedStuffParameters(4), 393_205, 0, 1));
 }

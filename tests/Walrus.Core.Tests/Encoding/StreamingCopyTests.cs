@@ -8,7 +8,7 @@ public sealed unsafe class StreamingCopyTests
     private const int Line = 64;
 
     [Fact]
-    public void Copies_exactly_at_any_alignment()
+    public void Copy_writes_only_the_target_range_at_any_alignment()
     {
         byte[] bytes = new byte[2048];
         new Random(1).NextBytes(bytes);
@@ -37,6 +37,6 @@ public sealed unsafe class StreamingCopyTests
     }
 
     [Fact]
-    public void A_target_that_is_too_short_is_refused() =>
+    public void A_target_that_is_too_short_is_rejected() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => StreamingCopy.Copy(new byte[1000], new byte[999]));
 }

@@ -16,13 +16,13 @@ public sealed class CodeTests
     [InlineData(334, 666, 665, 333, 0x5073)]
     [InlineData(334, 666, 100, 200, 0x8ac1)]
     [InlineData(667, 333, 332, 666, 0xfb96)]
-    public void The_closed_form_has_the_coefficients_of_the_specification(
+    public void Closed_form_coefficients_match_the_specification(
         int sources, int recoveries, int recovery, int source, int expected) =>
         Assert.Equal(expected, ClosedForm.Coefficient(sources, recoveries, recovery, source));
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Recovery_symbols_are_those_of_the_closed_form_for_every_symbol_size(string tier)
+    public void Recovery_symbols_match_the_closed_form_for_every_symbol_size(string tier)
     {
         // Use sizes around the block boundaries of the wire format, and line counts that fill the planes exactly, or are one under or over.
         for (int size = 2; size <= 130; size += 2)
@@ -34,7 +34,7 @@ public sealed class CodeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Recovery_symbols_are_those_of_the_closed_form_for_every_shape(string tier)
+    public void Recovery_symbols_match_the_closed_form_for_every_code_shape(string tier)
     {
         for (int shards = 4; shards <= 100; shards++)
         {
@@ -45,7 +45,7 @@ public sealed class CodeTests
     }
 
     [Fact]
-    public void Every_shard_count_encodes_by_the_closed_form_and_decodes_again()
+    public void Encoding_matches_the_closed_form_and_round_trips_for_every_shard_count()
     {
         Random random = new(7);
         for (int shards = 4; shards <= 1000; shards++)
@@ -58,7 +58,7 @@ public sealed class CodeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Any_symbols_give_back_the_sources(string tier)
+    public void Any_sufficient_set_of_symbols_decodes_to_the_source_symbols(string tier)
     {
         TransformEngine engine = Tier(tier);
         Gen.Select(Gen.Int[4, 130], Gen.Int[1, 70], Gen.Bool, Gen.Int).ForAll((shards, half, primary, seed) =>
@@ -76,7 +76,7 @@ public sealed class CodeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void A_thousand_shards_decode_from_parity_near_and_far(string tier)
+    public void Codes_with_1000_symbols_decode_from_low_and_high_parity_indices(string tier)
     {
         TransformEngine engine = Tier(tier);
         byte[][] symbols = CodeRunner.Encode(engine, new CodeShape(334, 666), RandomSymbols(334, 2, seed: 1), lines: 1);

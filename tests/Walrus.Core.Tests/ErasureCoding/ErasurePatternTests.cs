@@ -7,7 +7,7 @@ public sealed class ErasurePatternTests
     private static readonly CodeShape Shape = new(4, 6);
 
     [Fact]
-    public void A_pattern_takes_exactly_as_many_distinct_symbols_as_there_are_sources()
+    public void A_pattern_requires_exactly_as_many_distinct_symbols_as_there_are_sources()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2], TransformEngine.Best));
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2, 3, 4], TransformEngine.Best));
@@ -15,7 +15,7 @@ public sealed class ErasurePatternTests
     }
 
     [Fact]
-    public void The_domain_is_no_larger_than_the_received_symbols_demand()
+    public void The_domain_is_no_larger_than_the_received_symbols_require()
     {
         CodeShape columns = new(334, 666);
         Assert.Equal(1024, new ErasureLocator(columns, [.. Enumerable.Range(334, 334)]).DomainSize);
@@ -23,7 +23,7 @@ public sealed class ErasurePatternTests
     }
 
     [Fact]
-    public void The_pattern_of_last_time_is_used_again()
+    public void Recently_used_patterns_are_cached()
     {
         ErasurePattern first = ErasurePatternCache.Get(Shape, [9, 2, 5, 4]);
         Assert.Same(first, ErasurePatternCache.Get(Shape, [2, 4, 5, 9]));

@@ -13,7 +13,7 @@ public sealed unsafe class TransformEdgeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Values_before_the_end_are_those_of_all(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
+    public void Truncated_evaluation_matches_the_full_result(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
     {
         using NativeMemoryBlock all = NativePool.Rent(size * Layout.Stride), some = NativePool.Rent(size * Layout.Stride);
         engine.Evaluate(planes, all.Address, Layout, size, 0, size, delta);
@@ -25,7 +25,7 @@ public sealed unsafe class TransformEdgeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Coefficients_are_added_as_if_zeros_followed_the_end(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
+    public void Truncated_interpolation_matches_zero_padded_input(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
     {
         using NativeMemoryBlock padded = NativePool.Rent(size * Layout.Stride), sum = NativePool.Rent(size * Layout.Stride);
         Fill(sum.Address, size, seed: end);

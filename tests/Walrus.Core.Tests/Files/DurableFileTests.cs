@@ -9,7 +9,7 @@ public sealed class DurableFileTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_new_file_has_its_bytes_its_mode_and_no_companion()
+    public void Create_writes_the_contents_and_mode_and_leaves_no_temporary_file()
     {
         string file = Path.Combine(_folder, "new", "deeper", "key");
         DurableFile.Create(file, "secret"u8, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -20,7 +20,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_exists_is_left_as_it_is()
+    public void Create_throws_and_does_not_overwrite_an_existing_file()
     {
         string file = Path.Combine(_folder, "key");
         DurableFile.Create(file, "first"u8);
@@ -31,7 +31,7 @@ public sealed class DurableFileTests : IDisposable
 
     [Fact]
     [LinuxOnly]
-    public void A_folder_that_is_not_there_cannot_be_synced()
+    public void Syncing_a_missing_folder_throws()
     {
         Assert.Contains(
             "missing", Assert.Throws<IOException>(() => DurableFile.SyncFolder(Path.Combine(_folder, "missing"))).Message,

@@ -35,7 +35,7 @@ public sealed class PortableFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_in_use_for_a_moment_is_changed_afterwards()
+    public void An_operation_on_a_briefly_locked_file_is_retried()
     {
         Queue<Exception> failures = new([InUse, new UnauthorizedAccessException(), InUse]);
         bool changed = false;
@@ -45,7 +45,7 @@ public sealed class PortableFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_stays_in_use_fails_after_two_seconds()
+    public void An_operation_on_a_file_that_stays_locked_fails_after_two_seconds()
     {
         Assert.Same(InUse, Assert.Throws<IOException>(() => PortableFile.RetryWhileInUse(() => throw InUse, _pauses.Add)));
         Assert.Equal(2047, _pauses.Sum());
@@ -59,7 +59,7 @@ public sealed class PortableFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_move_outlasts_a_reader_of_its_target()
+    public async Task A_move_succeeds_even_if_a_reader_briefly_holds_the_target_open()
     {
         string from = Path.Combine(_folder, "new"), to = Path.Combine(_folder, "old");
         await File.WriteAllTextAsync(from, "new");

@@ -34,7 +34,7 @@ public sealed class FuzzTests
 
     [Theory]
     [MemberData(nameof(BinaryNames))]
-    public void Bytes_are_refused_or_are_the_form_of_what_was_read(string name)
+    public void Corrupted_bytes_are_either_rejected_or_round_trip_exactly(string name)
     {
         BinaryForm form = Binary[name];
         Assert.Equal(form.Honest, form.Rewrite(form.Honest));
@@ -50,7 +50,7 @@ public sealed class FuzzTests
 
     [Theory]
     [MemberData(nameof(TextNames))]
-    public void Text_is_refused_or_means_what_its_canonical_text_means(string name)
+    public void Corrupted_text_is_either_rejected_or_has_a_stable_canonical_form(string name)
     {
         TextForm form = Text[name];
         Assert.Equal(form.Honest, form.Rewrite(form.Honest));
@@ -66,7 +66,7 @@ public sealed class FuzzTests
 
     [Theory]
     [MemberData(nameof(TextNames))]
-    public void A_long_text_costs_no_more_than_its_length(string name)
+    public void Parsing_long_text_allocates_in_proportion_to_its_length(string name)
     {
         Text[name].Rewrite(Text[name].Honest);
         foreach (char character in "09A-=[{\" \0\uffff")
@@ -74,7 +74,7 @@ public sealed class FuzzTests
     }
 
     [Fact]
-    public void Every_type_with_a_canonical_form_is_among_those_that_are_tried()
+    public void Every_BCS_type_is_covered_by_the_fuzz_tests()
     {
         IEnumerable<string> types = typeof(ProtocolException).Assembly.GetTypes()
             .Where(type =>

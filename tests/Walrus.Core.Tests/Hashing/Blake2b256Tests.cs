@@ -9,15 +9,15 @@ public class Blake2b256Tests
     public static TheoryData<int, string> Known => KnownDigests.ByLength;
 
     [Fact]
-    public void The_digest_of_abc_is_known() => Assert.Equal(KnownDigests.Abc, Blake2b256.Hash("abc"u8).ToString());
+    public void The_digest_of_abc_matches_the_test_vector() => Assert.Equal(KnownDigests.Abc, Blake2b256.Hash("abc"u8).ToString());
 
     [Theory]
     [MemberData(nameof(Known))]
-    public void Digests_of_many_lengths_are_known(int length, string digest) =>
+    public void Digests_of_various_lengths_match_the_test_vectors(int length, string digest) =>
         Assert.Equal(digest, Blake2b256.Hash(KnownDigests.Message(length)).ToString());
 
     [Fact]
-    public void Every_length_up_to_300_is_known()
+    public void Digests_of_every_length_up_to_300_match_the_test_vector()
     {
         Blake2b256Hasher all = new();
         for (int length = 0; length <= 300; length++)
@@ -26,7 +26,7 @@ public class Blake2b256Tests
     }
 
     [Fact]
-    public void The_digest_goes_to_the_start_of_a_longer_span()
+    public void The_digest_is_written_to_the_start_of_a_longer_span()
     {
         byte[] digest = new byte[40];
         Blake2b256.Hash("abc"u8, digest);
@@ -35,11 +35,11 @@ public class Blake2b256Tests
     }
 
     [Fact]
-    public void A_short_span_for_the_digest_is_refused() =>
+    public void A_digest_span_that_is_too_short_is_rejected() =>
         Assert.Throws<ArgumentException>(() => Blake2b256.Hash("abc"u8, new byte[31]));
 
     [Fact]
-    public void Pieces_of_any_size_hash_as_the_whole() =>
+    public void Incremental_hashing_matches_one_shot_hashing() =>
         Gen.Byte.Array[0, 400].Array[0, 6].ForAll(pieces =>
         {
             Blake2b256Hasher hasher = new();
@@ -49,7 +49,7 @@ public class Blake2b256Tests
         });
 
     [Fact]
-    public void A_finished_hasher_begins_anew()
+    public void Finish_resets_the_hasher()
     {
         Blake2b256Hasher hasher = new();
         hasher.Update(KnownDigests.Message(500));

@@ -14,6 +14,6 @@ public sealed class Keccak256Tests
     [InlineData(137, "ac73d4fae68b8453f764007c1a20ce95994187861f0c3227a3a8e99a73a3b1db")]
     [InlineData(272, "fdf2ec49e749960d3c8521a0219af8d03e30e2b3bf19bd16150ee0eaf133d66e")]
     [InlineData(1000, "aca79e4146e30eb1c733f6d6060d72471c36ea4e01ebf45d7f4916249c2bbd82")]
-    public void The_digest_is_Ethereums(int length, string digest) =>
+    public void Digests_match_the_Ethereum_Keccak_test_vectors(int length, string digest) =>
         Assert.Equal(digest, Keccak256.Hash([.. Enumerable.Range(0, length).Select(static index => (byte)index)]).ToString());
 }

@@ -15,7 +15,7 @@ public unsafe class LaneHasherTests
     public static TheoryData<string> Widths => new(LaneHasher.Available.Select(hasher => hasher.Name));
 
     [Fact]
-    public void The_processor_s_widths_are_all_there()
+    public void Every_vector_width_that_the_processor_supports_is_available()
     {
         int expected = 1 + (Avx2.IsSupported ? 1 : 0) + (Avx512F.IsSupported ? 1 : 0);
         Assert.Equal(expected, LaneHasher.Available.Length);
@@ -24,7 +24,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Leaves_of_every_length_hash_as_one_by_one(string width)
+    public void Leaves_of_every_length_match_scalar_hashing(string width)
     {
         foreach (int size in Enumerable.Range(0, 301).Concat(BlockEdges))
             AssertLeaves(Hasher(width), size, gap: size % 3, count: 17, seed: (uint)size);
@@ -32,7 +32,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Leaves_of_every_count_hash_as_one_by_one(string width)
+    public void Any_number_of_leaves_matches_scalar_hashing(string width)
     {
         for (int count = 0; count <= 40; count++)
         {
@@ -44,7 +44,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Runs_of_equal_leaves_hash_as_one_by_one(string width) =>
+    public void Runs_of_equal_leaves_match_scalar_hashing(string width) =>
         Gen.Select(Gen.Int[0, 200], Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((size, runs, seed) =>
         {
             byte[] symbols =
@@ -54,7 +54,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Inner_nodes_of_every_count_hash_as_one_by_one(string width)
+    public void Any_number_of_inner_nodes_matches_scalar_hashing(string width)
     {
         for (int count = 0; count <= 40; count++)
         {
@@ -65,7 +65,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Runs_of_equal_inner_nodes_hash_as_one_by_one(string width) =>
+    public void Runs_of_equal_inner_nodes_match_scalar_hashing(string width) =>
         Gen.Select(Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((runs, seed) =>
         {
             byte[] pairs =
@@ -75,7 +75,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void No_byte_outside_of_the_memory_is_touched(string width)
+    public void Hashing_does_not_access_memory_outside_the_input(string width)
     {
         using GuardedMemory memory = new(100_000);
         foreach (int size in (int[])[0, 1, 2, 6, 31, 32, 62, 63, 95, 126, 127, 128, 150, 255, 256, 3000])
@@ -95,7 +95,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Messages_without_a_prefix_hash_as_one_by_one(string width)
+    public void Messages_without_a_prefix_match_scalar_hashing(string width)
     {
         foreach (int count in (int[])[1, 3, 8, 17, 40])
         {

@@ -13,7 +13,7 @@ public sealed class ConverterTests
     private static readonly Bytes32 Bytes = new(Convert.FromHexString(Hex));
 
     [Fact]
-    public void Ids_are_strings()
+    public void Ids_are_serialized_as_strings()
     {
         QuiltPatchId patch = new(new BlobId(Bytes), new QuiltColumns(new SliverIndex(1), new SliverIndex(2)));
 
@@ -25,7 +25,7 @@ public sealed class ConverterTests
     }
 
     [Fact]
-    public void Epochs_and_indexes_are_numbers()
+    public void Epochs_and_indexes_are_serialized_as_numbers()
     {
         AssertConverts(new Epoch(uint.MaxValue), "4294967295");
         AssertConverts(new ShardIndex(65535), "65535");
@@ -34,17 +34,17 @@ public sealed class ConverterTests
     }
 
     [Theory, InlineData("""{"Value":5}"""), InlineData("""{"value":5}"""), InlineData("\"5\"")]
-    public void An_epoch_is_read_from_earlier_releases_and_from_web_clients(string json) =>
+    public void An_epoch_can_be_read_from_the_legacy_object_format_or_a_quoted_number(string json) =>
         Assert.Equal(new Epoch(5), JsonSerializer.Deserialize<Epoch>(json, JsonSerializerOptions.Web));
 
     [Theory, InlineData("-1"), InlineData("1.5"), InlineData("4294967296"), InlineData("\"5\""), InlineData("{}"), InlineData("null")]
-    public void An_invalid_epoch_is_refused(string json) => Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Epoch>(json));
+    public void An_invalid_epoch_is_rejected(string json) => Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Epoch>(json));
 
     [Theory]
     [InlineData("""[{"bytes":{}}]""", "Expected a string for BlobId, but found StartObject.")]
     [InlineData("[null]", "Expected a string for BlobId, but found Null.")]
     [InlineData("""["abc"]""", "'abc' is not a blob id: 43 characters of URL-safe base64.")]
-    public void An_invalid_id_is_refused_with_its_place(string json, string message)
+    public void An_invalid_id_is_rejected_with_its_JSON_path(string json, string message)
     {
         JsonException refusal = Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<BlobId[]>(json));
 

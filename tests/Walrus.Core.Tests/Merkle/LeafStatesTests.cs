@@ -8,7 +8,7 @@ namespace Walrus.Core.Tests.Merkle;
 public unsafe class LeafStatesTests
 {
     [Fact]
-    public void Slices_hash_as_whole_symbols()
+    public void Hashing_in_slices_matches_hashing_whole_symbols()
     {
         Gen.Select(Gen.Int[0, 900], Gen.Int[0, 40], Gen.Int[1, 3], Gen.UInt).ForAll((size, count, blocks, seed) =>
         {
@@ -18,7 +18,7 @@ public unsafe class LeafStatesTests
     }
 
     [Fact]
-    public void States_of_any_width_hash_as_whole_symbols()
+    public void Hashing_in_slices_matches_hashing_whole_symbols_at_every_vector_width()
     {
         const int Size = 384, Count = 21, Slice = 256;
         byte[] symbols = MerkleHasherTests.Bytes(5, Size * Count);
@@ -39,7 +39,7 @@ public unsafe class LeafStatesTests
     }
 
     [Fact]
-    public void Slices_that_are_no_whole_blocks_are_refused()
+    public void Partial_blocks_and_undersized_buffers_are_rejected()
     {
         byte[] memory = new byte[LeafStates.Size(1)];
         Assert.Throws<ArgumentException>(() => new LeafStates(memory, 1).Absorb(new byte[129], 129, 129, 0));

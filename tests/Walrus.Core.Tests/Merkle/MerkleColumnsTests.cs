@@ -18,7 +18,7 @@ public class MerkleColumnsTests
     public void Height_is_the_logarithm_rounded_up(int leaves, int height) => Assert.Equal(height, MerkleColumns.Height(leaves));
 
     [Fact]
-    public void Roots_of_many_trees_are_as_defined() =>
+    public void Roots_of_many_trees_match_the_reference_implementation() =>
         Gen.Select(Gen.Int[1, 20], Gen.Int[1, 70], Gen.UInt).ForAll((trees, leaves, seed) =>
         {
             byte[] columns = MerkleHasherTests.Bytes(seed, trees * leaves * 32);
@@ -28,7 +28,7 @@ public class MerkleColumnsTests
         });
 
     [Fact]
-    public void Reduced_groups_of_columns_reduce_to_the_roots_of_the_trees() =>
+    public void Reducing_groups_of_columns_first_produces_the_same_roots() =>
         Gen.Select(Gen.Int[1, 5], Gen.Int[1, 70], Gen.Int[0, 3], Gen.UInt).ForAll((trees, leaves, levels, seed) =>
         {
             byte[] columns = MerkleHasherTests.Bytes(seed, trees * leaves * 32);
@@ -50,7 +50,7 @@ public class MerkleColumnsTests
         });
 
     [Fact]
-    public void Too_few_nodes_are_refused()
+    public void Too_few_nodes_are_rejected()
     {
         Assert.Throws<ArgumentException>(() => MerkleColumns.RootsOf(new byte[95], 1, 3));
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleColumns.RootsOf(new byte[96], 0, 3));

@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Merkle;
 public class MerkleHasherTests
 {
     [Fact]
-    public void Roots_of_several_trees_are_as_defined_and_leave_the_leaves() =>
+    public void Roots_of_several_trees_match_the_reference_implementation() =>
         Gen.Select(Gen.Int[1, 18], Gen.Int[2, 80], Gen.UInt).ForAll((trees, leaves, seed) =>
         {
             byte[] digests = Bytes(seed, trees * leaves * 32);
@@ -17,7 +17,7 @@ public class MerkleHasherTests
         });
 
     [Fact]
-    public void Leaves_at_any_stride_hash_as_defined()
+    public void Leaf_hashes_match_the_reference_implementation_at_any_stride()
     {
         Gen.Select(Gen.Int[0, 300], Gen.Int[0, 20], Gen.Int[0, 40], Gen.UInt).ForAll((size, gap, count, seed) =>
         {
@@ -30,7 +30,7 @@ public class MerkleHasherTests
     }
 
     [Fact]
-    public void Inner_nodes_hash_as_defined_also_in_place()
+    public void Inner_node_hashes_match_the_reference_implementation_even_in_place()
     {
         for (int count = 0; count <= 40; count++)
         {
@@ -49,7 +49,7 @@ public class MerkleHasherTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(1000)]
-    public void Roots_are_as_defined_for_many_sizes(int seed)
+    public void Roots_match_the_reference_implementation_for_many_tree_sizes(int seed)
     {
         for (int leaves = 0; leaves <= 70; leaves++)
         {
@@ -60,7 +60,7 @@ public class MerkleHasherTests
     }
 
     [Fact]
-    public void Memory_that_is_too_short_is_refused()
+    public void Buffers_that_are_too_short_are_rejected()
     {
         byte[] digests = new byte[64];
         Assert.Throws<ArgumentException>(() => MerkleHasher.HashLeaves(new byte[9], 4, 6, 2, digests));

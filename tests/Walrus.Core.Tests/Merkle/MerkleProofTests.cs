@@ -11,7 +11,7 @@ public class MerkleProofTests
     private static readonly MerkleTree Tree = MerkleTree.FromLeaves(Bytes, 8);
 
     [Fact]
-    public void Another_root_leaf_or_place_is_refused()
+    public void Verification_fails_for_the_wrong_root_leaf_or_index()
     {
         for (int leaf = 0; leaf < Leaves; leaf++)
         {
@@ -28,7 +28,7 @@ public class MerkleProofTests
     }
 
     [Fact]
-    public void Any_changed_missing_or_additional_sibling_is_refused()
+    public void Any_changed_missing_or_additional_sibling_is_rejected()
     {
         for (int leaf = 0; leaf < Leaves; leaf++)
         {
@@ -54,7 +54,7 @@ public class MerkleProofTests
     }
 
     [Fact]
-    public void A_path_longer_than_the_tree_is_high_is_refused_although_it_leads_to_the_root()
+    public void A_path_longer_than_the_tree_height_is_rejected_even_if_it_matches_the_root()
     {
         MerkleProof proof = Tree.Proof(3);
         Assert.True(proof.Verify(Tree.Root, Leaf(3), 3, leafCount: 16));
@@ -63,7 +63,7 @@ public class MerkleProofTests
     }
 
     [Fact]
-    public void A_place_beyond_the_path_is_refused_although_its_turns_are_the_same()
+    public void An_index_too_large_for_the_path_is_rejected_even_if_its_low_bits_match()
     {
         MerkleProof proof = MerkleTree.FromLeaves(Bytes.AsSpan(0, 16), 8).Proof(1);
         Bytes32 root = MerkleTree.FromLeaves(Bytes.AsSpan(0, 16), 8).Root;
@@ -72,10 +72,10 @@ public class MerkleProofTests
     }
 
     [Fact]
-    public void A_tree_without_leaves_has_no_leaf() => Assert.False(new MerkleProof([]).Verify(default, [], 0, 0));
+    public void Verification_fails_for_a_tree_without_leaves() => Assert.False(new MerkleProof([]).Verify(default, [], 0, 0));
 
     [Fact]
-    public void The_bytes_are_a_count_and_tagged_nodes()
+    public void A_proof_is_serialized_as_a_count_followed_by_tagged_nodes()
     {
         MerkleProof proof = Tree.Proof(Leaves - 1);
         byte[] bytes = BcsFormat.ToBytes(proof);
@@ -86,7 +86,7 @@ public class MerkleProofTests
     }
 
     [Fact]
-    public void Bytes_that_are_no_proof_are_refused()
+    public void Malformed_proofs_are_rejected()
     {
         byte[] tooLong = new byte[MerkleProof.MaxPathLength + 2];
         tooLong[0] = MerkleProof.MaxPathLength + 1;

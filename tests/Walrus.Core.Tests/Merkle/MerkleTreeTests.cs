@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Merkle;
 public class MerkleTreeTests
 {
     [Fact]
-    public void Every_leaf_of_every_tree_is_proved()
+    public void Every_leaf_has_a_valid_proof_for_many_tree_sizes()
     {
         for (int leaves = 1; leaves <= 70; leaves++)
         {
@@ -36,7 +36,7 @@ public class MerkleTreeTests
     }
 
     [Fact]
-    public void A_tree_without_leaves_has_the_empty_root_and_proves_nothing()
+    public void A_tree_without_leaves_has_the_empty_root_and_no_proofs()
     {
         MerkleTree tree = MerkleTree.FromDigests([]);
         Assert.Equal(default, tree.Root);
@@ -44,7 +44,7 @@ public class MerkleTreeTests
     }
 
     [Fact]
-    public void Padding_is_recorded_as_empty_at_every_odd_level()
+    public void A_proof_contains_an_empty_node_where_an_odd_level_is_padded()
     {
         // With six leaves, the next level has three nodes, so its last node has an empty sibling.
         MerkleProof proof = MerkleTree.FromLeaves(new byte[6], 1).Proof(5);
@@ -52,7 +52,7 @@ public class MerkleTreeTests
     }
 
     [Fact]
-    public void Incomplete_leaves_and_leaves_that_are_not_there_are_refused()
+    public void Incomplete_leaves_and_out_of_range_indices_are_rejected()
     {
         Assert.Throws<ArgumentException>(() => MerkleTree.FromLeaves(new byte[5], 2));
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.FromLeaves([], 0));

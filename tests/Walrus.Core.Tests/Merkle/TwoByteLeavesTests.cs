@@ -20,7 +20,7 @@ public unsafe class TwoByteLeavesTests
     }
 
     [Fact]
-    public void Leaves_before_and_after_the_table_is_built_are_the_same()
+    public void Leaf_digests_are_the_same_before_and_after_the_table_is_built()
     {
         byte[] symbols = MerkleHasherTests.Bytes(4, 3 * 1000);
         byte[] first = new byte[32_000];

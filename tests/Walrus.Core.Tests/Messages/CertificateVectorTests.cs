@@ -14,7 +14,7 @@ public sealed class CertificateVectorTests
     private static readonly JsonElement[] Vectors = [.. MessageVectors.Load("messages.json").Each("certificates")];
 
     [Fact]
-    public void Aggregates_are_those_of_the_vectors()
+    public void Aggregate_signatures_match_the_test_vectors()
     {
         foreach (JsonElement vector in Vectors)
         {
@@ -29,7 +29,7 @@ public sealed class CertificateVectorTests
     }
 
     [Fact]
-    public void Certificates_and_bitmaps_have_the_form_of_the_vectors()
+    public void Certificate_and_bitmap_encodings_match_the_test_vectors()
     {
         foreach (JsonElement vector in Vectors)
         {
@@ -43,7 +43,7 @@ public sealed class CertificateVectorTests
     }
 
     [Fact]
-    public void Certificates_count_as_the_vectors_say()
+    public void Certificate_weights_and_quorums_match_the_test_vectors()
     {
         CertificateVerifier verifier = new();
         foreach (JsonElement vector in Vectors)

@@ -17,7 +17,7 @@ public sealed class CertificateVerifierTests
     private static readonly CertificateVerifier Verifier = new();
 
     [Fact]
-    public void Certificates_are_accepted_and_refused_as_the_vectors_say()
+    public void Certificates_are_accepted_or_rejected_as_in_the_test_vectors()
     {
         JsonElement file = MessageVectors.Load("control-plane/quorum.json");
         JsonElement[] vectors = [.. file.Each("cases").Where(c => c.Text("kind") == "certificate")];
@@ -40,7 +40,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void The_message_comes_out_and_may_have_bytes_behind_it()
+    public void Verify_returns_the_message_and_allows_trailing_bytes()
     {
         Assert.Equal(Message, Verifier.Verify(Good, Ten.Committee, IntentType.StorageConfirmation).Message);
         byte[] longer = [.. Message.ToBytes(), 1, 2];
@@ -49,7 +49,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Another_bitmap_does_not_fit_the_signature()
+    public void A_certificate_with_a_modified_bitmap_is_rejected()
     {
         byte[] other = SignerBitmap.FromSigners([0, 1, 2, 3, 4, 7, 9], 10), more = SignerBitmap.FromSigners([.. Quorum, 9], 10);
         AssertRefused("EInvalidSignature", new Certificate(Good.Signature, other, Good.Message));
@@ -57,7 +57,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Another_epoch_or_committee_does_not_accept_it()
+    public void A_certificate_for_a_different_epoch_or_committee_is_rejected()
     {
         CertifyingCommittee next = new(new Epoch(6), Ten.Committee.Members);
         AssertRefused("EIncorrectEpoch", Good, next);
@@ -66,14 +66,14 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Another_message_does_not_fit_the_signature()
+    public void A_certificate_with_a_modified_message_is_rejected()
     {
         byte[] deletable = new ProtocolMessage(Now, new StorageConfirmation(default, BlobPersistence.Deletable(default))).ToBytes();
         AssertRefused("EInvalidSignature", new Certificate(Good.Signature, Good.SignersBitmap, deletable));
     }
 
     [Fact]
-    public void Frames_of_other_kinds_are_refused()
+    public void Messages_with_the_wrong_type_or_an_invalid_header_are_rejected()
     {
         AssertRefused("EInvalidMsgType", Good, type: IntentType.Checkpoint);
         byte[] foreign = [.. Message.ToBytes()];
@@ -83,19 +83,19 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Too_few_signers_are_refused_before_anything_is_read() =>
+    public void Too_few_signers_are_rejected_before_the_message_is_parsed() =>
         AssertRefused("ENotEnoughStake", new Certificate(new byte[96], new byte[] { 0x3f }, default));
 
     [Fact]
-    public void Bytes_that_are_no_signature_are_refused() =>
+    public void A_malformed_signature_is_rejected() =>
         AssertRefused("EInvalidSignature", new Certificate(new byte[96], Good.SignersBitmap, Good.Message));
 
     [Fact]
-    public void Messages_that_committees_do_not_certify_are_refused() => Assert.Throws<ArgumentOutOfRangeException>(
+    public void Messages_that_committees_do_not_certify_are_rejected() => Assert.Throws<ArgumentOutOfRangeException>(
         () => Verifier.Verify(Good, Ten.Committee, IntentType.SyncShard));
 
     [Fact]
-    public void One_correct_node_suffices_where_it_does()
+    public void One_correct_node_is_enough_only_for_invalid_or_deny_listed_blobs()
     {
         ProtocolMessage invalid = new(Now, new InvalidBlobIdMessage(default)), denied = new(Now, new DenyListedBlobDeletedMessage(default));
         Assert.Equal(4, Verifier.Verify(Ten.Certify(invalid, 2, 5, 6, 9).ForLedger(10), Ten.Committee, invalid.Type).Weight);
@@ -106,7 +106,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Signatures_are_checked_by_what_was_put_in()
+    public void Signatures_are_checked_by_the_injected_verifier()
     {
         CertificateVerifier credulous = new(new Credulous());
         Certificate unsigned = new(new byte[96], Good.SignersBitmap, Good.Message);
@@ -114,7 +114,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void The_ledger_form_reads_as_it_was_written()
+    public void A_ledger_certificate_round_trips_through_BCS()
     {
         Certificate read = BcsFormat.FromBytes<Certificate>(BcsFormat.ToBytes(Good));
         Assert.Equal(Good.Signature.ToArray(), read.Signature.ToArray());
@@ -123,7 +123,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Committees_have_members_and_a_bounded_weight()
+    public void An_empty_committee_or_one_with_too_many_shards_is_rejected()
     {
         Assert.Throws<ArgumentException>(() => new CertifyingCommittee(Now, []));
         CertifyingMember heavy = Ten.Committee.Members[0] with { Weight = ushort.MaxValue };

@@ -32,7 +32,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Whoever_checks_certificates_elsewhere_can_check_those_of_the_aggregator()
+    public void The_aggregate_signature_is_checked_by_the_injected_verifier()
     {
         CountingVerifier verifier = new();
         ConfirmationAggregator aggregator = new(Committee, Message, verifier);
@@ -43,7 +43,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Bad_signatures_are_dropped_and_others_take_their_place()
+    public void Invalid_signatures_are_dropped_and_later_confirmations_complete_the_certificate()
     {
         ConfirmationAggregator aggregator = new(Committee, Message);
         SignedMessage bad = new(Message.ToBytes(), Signing.Keys[1].Sign("other"u8).Bytes), noPoint = new(Message.ToBytes(), new byte[96]);
@@ -66,7 +66,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Enough_good_ones_beside_bad_ones_make_a_certificate_at_once()
+    public void Enough_valid_signatures_produce_a_certificate_despite_an_invalid_one()
     {
         ConfirmationAggregator aggregator = new(Committee, Message);
         foreach (ushort member in new ushort[] { 0, 1, 3, 5 })
@@ -79,7 +79,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Signatures_outside_the_subgroup_that_cancel_out_do_no_harm()
+    public void Signatures_outside_the_subgroup_are_accepted_only_if_their_sum_is_valid()
     {
         // Two colluding members shift their signatures by a point outside the subgroup, in opposite directions.
         Point<Fp2, G2> outside = OutsideSubgroup();
@@ -108,7 +108,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Other_messages_members_and_epochs_are_refused()
+    public void A_wrong_message_member_or_epoch_is_rejected()
     {
         ConfirmationAggregator aggregator = new(Committee, Message);
         Assert.Throws<InvalidMessageException>(() => aggregator.Add(0, SignedMessage.Sign(Signing.Keys[0], Now.Plus(1), Message.Body)));
@@ -117,7 +117,7 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
-    public void Invalid_blobs_take_one_correct_node()
+    public void Certifying_an_invalid_blob_requires_only_one_correct_node()
     {
         ProtocolMessage invalid = new(Now, new InvalidBlobIdMessage(default));
         ConfirmationAggregator aggregator = new(Committee, invalid);

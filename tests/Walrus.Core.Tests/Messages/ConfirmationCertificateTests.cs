@@ -10,7 +10,7 @@ public sealed class ConfirmationCertificateTests
     private static readonly ConfirmationCertificate Certificate = new([2, 0], new byte[] { 1, 255 }, new byte[96]);
 
     [Fact]
-    public void The_JSON_form_is_that_of_upload_relays()
+    public void JSON_serialization_uses_the_upload_relay_format()
     {
         string json = JsonSerializer.Serialize(Certificate);
         Assert.Equal($$"""{"signers":[2,0],"serialized_message":[1,255],"signature":"{{Convert.ToBase64String(new byte[96])}}"}""", json);
@@ -29,11 +29,11 @@ public sealed class ConfirmationCertificateTests
     [InlineData("""{"signers":[0],"serialized_message":[256],"signature":"AAAA"}""")]
     [InlineData("""{"signers":[0],"serialized_message":[1],"signature":"?"}""")]
     [InlineData("""{"signers":[0],"serialized_message":[1],"signature":"AAAA"}""")]
-    public void Other_JSON_is_refused(string json) =>
+    public void Malformed_JSON_is_rejected(string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<ConfirmationCertificate>(json));
 
     [Fact]
-    public void Signers_named_twice_and_signatures_of_another_length_are_refused()
+    public void Duplicate_signers_and_signatures_of_the_wrong_length_are_rejected()
     {
         Assert.Throws<InvalidCertificateException>(() => new ConfirmationCertificate([1, 2, 1], default, new byte[96]));
         Assert.Throws<InvalidSignatureException>(() => new ConfirmationCertificate([1], default, new byte[97]));
@@ -41,10 +41,10 @@ public sealed class ConfirmationCertificateTests
     }
 
     [Fact]
-    public void Counts_that_the_bytes_cannot_hold_are_refused() =>
+    public void A_signer_count_that_exceeds_the_input_is_rejected() =>
         Assert.Throws<BcsException>(() => BcsFormat.FromBytes<ConfirmationCertificate>([0xff, 0xff, 0xff, 0x07, 0, 0]));
 
     [Fact]
-    public void Signers_beyond_the_committee_are_refused() =>
+    public void Signer_indices_outside_the_committee_are_rejected() =>
         Assert.Equal("EInvalidBitmap", Assert.Throws<InvalidCertificateException>(() => Certificate.ForLedger(2)).Reason);
 }

@@ -12,7 +12,7 @@ namespace Walrus.Core.Tests.Messages;
 public sealed class LedgerMessageVectorTests
 {
     [Fact]
-    public void Messages_are_those_of_the_vectors()
+    public void Message_encodings_match_the_test_vectors()
     {
         JsonElement[] vectors =
             [.. MessageVectors.Load("control-plane/sizes-ids-messages.json").Each("cases").Where(c => c.Text("kind") == "message")];

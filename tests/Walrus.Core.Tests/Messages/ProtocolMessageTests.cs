@@ -15,7 +15,7 @@ public sealed class ProtocolMessageTests
         new ProtocolMessage(new Epoch(21), new StorageConfirmation(default, BlobPersistence.Permanent)).ToBytes();
 
     [Fact]
-    public void Confirmations_are_those_of_the_vectors()
+    public void Confirmation_encodings_match_the_test_vectors()
     {
         foreach (JsonElement vector in Vectors.Each("confirmations"))
         {
@@ -27,7 +27,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Other_messages_are_those_of_the_vectors()
+    public void Other_message_encodings_match_the_test_vectors()
     {
         foreach (JsonElement vector in Vectors.Each("other_messages"))
         {
@@ -43,7 +43,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Every_kind_reads_as_it_was_written()
+    public void Every_message_type_round_trips()
     {
         MessageBody[] bodies =
         [
@@ -79,7 +79,7 @@ public sealed class ProtocolMessageTests
     [InlineData(1, 1)]
     [InlineData(2, 0)]
     [InlineData(2, 4)]
-    public void Frames_of_others_are_refused(int position, byte value)
+    public void An_unknown_type_version_or_application_id_is_rejected(int position, byte value)
     {
         byte[] bytes = [.. Confirmation];
         bytes[position] = value;
@@ -87,7 +87,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Bodies_that_are_not_canonical_are_refused()
+    public void Non_canonical_bodies_are_rejected()
     {
         byte[] confirmation = [.. Confirmation];
         confirmation[^1] = 2;
@@ -107,7 +107,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void The_expected_body_is_checked()
+    public void Parsing_with_the_wrong_body_type_throws()
     {
         (Epoch epoch, StorageConfirmation body) = ProtocolMessage.Parse<StorageConfirmation>(Confirmation);
         Assert.Equal(new Epoch(21), epoch);
@@ -116,7 +116,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Any_bytes_are_a_message_or_a_protocol_error() => Gen.Select(Gen.Byte[0, 9], Gen.Byte.Array[0, 90]).ForAll((type, rest) =>
+    public void Random_bytes_round_trip_or_are_rejected() => Gen.Select(Gen.Byte[0, 9], Gen.Byte.Array[0, 90]).ForAll((type, rest) =>
     {
         byte[] bytes = [type, 0, 3, .. rest];
         try

@@ -14,7 +14,7 @@ public sealed class SignedMessageTests
         SignedMessage.Sign(Key, new Epoch(3), new StorageConfirmation(default, BlobPersistence.Permanent));
 
     [Fact]
-    public void Proofs_of_possession_are_those_of_the_vectors()
+    public void Proofs_of_possession_match_the_test_vectors()
     {
         JsonElement vectors = MessageVectors.Load("messages.json");
         JsonElement vector = vectors.Each("other_messages").Single(m => m.Text("kind") == "proof_of_possession");
@@ -34,7 +34,7 @@ public sealed class SignedMessageTests
     }
 
     [Fact]
-    public void A_signed_message_verifies_by_its_key_alone()
+    public void Verify_fails_for_a_different_key_or_a_modified_message()
     {
         ProtocolMessage message = Signed.Verify(Key.PublicKey);
         Assert.Equal(new Epoch(3), message.Epoch);
@@ -45,14 +45,14 @@ public sealed class SignedMessageTests
     }
 
     [Fact]
-    public void Signed_bytes_that_are_no_message_are_refused()
+    public void A_malformed_message_is_rejected_even_with_a_valid_signature()
     {
         byte[] bytes = [.. Signed.SerializedMessage.Span, 0];
         Assert.Throws<BcsException>(() => new SignedMessage(bytes, Key.Sign(bytes).Bytes).Verify(Key.PublicKey));
     }
 
     [Fact]
-    public void The_JSON_form_is_base64_by_the_names_of_the_protocol()
+    public void JSON_serialization_uses_base64_and_the_protocol_property_names()
     {
         string json = JsonSerializer.Serialize(Signed);
         string message = Convert.ToBase64String(Signed.SerializedMessage.Span), signature = Convert.ToBase64String(Signed.Signature.Span);
@@ -73,10 +73,10 @@ public sealed class SignedMessageTests
     [InlineData("""{"serializedMessage": "AAAA", "signature": 7}""")]
     [InlineData("""{"serializedMessage": "AAAA", "signature": "AAAA"}""")]
     [InlineData("""{"serializedMessage": "?", "signature": "AAAA"}""")]
-    public void Other_JSON_is_refused(string json) =>
+    public void Malformed_JSON_is_rejected(string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<SignedMessage>(json));
 
     [Fact]
-    public void Signatures_of_another_length_are_refused() =>
+    public void Signatures_of_the_wrong_length_are_rejected() =>
         Assert.Throws<InvalidSignatureException>(() => new SignedMessage(default, new byte[95]));
 }

@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Messages;
 public sealed class SignerBitmapTests
 {
     [Fact]
-    public void Signers_come_back_in_order() => Gen.Int[1, 200].SelectMany(members =>
+    public void Signers_round_trip_sorted_and_without_duplicates() => Gen.Int[1, 200].SelectMany(members =>
         Gen.Select(Gen.UShort[0, (ushort)(members - 1)].Array[0, 40], Gen.Const(members))).ForAll((signers, members) =>
         {
             byte[] bitmap = SignerBitmap.FromSigners(signers, members);
@@ -15,7 +15,7 @@ public sealed class SignerBitmapTests
         });
 
     [Fact]
-    public void Missing_bytes_are_zero() => Assert.Equal([0, 9], SignerBitmap.ToSigners([1, 2], 100));
+    public void Missing_bytes_are_treated_as_zero() => Assert.Equal([0, 9], SignerBitmap.ToSigners([1, 2], 100));
 
     [Theory]
     [InlineData(8, "0001")]
@@ -23,7 +23,7 @@ public sealed class SignerBitmapTests
     [InlineData(9, "0002")]
     [InlineData(9, "0080")]
     [InlineData(1, "02")]
-    public void Bits_and_bytes_beyond_the_last_member_are_refused(int members, string bitmap)
+    public void Bits_and_bytes_beyond_the_last_member_are_rejected(int members, string bitmap)
     {
         InvalidCertificateException exception = Assert.Throws<InvalidCertificateException>(
             () => SignerBitmap.ToSigners(Convert.FromHexString(bitmap), members));
@@ -31,6 +31,6 @@ public sealed class SignerBitmapTests
     }
 
     [Fact]
-    public void Signers_beyond_the_last_member_are_refused() =>
+    public void Signers_beyond_the_last_member_are_rejected() =>
         Assert.Throws<InvalidCertificateException>(() => SignerBitmap.FromSigners([3], 3));
 }

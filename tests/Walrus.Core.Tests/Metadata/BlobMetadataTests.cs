@@ -13,7 +13,7 @@ public sealed class BlobMetadataTests
     private static readonly byte[] Form = BcsFormat.ToBytes(Blob.Metadata.Metadata);
 
     [Fact]
-    public void The_form_cut_anywhere_or_followed_by_anything_is_refused()
+    public void Truncated_input_and_trailing_bytes_are_rejected()
     {
         for (int length = 0; length < Form.Length; length++)
             Assert.Throws<BcsException>(() => { BcsFormat.FromBytes<BlobMetadata>(Form.AsSpan(0, length)); });
@@ -27,7 +27,7 @@ public sealed class BlobMetadataTests
     [InlineData(11, 0)]
     [InlineData(11, 2)]
     [InlineData(10, 0)]
-    public void Other_versions_encodings_and_nodes_are_refused(int position, byte value)
+    public void An_invalid_version_encoding_type_or_Merkle_node_is_rejected(int position, byte value)
     {
         byte[] form = [.. Form];
         form[position] = value;
@@ -35,7 +35,7 @@ public sealed class BlobMetadataTests
     }
 
     [Fact]
-    public void A_count_that_cannot_fit_allocates_nothing()
+    public void An_oversized_pair_count_is_rejected_without_a_large_allocation()
     {
         byte[] form = [.. Form[..10], 0xff, 0xff, 0xff, 0xff, 0x07];
         long before = GC.GetAllocatedBytesForCurrentThread();
@@ -44,7 +44,7 @@ public sealed class BlobMetadataTests
     }
 
     [Fact]
-    public void Metadata_of_another_blob_is_refused()
+    public void Metadata_that_does_not_match_the_blob_id_is_rejected()
     {
         BlobId other = new(new Bytes32(new byte[32]));
         Assert.Equal(MetadataFault.BlobIdMismatch, Refused(other, Blob.Metadata.Metadata, Blob.Parameters));
@@ -57,7 +57,7 @@ public sealed class BlobMetadataTests
     }
 
     [Fact]
-    public void Metadata_of_another_network_is_refused()
+    public void Metadata_that_does_not_match_the_shard_count_is_rejected()
     {
         Assert.Equal(MetadataFault.WrongPairCount, Refused(Blob.Metadata.BlobId, Blob.Metadata.Metadata, new RedStuffParameters(8)));
         BlobMetadata huge = new(EncodingType.RS2, (ulong)Blob.Parameters.MaxBlobSize + 1, Blob.Metadata.Metadata.Pairs);
@@ -67,7 +67,7 @@ public sealed class BlobMetadataTests
     }
 
     [Fact]
-    public void Metadata_has_at_least_one_pair_and_a_supported_encoding()
+    public void Metadata_requires_at_least_one_pair_and_a_supported_encoding()
     {
         Assert.Throws<ArgumentException>(() => new BlobMetadata(EncodingType.RS2, 0, []));
         Assert.Throws<ArgumentException>(() => new BlobMetadata(EncodingType.RS2, 0, default));
@@ -75,15 +75,15 @@ public sealed class BlobMetadataTests
     }
 
     [Fact]
-    public void The_id_follows_from_type_size_and_root_alone() =>
+    public void The_blob_id_is_derived_from_the_encoding_type_size_and_root() =>
         Assert.Equal(Blob.Metadata.BlobId, BlobIdDerivation.Derive(EncodingType.RS2, 3, Blob.Metadata.Metadata.ComputeRoot()));
 
     [Fact]
-    public void Roots_of_slivers_that_do_not_exist_are_refused() =>
+    public void RootOf_throws_for_an_out_of_range_sliver_index() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => { Blob.Metadata.RootOf(new SliverIndex(7), Axis.Primary); });
 
     [Fact]
-    public void With_its_id_it_reads_back()
+    public void Metadata_with_an_id_round_trips()
     {
         BlobMetadataWithId read = BcsFormat.FromBytes<BlobMetadataWithId>(BcsFormat.ToBytes(Blob.Metadata.WithId()));
         Assert.Equal(Blob.Metadata.BlobId, read.BlobId);

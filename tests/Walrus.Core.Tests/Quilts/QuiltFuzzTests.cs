@@ -21,7 +21,7 @@ public sealed class QuiltFuzzTests
     private static readonly Gen<(int Place, byte Value)[]> Changes = Gen.Select(Gen.Int[0, 150], Gen.Byte).Array[1, 6];
 
     [Fact]
-    public void A_damaged_index_is_refused_or_read() => Changes.ForAll(changes =>
+    public void A_corrupted_index_is_parsed_or_rejected_with_bounded_allocations() => Changes.ForAll(changes =>
     {
         Sliver[] columns = Distort(0, 5, changes);
         AssertBounded(5 * columns[0].Data.Length, () =>
@@ -33,7 +33,7 @@ public sealed class QuiltFuzzTests
     });
 
     [Fact]
-    public void A_damaged_patch_is_refused_or_read() => Gen.Select(Gen.Int[0, 2], Changes).ForAll((which, changes) =>
+    public void A_corrupted_patch_is_parsed_or_rejected_in_bounded_memory() => Gen.Select(Gen.Int[0, 2], Changes).ForAll((which, changes) =>
     {
         QuiltColumns columns = Honest.ReadIndex().Patches[which].Columns;
         Sliver[] slivers = Distort(columns.Start.Value, columns.Count, changes);
@@ -41,14 +41,14 @@ public sealed class QuiltFuzzTests
     });
 
     [Fact]
-    public void Any_bytes_are_refused_or_read() => Gen.Byte.Array[0, 300].ForAll(bytes =>
+    public void Random_bytes_are_parsed_or_rejected_with_bounded_allocations() => Gen.Byte.Array[0, 300].ForAll(bytes =>
     {
         AssertBounded(bytes.Length, () => QuiltIndexFormat.Read([1, 0, 0, 0, 0, .. bytes], new QuiltGeometry(new(10), 20)));
         AssertBounded(bytes.Length, () => QuiltPatchFormat.Read(new MemoryBlobSource(bytes)).ToArray());
     });
 
     [Fact]
-    public void A_count_is_no_reason_to_allocate()
+    public void A_huge_element_count_does_not_cause_a_large_allocation()
     {
         byte[] index = [1, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x07, .. new byte[100]];
         AssertBounded(index.Length, () => QuiltIndexFormat.Read(index, new QuiltGeometry(new(10), 20)));

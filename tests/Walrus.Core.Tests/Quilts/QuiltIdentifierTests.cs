@@ -12,7 +12,7 @@ public sealed class QuiltIdentifierTests
     [InlineData("日本語")]
     [InlineData("\U0001F600")]
     [InlineData("zero\u200bwidth\u200b")]
-    public void Names_may_be_odd(string identifier) =>
+    public void Unusual_but_valid_identifiers_are_accepted(string identifier) =>
         Assert.Equal(identifier, System.Text.Encoding.UTF8.GetString(QuiltIdentifier.RequireBytes(identifier)));
 
     [Theory]
@@ -26,17 +26,17 @@ public sealed class QuiltIdentifierTests
     [InlineData("\u007f")]
     [InlineData("\u0085a")]
     [InlineData("\u009fa")]
-    public void Some_names_are_refused(string identifier) => AssertRefused(identifier);
+    public void Empty_identifiers_trailing_white_space_and_control_characters_are_rejected(string identifier) => AssertRefused(identifier);
 
     [Fact]
-    public void Halves_of_characters_are_refused()
+    public void Unpaired_surrogates_are_rejected()
     {
         AssertRefused("\ud83d");
         AssertRefused("a\ude00b");
     }
 
     [Fact]
-    public void Length_counts_in_bytes()
+    public void The_length_limit_is_measured_in_UTF8_bytes()
     {
         Assert.Equal(65_531, QuiltIdentifier.RequireBytes(new string('a', 65_531)).Length);
         AssertRefused(new string('a', 65_532));

@@ -21,7 +21,7 @@ public sealed class QuiltPackingTests
             iter: 300);
 
     [Fact]
-    public void The_largest_quilt_has_the_largest_symbols()
+    public void A_quilt_is_rejected_if_it_does_not_fit_at_the_maximum_symbol_size()
     {
         RedStuffParameters parameters = new(1000);
         long column = (long)parameters.PrimarySymbols * RedStuffParameters.MaxSymbolSize;
@@ -32,7 +32,7 @@ public sealed class QuiltPackingTests
     }
 
     [Fact]
-    public void An_index_takes_ten_columns_at_most()
+    public void The_index_occupies_at_most_ten_columns()
     {
         RedStuffParameters parameters = new(1000);
         int column = parameters.PrimarySymbols * 2;
@@ -45,7 +45,7 @@ public sealed class QuiltPackingTests
     [InlineData(4, 2)]
     [InlineData(7, 4)]
     [InlineData(1000, 666)]
-    public void There_is_a_column_for_each_patch_and_one_for_the_index(int shards, int most)
+    public void The_patch_limit_is_the_column_count_minus_one_for_the_index(int shards, int most)
     {
         Assert.True(QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most)]) > 0);
         Assert.Equal(

@@ -11,7 +11,7 @@ public sealed class QuiltPatchIdTests
             new QuiltPatchId(new BlobId(quilt), new QuiltColumns(new SliverIndex(start), new SliverIndex(end))));
 
     [Fact]
-    public void Text_and_back() => Ids.ForAll(id =>
+    public void An_id_round_trips_through_its_string_form() => Ids.ForAll(id =>
     {
         Assert.Equal(QuiltPatchId.TextLength, id.ToString().Length);
         Assert.Equal(id, QuiltPatchId.Parse(id.ToString()));
@@ -19,7 +19,7 @@ public sealed class QuiltPatchIdTests
     });
 
     [Fact]
-    public void Only_the_canonical_text_is_one() => Gen.Select(Ids, Gen.Int[0, 49], Gen.Char).ForAll((id, place, change) =>
+    public void Only_canonical_strings_are_parsed() => Gen.Select(Ids, Gen.Int[0, 49], Gen.Char).ForAll((id, place, change) =>
     {
         string text = id.ToString();
         string changed = $"{text[..place]}{change}{text[(place + 1)..]}";
@@ -36,7 +36,7 @@ public sealed class QuiltPatchIdTests
     [InlineData("HrcgG82HtoANNNbOrpfsDTkG7TbRpdQNrQyh18TZVe0BAgADAA==")]
     [InlineData("HrcgG82HtoANNNbOrpfsDTkG7TbRpdQNrQyh18TZVe0BAgADA=")]
     [InlineData("HrcgG82HtoANNNbOrpfsDTkG7TbRpdQNrQyh18TZVe0BAg DAA")]
-    public void Other_texts_are_refused(string? text)
+    public void Malformed_strings_are_rejected(string? text)
     {
         Assert.False(QuiltPatchId.TryParse(text, out _));
         if (text is not null)

@@ -12,14 +12,14 @@ public sealed class QuiltReaderTests
     private readonly EncodedQuilt _quilt = new(10, Quilt.Build(new(10), [Input("first", 100), Input("second", 3)]));
 
     [Fact]
-    public void A_blob_that_does_not_fill_its_columns_is_no_quilt()
+    public void A_blob_that_does_not_fill_its_columns_is_rejected()
     {
         VerifiedBlobMetadata metadata = new BlobEncoder(new(10)).ComputeMetadata(new MemoryBlobSource(new byte[55]));
         Assert.Throws<InvalidQuiltException>(() => new QuiltReader(metadata));
     }
 
     [Fact]
-    public void A_blob_of_other_contents_is_no_quilt()
+    public void A_blob_without_a_quilt_header_is_rejected()
     {
         EncodedQuilt zeros = new(10, new MemoryBlobSource(new byte[56]));
         Assert.Throws<InvalidQuiltException>(() => zeros.Reader.CountIndexColumns(zeros.Column(0)));
@@ -28,14 +28,14 @@ public sealed class QuiltReaderTests
     }
 
     [Fact]
-    public void Columns_too_short_for_the_beginning_are_no_quilt()
+    public void A_blob_whose_columns_are_too_short_for_the_index_prefix_is_rejected()
     {
         EncodedQuilt tiny = new(4, new MemoryBlobSource((byte[])[1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]));
         Assert.Throws<InvalidQuiltException>(() => tiny.Reader.CountIndexColumns(tiny.Column(0)));
     }
 
     [Fact]
-    public void Other_slivers_than_the_columns_are_refused()
+    public void Slivers_that_do_not_match_the_requested_columns_are_rejected()
     {
         QuiltPatch patch = _quilt.ReadIndex().Patches[0];
         Sliver[] slivers = _quilt.Columns(patch.Columns);
@@ -52,7 +52,7 @@ public sealed class QuiltReaderTests
     }
 
     [Fact]
-    public void An_index_needs_all_its_columns()
+    public void Reading_the_index_requires_all_of_its_columns()
     {
         int columns = _quilt.Reader.CountIndexColumns(_quilt.Column(0));
         Assert.True(columns > 1);
@@ -66,11 +66,11 @@ public sealed class QuiltReaderTests
     [InlineData(4, 3)]
     [InlineData(6, 8)]
     [InlineData(65534, 65535)]
-    public void No_patch_lies_outside(int start, int end) =>
+    public void Invalid_column_ranges_are_rejected(int start, int end) =>
         Assert.Throws<InvalidQuiltException>(() => _quilt.Reader.RequirePlace(Columns(start, end)));
 
     [Fact]
-    public void A_column_is_read_from_this_blob_alone()
+    public void ReadColumn_rejects_a_wrong_blob_length_or_an_out_of_range_column()
     {
         Assert.Throws<ArgumentException>(() => _quilt.Reader.ReadColumn(new MemoryBlobSource(new byte[10]), default));
         Assert.Throws<ArgumentOutOfRangeException>(
@@ -88,13 +88,13 @@ public sealed class QuiltReaderTests
     [InlineData("010400000000020001ff")] // The identifier is not valid UTF-8.
     [InlineData("01040000000102000161")] // The tags flag is set, but the tags are missing.
     [InlineData("010700000001020001610100ff")] // The tags field is malformed.
-    public void A_damaged_patch_is_refused(string hex) => Assert.Throws<InvalidQuiltException>(() => Read(hex));
+    public void A_damaged_patch_is_rejected(string hex) => Assert.Throws<InvalidQuiltException>(() => Read(hex));
 
     [Theory]
     [InlineData("01040000000002000161", 0)]
     [InlineData("01060000000002000161", 2)]
     [InlineData("01070000000102000161010000", 0)] // The tags field is present but empty.
-    public void A_sound_patch_is_read(string hex, int size)
+    public void A_valid_patch_is_parsed(string hex, int size)
     {
         QuiltPatchData patch = Read(hex);
         Assert.Equal("a", patch.Identifier);
@@ -103,7 +103,7 @@ public sealed class QuiltReaderTests
     }
 
     [Fact]
-    public void A_patch_is_no_longer_than_its_length_field_can_say()
+    public void A_patch_that_overflows_its_length_field_is_rejected()
     {
         // The identifier field takes four bytes.
         const long Most = uint.MaxValue - 4;

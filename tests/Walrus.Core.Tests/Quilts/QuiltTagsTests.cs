@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Quilts;
 public sealed class QuiltTagsTests
 {
     [Fact]
-    public void Keys_are_in_the_order_of_their_bcs_form()
+    public void Keys_are_sorted_by_their_BCS_encoding()
     {
         // Shorter keys sort first, until the length prefix needs two bytes. A length of 128 is encoded as 80 01, which sorts after 7f and
         // before any prefix that starts with 81.
@@ -25,11 +25,11 @@ public sealed class QuiltTagsTests
     [InlineData("ff")]
     [InlineData("01ff")]
     [InlineData("0101ff00")]
-    public void Other_forms_are_refused(string hex) =>
+    public void Unsorted_duplicate_or_malformed_encoded_tags_are_rejected(string hex) =>
         Assert.Throws<BcsException>(() => BcsFormat.FromBytes<QuiltTags>(Convert.FromHexString(hex.Length % 2 == 0 ? hex : hex + "0")));
 
     [Fact]
-    public void New_tags_have_rules()
+    public void The_constructor_rejects_duplicate_keys_invalid_Unicode_and_oversized_tags()
     {
         AssertRefused(new("a", "1"), new("a", "2"));
         AssertRefused(new KeyValuePair<string, string>("\ud800", ""));

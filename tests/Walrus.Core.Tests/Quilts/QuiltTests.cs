@@ -19,7 +19,7 @@ public sealed class QuiltTests
         select (shards, inputs.DistinctBy(input => input.Identifier).ToArray());
 
     [Fact]
-    public void Every_patch_is_read_back_by_its_columns_alone() => Quilts.ForAll(
+    public void Every_patch_can_be_read_from_only_its_own_columns() => Quilts.ForAll(
         quilt =>
         {
             EncodedQuilt encoded = new(quilt.Shards, Quilt.Build(new(quilt.Shards), quilt.Inputs));
@@ -49,7 +49,7 @@ public sealed class QuiltTests
         iter: 100);
 
     [Fact]
-    public void Files_are_read_when_a_large_quilt_is_read_from_any_place() => Gen.Select(Quilts, Gen.Double[0, 1], Gen.Double[0, 1]).ForAll(
+    public void Streamed_and_in_memory_quilts_have_the_same_bytes() => Gen.Select(Quilts, Gen.Double[0, 1], Gen.Double[0, 1]).ForAll(
         (quilt, from, to) =>
         {
             byte[] bytes = QuiltBytes.Of(Quilt.Build(new(quilt.Shards), quilt.Inputs));
@@ -63,7 +63,7 @@ public sealed class QuiltTests
         iter: 200);
 
     [Fact]
-    public void A_column_of_the_whole_blob_is_the_sliver() => Quilts.ForAll(
+    public void A_column_read_from_the_whole_blob_equals_its_secondary_sliver() => Quilts.ForAll(
         quilt =>
         {
             Quilt built = Quilt.Build(new(quilt.Shards), quilt.Inputs);
@@ -84,7 +84,7 @@ public sealed class QuiltTests
     }
 
     [Fact]
-    public void A_quilt_of_nothing_has_an_index_of_one_byte()
+    public void An_empty_quilt_has_a_one_byte_index()
     {
         Quilt quilt = Quilt.Build(new(10), []);
         EncodedQuilt encoded = new(10, quilt);

@@ -11,7 +11,7 @@ public sealed class QuiltVectorTests
     private static readonly QuiltFile File = VectorFile.Load<QuiltFile>("quilts.json");
 
     [Fact]
-    public void Every_quilt_is_packed_to_the_known_bytes()
+    public void Packed_quilts_match_the_test_vectors()
     {
         foreach (QuiltCase expected in File.Cases)
         {
@@ -46,7 +46,7 @@ public sealed class QuiltVectorTests
     }
 
     [Fact]
-    public void Every_patch_begins_with_the_known_header()
+    public void Patch_headers_match_the_test_vectors()
     {
         foreach (QuiltCase expected in File.Cases)
         {
@@ -61,7 +61,7 @@ public sealed class QuiltVectorTests
     }
 
     [Fact]
-    public void What_cannot_be_packed_is_refused()
+    public void Too_many_patches_and_duplicate_identifiers_are_rejected()
     {
         Dictionary<string, QuiltRefusal> reasons = new()
         {

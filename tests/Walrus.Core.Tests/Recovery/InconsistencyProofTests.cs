@@ -18,7 +18,7 @@ public sealed class InconsistencyProofTests
             .Select(s => new RecoverySymbol(s.Symbol, s.Proof))];
 
     [Fact]
-    public void The_proof_convinces() => new InconsistencyProof(Axis.Primary, Target, Symbols).Verify(Blob.Metadata);
+    public void A_valid_proof_is_accepted() => new InconsistencyProof(Axis.Primary, Target, Symbols).Verify(Blob.Metadata);
 
     [Fact]
     public void Malformed_proofs_are_rejected()
@@ -35,7 +35,7 @@ public sealed class InconsistencyProofTests
     }
 
     [Fact]
-    public void Proofs_with_a_symbol_that_does_not_belong_are_rejected()
+    public void Proofs_with_an_invalid_symbol_are_rejected()
     {
         RecoverySymbol good = Symbols[0];
         byte[] data = good.Symbol.Data.ToArray();
@@ -53,7 +53,7 @@ public sealed class InconsistencyProofTests
     }
 
     [Fact]
-    public void Forms_read_back_and_nothing_else_does()
+    public void A_proof_round_trips_and_truncated_input_or_trailing_bytes_are_rejected()
     {
         InconsistencyProof proof = new(Axis.Primary, Target, Symbols);
         BcsWriter writer = new();

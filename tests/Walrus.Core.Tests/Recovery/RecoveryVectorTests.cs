@@ -17,7 +17,7 @@ public sealed class RecoveryVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Slivers_expand_to_the_known_matrix(int number)
+    public void Expanded_slivers_match_the_test_vectors(int number)
     {
         EncodedBlob blob = EncodedBlob.Of(Cases[number]);
         for (int i = 0; i < blob.Parameters.Shards; i++)
@@ -33,7 +33,7 @@ public sealed class RecoveryVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Symbols_and_proofs_have_the_known_form(int number)
+    public void Symbol_and_proof_encodings_match_the_test_vectors(int number)
     {
         EncodedBlob blob = EncodedBlob.Of(Cases[number]);
         foreach (SliverRecoveryCase recovery in Cases[number].Recoveries)
@@ -56,7 +56,7 @@ public sealed class RecoveryVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void The_symbols_recover_the_sliver(int number)
+    public void Recovered_slivers_match_the_test_vectors(int number)
     {
         EncodedBlob blob = EncodedBlob.Of(Cases[number]);
         foreach (SliverRecoveryCase expected in Cases[number].Recoveries)
@@ -76,7 +76,7 @@ public sealed class RecoveryVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void An_inconsistency_is_proven_only_where_there_is_one(int number)
+    public void An_inconsistency_proof_is_accepted_only_for_inconsistent_metadata(int number)
     {
         RedStuffParameters parameters = new(Cases[number].NShards);
         foreach (SliverRecoveryCase recovery in Cases[number].Recoveries)

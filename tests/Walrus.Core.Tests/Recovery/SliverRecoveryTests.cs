@@ -13,7 +13,7 @@ public sealed class SliverRecoveryTests
         Gen.Select(Gen.Int[4, 60], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 90_000]), Gen.Enum<Axis>(), Gen.Int);
 
     [Fact]
-    public void A_sliver_comes_back_from_any_symbols_proven_along_either_axis() => Cases.ForAll(
+    public void A_sliver_is_recovered_from_any_sufficient_symbols_with_proofs_on_either_axis() => Cases.ForAll(
         test =>
         {
             byte[] bytes = new byte[test.Size];
@@ -38,7 +38,7 @@ public sealed class SliverRecoveryTests
         iter: 40);
 
     [Fact]
-    public void Unusable_symbols_are_dropped_before_counting()
+    public void Unusable_symbols_do_not_count_towards_the_required_number()
     {
         EncodedBlob blob = new(7, [1, 2, 3]);
         SliverIndex target = new(5);
@@ -54,7 +54,7 @@ public sealed class SliverRecoveryTests
     }
 
     [Fact]
-    public void An_inconsistent_sliver_comes_with_its_proof()
+    public void Recovering_an_inconsistent_sliver_throws_with_a_valid_proof()
     {
         DishonestBlob blob = new(new EncodedBlob(7, [.. Enumerable.Range(0, 30).Select(i => (byte)i)]), row: 1, seed: 1);
         EncodedBlob honest = new(7, [.. Enumerable.Range(0, 30).Select(i => (byte)i)]);

@@ -15,7 +15,7 @@ public sealed class SymbolTests
     private static readonly GeneralRecoverySymbol Sample = Blob.Expand(Axis.Secondary, 2).RecoverySymbol(new SliverIndex(6));
 
     [Fact]
-    public void A_symbol_serves_both_slivers_that_cross_there()
+    public void A_symbol_is_valid_for_both_its_row_and_its_column()
     {
         Assert.Equal("6-2", Sample.Id.ToString());
         Assert.Equal(2, SymbolVerifier.Verify(Sample, Axis.Primary, new SliverIndex(6), Blob.Metadata).Index.Value);
@@ -23,7 +23,7 @@ public sealed class SymbolTests
     }
 
     [Fact]
-    public void Symbols_that_do_not_belong_are_refused()
+    public void Invalid_symbols_are_rejected_with_the_matching_fault()
     {
         Assert.Equal(SymbolFault.OffTarget, Refused(Sample, Axis.Primary, 5));
         Assert.Equal(SymbolFault.OffTarget, Refused(Sample, Axis.Secondary, 6));
@@ -38,7 +38,7 @@ public sealed class SymbolTests
     }
 
     [Fact]
-    public void Forms_cut_anywhere_or_followed_by_anything_are_refused()
+    public void Truncated_input_and_trailing_bytes_are_rejected()
     {
         CheckForm(Sample);
         CheckForm(Sample.Symbol);
@@ -54,7 +54,7 @@ public sealed class SymbolTests
     [InlineData("0-0", 0, 0)]
     [InlineData("999-32", 999, 32)]
     [InlineData("65535-65535", 65535, 65535)]
-    public void Symbol_ids_are_two_numbers(string text, int primary, int secondary)
+    public void A_symbol_id_is_parsed_and_formatted_as_two_numbers(string text, int primary, int secondary)
     {
         SymbolId id = SymbolId.Parse(text);
         Assert.Equal((primary, secondary), (id.Primary.Value, id.Secondary.Value));
@@ -71,14 +71,14 @@ public sealed class SymbolTests
     [InlineData(" 1-2")]
     [InlineData("+1-2")]
     [InlineData(null)]
-    public void Other_texts_are_no_symbol_ids(string? text)
+    public void Malformed_symbol_ids_are_rejected(string? text)
     {
         Assert.False(SymbolId.TryParse(text, out _));
         Assert.Throws<FormatException>(() => { SymbolId.Parse(text!); });
     }
 
     [Fact]
-    public void Slivers_of_another_shape_do_not_expand()
+    public void Expanding_a_sliver_with_an_invalid_size_or_index_throws()
     {
         Sliver good = Blob.Sliver(Axis.Primary, 0);
         Refuse(new Sliver(Axis.Primary, good.Index, good.SymbolSize, good.Data[..^2]));

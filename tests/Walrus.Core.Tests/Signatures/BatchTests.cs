@@ -11,7 +11,7 @@ public sealed class BatchTests
     private static readonly Gen<byte[]> Randomness = Gen.Byte.Array[16 * 6];
 
     [Fact]
-    public void Good_signatures_pass() => Randomness.ForAll(random => Assert.True(BlsVerifier.VerifyBatch(Batch, random)), iter: 3);
+    public void A_valid_batch_passes() => Randomness.ForAll(random => Assert.True(BlsVerifier.VerifyBatch(Batch, random)), iter: 3);
 
     [Fact]
     public void One_bad_signature_fails_the_batch() => Gen.Select(Randomness, Gen.Int[0, 5]).ForAll(
@@ -39,7 +39,7 @@ public sealed class BatchTests
     public void An_empty_batch_passes() => Assert.True(BlsVerifier.VerifyBatch([], []));
 
     [Fact]
-    public void Too_little_randomness_and_none_at_all_are_refused()
+    public void Insufficient_or_all_zero_randomness_is_rejected()
     {
         byte[] random = new byte[16 * 6];
         Assert.Throws<ArgumentException>(() => BlsVerifier.VerifyBatch(Batch, random));

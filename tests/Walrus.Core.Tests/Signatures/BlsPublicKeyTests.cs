@@ -12,7 +12,7 @@ public sealed class BlsPublicKeyTests
     private static readonly BlsPublicKey Key = Signers.Key(1).PublicKey;
 
     [Fact]
-    public void The_key_of_the_scalar_117_is_that_of_the_vectors()
+    public void The_public_key_for_scalar_117_matches_the_test_vector()
     {
         JsonElement vectors = MessageVectors.Load("control-plane/sizes-ids-messages.json");
         JsonElement vector = vectors.Each("cases").Single(c => c.Text("kind") == "blsKey");
@@ -22,7 +22,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void Keys_are_equal_by_their_bytes()
+    public void Keys_with_the_same_bytes_are_equal()
     {
         BlsPublicKey same = BlsPublicKey.Parse(Key.Bytes.Span);
         BlsPublicKey other = Signers.Key(2).PublicKey;
@@ -31,7 +31,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void Bcs_is_the_48_bytes()
+    public void The_BCS_encoding_is_the_48_compressed_bytes()
     {
         byte[] bytes = BcsFormat.ToBytes(Key);
         Assert.Equal(Key.Bytes.ToArray(), bytes);
@@ -40,7 +40,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void Bytes_that_are_no_key_are_refused()
+    public void Malformed_keys_are_rejected()
     {
         byte[] flagged = [0xc0, .. new byte[47]];
         byte[] outside = [0x80, .. new byte[47]];
@@ -53,7 +53,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void Aggregates_are_sums()
+    public void The_aggregate_key_equals_the_key_of_the_summed_scalars()
     {
         BlsPublicKey sum = BlsPublicKey.Aggregate([Signers.Scalar(3), Signers.Scalar(4)]);
         Assert.Equal(Signers.Scalar(7), sum);
@@ -61,7 +61,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void Keys_that_cancel_out_have_no_aggregate()
+    public void Aggregating_no_keys_or_keys_that_cancel_out_throws()
     {
         BlsPublicKey negated = new(new AffinePoint<Fp>(Key.Point.X, -Key.Point.Y));
         Assert.Throws<InvalidKeyException>(() => BlsPublicKey.Aggregate([Key, negated]));

@@ -12,7 +12,7 @@ public sealed class BlsSecretKeyTests
 
     // The expected value is the master key of the first test case in EIP-2333, which applies KeyGen to the same seed.
     [Fact]
-    public void Seeds_give_the_keys_of_KeyGen()
+    public void FromSeed_matches_the_KeyGen_test_vector()
     {
         BigInteger expected = BigInteger.Parse(
             "6083874454709270928345386274498605044986640685124978867557563392430687146096", CultureInfo.InvariantCulture);
@@ -21,7 +21,7 @@ public sealed class BlsSecretKeyTests
     }
 
     [Fact]
-    public void Other_seeds_give_other_keys_and_short_ones_none()
+    public void Different_seeds_give_different_keys_and_invalid_seed_lengths_are_rejected()
     {
         Assert.NotEqual(BlsSecretKey.FromSeed(new byte[32]).PublicKey, BlsSecretKey.FromSeed(new byte[33]).PublicKey);
         Assert.Throws<ArgumentOutOfRangeException>(() => BlsSecretKey.FromSeed(new byte[31]));
@@ -44,10 +44,10 @@ public sealed class BlsSecretKeyTests
     [InlineData("AgAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB")]
     [InlineData("BAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
     [InlineData("BAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=")]
-    public void Other_texts_are_refused(string text) => Assert.Throws<InvalidKeyException>(() => BlsSecretKey.FromKeyText(text));
+    public void Malformed_key_text_is_rejected(string text) => Assert.Throws<InvalidKeyException>(() => BlsSecretKey.FromKeyText(text));
 
     [Fact]
-    public void Scalars_out_of_range_and_other_lengths_are_refused()
+    public void Out_of_range_scalars_and_wrong_lengths_are_rejected()
     {
         Assert.Throws<InvalidKeyException>(() => BlsSecretKey.FromBytes(new byte[32]));
         Assert.Throws<InvalidKeyException>(() => BlsSecretKey.FromBytes(Numbers.ToBytes(Numbers.R, 32)));
@@ -56,7 +56,7 @@ public sealed class BlsSecretKeyTests
     }
 
     [Fact]
-    public void The_secret_stays_out_of_the_text()
+    public void ToString_does_not_reveal_the_secret_key()
     {
         BlsSecretKey key = BlsSecretKey.FromSeed(Seed);
         byte[] secret = Convert.FromBase64String(key.ToKeyText())[1..];

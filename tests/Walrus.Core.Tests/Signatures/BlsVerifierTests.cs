@@ -12,7 +12,7 @@ public sealed class BlsVerifierTests
     private static readonly BlsSignature[] Signatures = [.. Keys.Select(key => key.Sign(Message))];
 
     [Fact]
-    public void A_signature_belongs_to_its_key_and_message()
+    public void A_signature_verifies_only_with_its_own_key_and_message()
     {
         Assert.True(BlsVerifier.Verify(Keys[0].PublicKey, Message, Signatures[0]));
         Assert.False(BlsVerifier.Verify(Keys[1].PublicKey, Message, Signatures[0]));
@@ -21,7 +21,7 @@ public sealed class BlsVerifierTests
     }
 
     [Fact]
-    public void An_aggregate_belongs_to_exactly_its_signers()
+    public void An_aggregate_signature_verifies_only_with_its_exact_set_of_signers()
     {
         BlsSignature aggregate = BlsSignature.Aggregate(Signatures);
         BlsPublicKey[] keys = [.. Keys.Select(key => key.PublicKey)];
@@ -33,7 +33,7 @@ public sealed class BlsVerifierTests
     }
 
     [Fact]
-    public void No_keys_and_keys_that_cancel_out_verify_nothing()
+    public void Verification_fails_with_no_keys_or_with_keys_that_cancel_out()
     {
         BlsPublicKey key = Keys[0].PublicKey;
         BlsPublicKey negated = new(key.Point.Negate());
@@ -42,7 +42,7 @@ public sealed class BlsVerifierTests
     }
 
     [Fact]
-    public void Signatures_read_and_write_as_96_bytes()
+    public void A_signature_round_trips_as_96_bytes()
     {
         byte[] bytes = BcsFormat.ToBytes(Signatures[0]);
         Assert.Equal(96, bytes.Length);
@@ -52,7 +52,7 @@ public sealed class BlsVerifierTests
     }
 
     [Fact]
-    public void Bytes_that_are_no_signature_are_refused()
+    public void Malformed_signatures_are_rejected()
     {
         byte[] infinity = [0xc0, .. new byte[95]];
         byte[] off = [0x80, .. new byte[95]];
@@ -65,7 +65,7 @@ public sealed class BlsVerifierTests
     }
 
     [Fact]
-    public void Signatures_that_cancel_out_have_no_aggregate()
+    public void Aggregating_no_signatures_or_signatures_that_cancel_out_throws()
     {
         AffinePoint<Fp2> point = Signatures[0].Point;
         BlsSignature negated = new(point.Negate());

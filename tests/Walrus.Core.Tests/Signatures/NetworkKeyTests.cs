@@ -17,7 +17,7 @@ public sealed class NetworkKeyTests
     }
 
     [Fact]
-    public void A_seed_its_file_and_its_certificate_give_one_key()
+    public void A_seeded_key_keeps_its_public_key_in_PEM_and_in_its_certificate()
     {
         NetworkKey key = NetworkKey.FromSeed(new byte[32]);
 
@@ -27,7 +27,7 @@ public sealed class NetworkKeyTests
     }
 
     [Fact]
-    public void Other_keys_are_refused()
+    public void FromPem_rejects_anything_except_a_private_P256_key()
     {
         using ECDsa p384 = ECDsa.Create(ECCurve.NamedCurves.nistP384), p256 = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using RSA rsa = RSA.Create(1024);

@@ -10,7 +10,7 @@ namespace Walrus.Core.Tests.Signatures;
 public sealed class SecretScalarTests
 {
     [Fact]
-    public void Digits_to_the_base_of_the_parameter_make_up_the_number() => Numbers.BelowR.ForAll(k =>
+    public void A_scalar_can_be_reconstructed_from_its_digits() => Numbers.BelowR.ForAll(k =>
     {
         ulong[] digits = new ulong[4];
         Read(k).WriteDigits(digits);
@@ -19,7 +19,7 @@ public sealed class SecretScalarTests
     });
 
     [Fact]
-    public void Bytes_come_back() => Numbers.BelowR.ForAll(k =>
+    public void A_scalar_round_trips_through_bytes() => Numbers.BelowR.ForAll(k =>
     {
         byte[] bytes = new byte[32];
         Read(k).Write(bytes);
@@ -27,7 +27,7 @@ public sealed class SecretScalarTests
     });
 
     [Fact]
-    public void Secret_multiples_are_multiples() => Gen.Select(Numbers.BelowR, Points.InG2).ForAll(
+    public void Constant_time_multiplication_matches_ordinary_multiplication() => Gen.Select(Numbers.BelowR, Points.InG2).ForAll(
         (k, q) =>
         {
             Assert.True(q.Multiply(Numbers.ToWords(k)).IsSameAs(SecretMultiple.OfG2(q, Read(k))));
@@ -37,7 +37,7 @@ public sealed class SecretScalarTests
         iter: 12);
 
     [Fact]
-    public void Numbers_outside_the_range_are_refused()
+    public void Out_of_range_scalars_are_rejected()
     {
         BigInteger max = (BigInteger.One << 256) - 1;
         foreach (BigInteger k in new[] { 0, Numbers.R, Numbers.R + 1, max })

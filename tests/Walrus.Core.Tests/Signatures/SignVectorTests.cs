@@ -8,7 +8,7 @@ public sealed class SignVectorTests
     private static readonly JsonElement Bls = MessageVectors.Load("messages.json").GetProperty("bls");
 
     [Fact]
-    public void Keys_and_signatures_are_those_of_the_vectors()
+    public void Keys_and_signatures_match_the_test_vectors()
     {
         foreach (JsonElement vector in Bls.Each("sign"))
         {
@@ -23,7 +23,7 @@ public sealed class SignVectorTests
     }
 
     [Fact]
-    public void What_must_not_verify_does_not()
+    public void The_negative_test_vectors_fail_verification()
     {
         foreach (JsonElement vector in Bls.Each("verify_negative"))
         {

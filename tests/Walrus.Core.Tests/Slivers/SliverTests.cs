@@ -10,7 +10,7 @@ public sealed class SliverTests
     private static readonly byte[] Form = Convert.FromHexString("04c142000002000300");
 
     [Fact]
-    public void Both_forms_are_those_of_the_specification()
+    public void Tagged_and_untagged_encodings_match_the_specification()
     {
         Assert.Equal(Form, Sample.ToBytes());
         Assert.Equal(Form.Length, Sliver.BcsLength(4));
@@ -30,11 +30,11 @@ public sealed class SliverTests
     [InlineData(16_383, 2)]
     [InlineData(16_384, 3)]
     [InlineData(43_711_178, 4)]
-    public void The_length_of_the_form_follows_from_that_of_the_data(int data, int prefix) =>
+    public void BcsLength_includes_the_length_prefix_and_the_trailer(int data, int prefix) =>
         Assert.Equal(prefix + data + 4, Sliver.BcsLength(data));
 
     [Fact]
-    public void The_data_stay_where_they_are()
+    public void FromBytes_does_not_copy_the_data()
     {
         byte[] bytes = [.. Form];
         Sliver sliver = Sliver.FromBytes(bytes, Axis.Secondary);
@@ -43,7 +43,7 @@ public sealed class SliverTests
     }
 
     [Fact]
-    public void The_form_cut_anywhere_or_followed_by_anything_is_refused()
+    public void Truncated_input_and_trailing_bytes_are_rejected()
     {
         for (int length = 0; length < Form.Length; length++)
             Assert.Throws<BcsException>(() => { Sliver.FromBytes(Form.AsMemory(0, length), Axis.Primary); });
@@ -52,7 +52,7 @@ public sealed class SliverTests
     }
 
     [Fact]
-    public void Symbols_have_a_size()
+    public void A_zero_or_oversized_symbol_size_is_rejected()
     {
         Assert.Throws<BcsException>(() => { Sliver.FromBytes(new byte[] { 0, 0, 0, 0, 0 }, Axis.Primary); });
         Assert.Throws<ArgumentOutOfRangeException>(() => new Sliver(Axis.Primary, new SliverIndex(0), 0, default));
@@ -60,7 +60,7 @@ public sealed class SliverTests
     }
 
     [Fact]
-    public void A_pair_is_a_primary_and_a_secondary_sliver()
+    public void A_pair_requires_a_primary_and_a_secondary_sliver()
     {
         Sliver primary = new(Axis.Primary, new SliverIndex(0), 2, new byte[6]);
         SliverPair pair = new(primary, Sample);

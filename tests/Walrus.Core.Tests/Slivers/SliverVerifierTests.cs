@@ -13,7 +13,7 @@ public sealed class SliverVerifierTests
     [Theory]
     [InlineData(Axis.Primary)]
     [InlineData(Axis.Secondary)]
-    public void Every_sliver_of_the_blob_is_accepted_and_no_other(Axis axis)
+    public void Valid_slivers_are_accepted_and_modified_slivers_are_rejected(Axis axis)
     {
         for (int i = 0; i < 10; i++)
         {
@@ -28,7 +28,7 @@ public sealed class SliverVerifierTests
     }
 
     [Fact]
-    public void The_data_of_a_good_sliver_do_not_pass_for_the_next_one()
+    public void A_copy_of_a_valid_sliver_with_a_different_index_is_rejected()
     {
         Sliver good = Blob.Sliver(Axis.Primary, 0), copy = new(Axis.Primary, new SliverIndex(1), good.SymbolSize, good.Data);
         Assert.Equal(
@@ -37,7 +37,7 @@ public sealed class SliverVerifierTests
     }
 
     [Fact]
-    public void A_changed_bit_is_found_wherever_it_is() =>
+    public void A_flipped_bit_is_detected_at_any_position() =>
         Gen.Select(Gen.Enum<Axis>(), Gen.Int[0, 9], Gen.Int[0, 10_000], Gen.Int[0, 7]).ForAll((axis, index, place, bit) =>
         {
             Sliver good = Blob.Sliver(axis, index);
@@ -50,7 +50,7 @@ public sealed class SliverVerifierTests
     [InlineData(13, 91)]
     [InlineData(13, 200_000)]
     [InlineData(100, 4557)]
-    public void Many_slivers_are_checked_like_single_ones(int shards, int size)
+    public void Checking_many_slivers_at_once_reports_the_fault_of_each(int shards, int size)
     {
         EncodedBlob blob = new(shards, new byte[size]);
         List<Sliver> slivers = [];

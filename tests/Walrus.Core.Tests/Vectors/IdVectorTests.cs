@@ -9,7 +9,7 @@ namespace Walrus.Core.Tests.Vectors;
 public sealed class IdVectorTests
 {
     [Fact]
-    public void Blob_ids_have_one_text_one_number_and_one_rotation()
+    public void Blob_id_strings_numbers_and_rotations_match_the_test_vectors()
     {
         foreach (IdCase expected in VectorFile.Load<IdFile>("ids.json").Cases)
         {

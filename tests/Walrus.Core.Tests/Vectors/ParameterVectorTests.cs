@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Vectors;
 public sealed class ParameterVectorTests
 {
     [Fact]
-    public void Parameters_and_sizes_follow_from_the_shard_count()
+    public void Parameters_and_sizes_match_the_test_vectors()
     {
         foreach (ParameterCase expected in VectorFile.Load<ParameterFile>("params.json").Cases)
         {
@@ -26,7 +26,7 @@ public sealed class ParameterVectorTests
     }
 
     [Fact]
-    public void Blobs_that_do_not_fit_are_refused()
+    public void Oversized_blobs_are_rejected()
     {
         foreach (ParameterError error in VectorFile.Load<ParameterFile>("params.json").Errors)
         {

@@ -10,7 +10,7 @@ public sealed class PointEncodingTests
     private const byte Compressed = 0x80, AtInfinity = 0x40;
 
     [Fact]
-    public void Points_come_back_as_they_were_written()
+    public void Points_round_trip_through_the_compressed_encoding()
     {
         Points.InG1.ForAll(p =>
         {
@@ -25,7 +25,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Points_outside_the_subgroup_are_refused()
+    public void Points_outside_the_subgroup_are_rejected()
     {
         Points.OnCurve.ForAll(p => Assert.Contains("subgroup", PointEncoding.ReadG1(PointEncoding.Write(p.ToAffine()), out _)));
         Points.OnTwist.ForAll(p =>
@@ -38,7 +38,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Coordinates_without_a_point_are_refused()
+    public void Coordinates_that_are_not_on_the_curve_are_rejected()
     {
         Numbers.Fp.Where(x => !SquareRoot.TryOf(x.Square() * x + G1.B, out _)).ForAll(x =>
             Assert.Contains("no point", PointEncoding.ReadG1(PointEncoding.Write(new AffinePoint<Fp>(x, Fp.One)), out _)));
@@ -47,7 +47,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Coordinates_from_p_on_are_refused()
+    public void Coordinates_greater_than_or_equal_to_p_are_rejected()
     {
         byte[] first = PointEncoding.Write(G1.Generator);
         Numbers.ToBytes(Numbers.P, Fp.Length).CopyTo(first, 0);
@@ -64,7 +64,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Flag_bits_in_the_second_half_belong_to_the_coordinate()
+    public void Flag_bits_in_the_second_half_are_treated_as_part_of_the_coordinate()
     {
         byte[] bytes = PointEncoding.Write(Points.GeneratorOfG2);
         bytes[Fp.Length] |= Compressed;
@@ -72,7 +72,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Infinity_is_refused_in_every_spelling()
+    public void Every_encoding_of_infinity_is_rejected()
     {
         foreach (byte flags in new byte[] { 0xc0, 0xe0 })
         {
@@ -86,7 +86,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Uncompressed_points_and_wrong_lengths_are_refused()
+    public void Uncompressed_points_and_wrong_lengths_are_rejected()
     {
         byte[] bytes = PointEncoding.Write(G1.Generator);
         Assert.Contains("48", PointEncoding.ReadG1(bytes.AsSpan(1), out _));
@@ -100,7 +100,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Any_bytes_are_read_or_refused_but_never_misread() => Gen.Byte.Array[PointEncoding.G1Length].ForAll(bytes =>
+    public void Random_bytes_are_either_rejected_or_round_trip_exactly() => Gen.Byte.Array[PointEncoding.G1Length].ForAll(bytes =>
     {
         bytes[0] = (byte)(bytes[0] & 0x3f | Compressed);
         if (PointEncoding.ReadG1(bytes, out AffinePoint<Fp> point) is null)

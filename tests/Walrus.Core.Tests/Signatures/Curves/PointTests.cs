@@ -10,7 +10,7 @@ namespace Walrus.Core.Tests.Signatures.Curves;
 public sealed class PointTests
 {
     [Fact]
-    public void Generators_are_of_the_order_that_the_parameter_gives()
+    public void Both_generators_are_on_their_curves_and_have_order_r()
     {
         Assert.Equal(Numbers.R, Numbers.ToWords(Numbers.R).Length == 4 ? ToInteger(SecretScalar.Order) : BigInteger.Zero);
         Point<Fp, G1> first = new(G1.Generator);
@@ -20,27 +20,27 @@ public sealed class PointTests
     }
 
     [Fact]
-    public void Sums_and_doubles_are_those_of_chord_and_tangent() => Gen.Select(Points.OnCurve, Points.OnCurve).ForAll((p, q) =>
+    public void Curve_addition_and_doubling_match_the_affine_formulas() => Gen.Select(Points.OnCurve, Points.OnCurve).ForAll((p, q) =>
     {
         Assert.True((p + q).IsSameAs(ChordAndTangent(p.ToAffine(), q.ToAffine())));
         Assert.True(p.Double().IsSameAs(ChordAndTangent(p.ToAffine(), p.ToAffine())));
     });
 
     [Fact]
-    public void On_the_twist_as_well() => Gen.Select(Points.OnTwist, Points.OnTwist).ForAll((p, q) =>
+    public void Twist_addition_and_doubling_match_the_affine_formulas() => Gen.Select(Points.OnTwist, Points.OnTwist).ForAll((p, q) =>
     {
         Assert.True((p + q).IsSameAs(ChordAndTangent(p.ToAffine(), q.ToAffine())));
         Assert.True(p.Double().IsSameAs(ChordAndTangent(p.ToAffine(), p.ToAffine())));
     });
 
     [Fact]
-    public void Sums_have_no_exceptions() => Points.OnTwist.ForAll(AssertNoExceptions);
+    public void Addition_on_the_twist_handles_infinity_and_equal_or_opposite_points() => Points.OnTwist.ForAll(AssertNoExceptions);
 
     [Fact]
-    public void Nor_have_those_on_the_curve() => Points.OnCurve.ForAll(AssertNoExceptions);
+    public void Addition_on_the_curve_handles_infinity_and_equal_or_opposite_points() => Points.OnCurve.ForAll(AssertNoExceptions);
 
     [Fact]
-    public void Multiples_add_up() => Gen.Select(Numbers.BelowR, Numbers.BelowR, Points.OnCurve).ForAll(
+    public void Scalar_multiplication_is_distributive() => Gen.Select(Numbers.BelowR, Numbers.BelowR, Points.OnCurve).ForAll(
         (a, b, p) =>
         {
             Point<Fp, G1> sum = p.Multiply(Numbers.ToWords(a)) + p.Multiply(Numbers.ToWords(b));
@@ -49,7 +49,7 @@ public sealed class PointTests
         iter: 20);
 
     [Fact]
-    public void Sums_of_multiples_are_what_they_say()
+    public void MultiSum_equals_the_sum_of_the_individual_multiples()
     {
         Gen<(UInt128 Factor, Point<Fp, G1> Point)> term =
             Gen.Select(Gen.ULong, Gen.ULong, Points.OnCurve, (high, low, p) => (new UInt128(high, low), p));

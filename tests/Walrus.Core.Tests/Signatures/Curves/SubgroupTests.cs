@@ -20,7 +20,7 @@ public sealed class SubgroupTests
         CultureInfo.InvariantCulture);
 
     [Fact]
-    public void Points_of_the_curve_are_in_G1_just_if_their_order_says_so()
+    public void A_curve_point_is_in_G1_if_and_only_if_its_order_divides_r()
     {
         Points.OnCurve.ForAll(p =>
         {
@@ -32,7 +32,7 @@ public sealed class SubgroupTests
     }
 
     [Fact]
-    public void Points_of_the_twist_are_in_G2_just_if_their_order_says_so()
+    public void A_twist_point_is_in_G2_if_and_only_if_its_order_divides_r()
     {
         Points.OnTwist.ForAll(p =>
         {
@@ -90,7 +90,7 @@ public sealed class SubgroupTests
         Assert.True((-G2.Psi(p)).IsSameAs(p.Multiply(Numbers.ToWords(-Numbers.X)))), iter: 10);
 
     [Fact]
-    public void Clearing_the_cofactor_is_the_multiplication_of_RFC_9380() => Points.OnTwist.ForAll(p =>
+    public void Clearing_the_cofactor_equals_multiplying_by_the_RFC_9380_effective_cofactor() => Points.OnTwist.ForAll(p =>
     {
         Point<Fp2, G2> cleared = G2.ClearCofactor(p);
         Assert.True(cleared.IsSameAs(p.Multiply(Numbers.ToWords(EffectiveCofactorOfG2))));

@@ -10,7 +10,7 @@ public sealed class FpTests
     private static readonly BigInteger R = BigInteger.One << 384;
 
     [Fact]
-    public void The_modulus_is_the_polynomial_of_the_parameter()
+    public void The_modulus_and_derived_constants_match_the_curve_parameter()
     {
         Assert.Equal(Numbers.P, FromWords(Fp.P0, Fp.P1, Fp.P2, Fp.P3, Fp.P4, Fp.P5));
         Assert.Equal(ulong.MaxValue, unchecked(Fp.P0 * Fp.NegatedInverse));
@@ -19,7 +19,7 @@ public sealed class FpTests
     }
 
     [Fact]
-    public void Sums_differences_and_negatives_are_those_of_integers() =>
+    public void Addition_subtraction_and_negation_match_BigInteger() =>
         Gen.Select(Numbers.BelowP, Numbers.BelowP).ForAll((a, b) =>
         {
             Fp x = Numbers.ToFp(a), y = Numbers.ToFp(b);
@@ -30,7 +30,7 @@ public sealed class FpTests
         });
 
     [Fact]
-    public void Products_are_those_of_integers() =>
+    public void Multiplication_matches_BigInteger() =>
         Gen.Select(Numbers.BelowP, Numbers.BelowP).ForAll((a, b) =>
         {
             Fp x = Numbers.ToFp(a), y = Numbers.ToFp(b);
@@ -39,11 +39,11 @@ public sealed class FpTests
         });
 
     [Fact]
-    public void The_portable_product_is_that_of_integers() =>
+    public void Portable_multiplication_matches_BigInteger() =>
         AgreesWithIntegers(Montgomery<PortableProduct>.Multiply, Montgomery<PortableProduct>.MultiplyAdd);
 
     [Fact]
-    public void The_product_by_processor_instructions_is_that_of_integers()
+    public void Bmi2_multiplication_matches_BigInteger()
     {
         if (Bmi2.X64.IsSupported)
             AgreesWithIntegers(Montgomery<Bmi2Product>.Multiply, Montgomery<Bmi2Product>.MultiplyAdd);
@@ -52,14 +52,14 @@ public sealed class FpTests
     }
 
     [Fact]
-    public void Reciprocals_multiply_to_one() => Numbers.BelowP.ForAll(a =>
+    public void An_element_times_its_inverse_is_one() => Numbers.BelowP.ForAll(a =>
     {
         Fp x = Numbers.ToFp(a);
         Assert.Equal(a.IsZero ? Fp.Zero : Fp.One, x * x.Invert());
     });
 
     [Fact]
-    public void Bytes_and_integers_convert_both_ways() => Numbers.BelowP.ForAll(a =>
+    public void Elements_round_trip_through_bytes_and_hexadecimal() => Numbers.BelowP.ForAll(a =>
     {
         Fp x = Numbers.ToFp(a);
         Assert.Equal(a, Numbers.ToInteger(x));
@@ -69,7 +69,7 @@ public sealed class FpTests
     });
 
     [Fact]
-    public void Integers_from_p_on_are_refused()
+    public void Integers_greater_than_or_equal_to_p_are_rejected()
     {
         Gen.Byte.Array[48].Select(bytes => new BigInteger(bytes, isUnsigned: true))
             .ForAll(a => Assert.Equal(a < Numbers.P, Fp.TryRead(Numbers.ToBytes(a, 48), out _)));
@@ -79,11 +79,11 @@ public sealed class FpTests
     }
 
     [Fact]
-    public void Sixty_four_bytes_give_their_residue() => Gen.Byte.Array[64].ForAll(bytes =>
+    public void FromWideBytes_reduces_64_bytes_modulo_p() => Gen.Byte.Array[64].ForAll(bytes =>
         Assert.Equal(new BigInteger(bytes, isUnsigned: true, isBigEndian: true) % Numbers.P, Numbers.ToInteger(Fp.FromWideBytes(bytes))));
 
     [Fact]
-    public void Limbs_join_to_the_number_they_were_split_from() => Numbers.Fp.ForAll(Rejoins);
+    public void Splitting_into_limbs_and_joining_returns_the_original_value() => Numbers.Fp.ForAll(Rejoins);
 
     private static unsafe void Rejoins(Fp x)
     {

@@ -10,7 +10,7 @@ public sealed class LimbsTests
         (3, Gen.ULong), (1, Gen.Const(0UL)), (1, Gen.Const(ulong.MaxValue)), (1, Gen.Const(1UL)));
 
     [Fact]
-    public void Carries_are_those_of_wider_integers() => Gen.Select(Word, Word, Gen.ULong[0, 1]).ForAll((a, b, carryIn) =>
+    public void Addition_with_carry_matches_128_bit_arithmetic() => Gen.Select(Word, Word, Gen.ULong[0, 1]).ForAll((a, b, carryIn) =>
     {
         ulong carry = carryIn;
         ulong sum = Limbs.Add(a, b, ref carry);
@@ -18,7 +18,7 @@ public sealed class LimbsTests
     });
 
     [Fact]
-    public void Borrows_are_those_of_wider_integers() => Gen.Select(Word, Word, Gen.ULong[0, 1]).ForAll((a, b, borrowIn) =>
+    public void Subtraction_with_borrow_matches_128_bit_arithmetic() => Gen.Select(Word, Word, Gen.ULong[0, 1]).ForAll((a, b, borrowIn) =>
     {
         ulong borrow = borrowIn;
         ulong difference = Limbs.Subtract(a, b, ref borrow);
@@ -26,14 +26,14 @@ public sealed class LimbsTests
     });
 
     [Fact]
-    public void Masks_tell_equality() => Gen.Select(Word, Word).ForAll((a, b) =>
+    public void EqualMask_is_all_ones_only_for_equal_words() => Gen.Select(Word, Word).ForAll((a, b) =>
     {
         Assert.Equal(a == b ? ulong.MaxValue : 0, Limbs.EqualMask(a, b));
         Assert.Equal(a == b ? a : b, Limbs.Select(Limbs.EqualMask(a, b), a, b));
     });
 
     [Fact]
-    public void Both_words_of_a_product_are_those_of_a_wider_integer() => Gen.Select(Word, Word).ForAll((a, b) =>
+    public void Wide_multiplication_matches_128_bit_arithmetic() => Gen.Select(Word, Word).ForAll((a, b) =>
     {
         Assert.Equal((UInt128)a * b, Product<PortableProduct>(a, b));
         if (Bmi2.X64.IsSupported)

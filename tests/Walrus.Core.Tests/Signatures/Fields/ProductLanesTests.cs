@@ -11,7 +11,7 @@ public class ProductLanesTests
         Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
 
     [Fact]
-    public void Two_products_at_once_equal_two_single_ones() =>
+    public void MultiplyTwo_matches_two_separate_multiplications() =>
         Gen.Select(Elements, Elements, Elements, Elements).ForAll(Check, iter: 20_000);
 
     [Fact]
@@ -24,7 +24,7 @@ public class ProductLanesTests
     }
 
     [Fact]
-    public void Sums_carry_through_any_run_of_words()
+    public void Addition_and_subtraction_propagate_carries_across_any_number_of_words()
     {
         Gen<ulong> word = Gen.OneOf(0UL, 1UL, ulong.MaxValue, ulong.MaxValue - 1, 1UL << 63, Fp.P0, Fp.P1, Fp.P2, Fp.P3, Fp.P4);
         Gen<Fp> runs = Gen.Select(word.Array[5], Gen.OneOf(0UL, 1UL, Fp.P5 / 2, Fp.P5 - 1), static (low, top) =>

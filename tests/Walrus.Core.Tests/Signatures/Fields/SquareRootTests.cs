@@ -15,7 +15,7 @@ public sealed class SquareRootTests
         (1, Numbers.Fp.Select(a => new Fp2(Fp.Zero, a))));
 
     [Fact]
-    public void Squares_have_roots_and_others_have_none() => Numbers.Fp.ForAll(a =>
+    public void A_square_root_in_Fp_is_found_only_for_squares() => Numbers.Fp.ForAll(a =>
     {
         Assert.True(SquareRoot.TryOf(a.Square(), out Fp root));
         Assert.True(root == a || root == -a);
@@ -23,7 +23,7 @@ public sealed class SquareRootTests
     });
 
     [Fact]
-    public void Squares_of_Fp2_have_roots_and_others_have_none() => Any.ForAll(a =>
+    public void A_square_root_in_Fp2_is_found_only_for_squares() => Any.ForAll(a =>
     {
         Assert.True(SquareRoot.TryOf(a.Square(), out Fp2 root));
         Assert.True(root == a || root == -a);
@@ -31,7 +31,7 @@ public sealed class SquareRootTests
     });
 
     [Fact]
-    public void Quotients_have_roots_themselves_or_times_Z() => Gen.Select(Any, Any.Where(b => !b.IsZero)).ForAll((a, b) =>
+    public void OfQuotient_finds_a_root_of_the_quotient_or_its_Z_multiple() => Gen.Select(Any, Any.Where(b => !b.IsZero)).ForAll((a, b) =>
     {
         bool isSquare = SquareRoot.OfQuotient(a, b, out Fp2 root);
         Assert.Equal(isSquare ? a : a * Z, root.Square() * b);

@@ -43,7 +43,7 @@ public sealed class TowerTests
     });
 
     [Fact]
-    public void Gamma_is_the_root_that_its_definition_names()
+    public void Gamma_matches_its_definition()
     {
         Fp2 gamma = Power(Xi, (Numbers.P - 1) / 6, Fp2.One, static (a, b) => a * b);
         Assert.Equal(gamma, Gamma.Powers[1]);
@@ -55,7 +55,7 @@ public sealed class TowerTests
         a => Assert.Equal(Power(a, Numbers.P, Fp12.One, static (x, y) => x * y), a.Frobenius()), iter: 5);
 
     [Fact]
-    public void Squares_in_the_cyclotomic_subgroup_are_squares() => Numbers.Fp12.ForAll(
+    public void Cyclotomic_squaring_matches_ordinary_squaring() => Numbers.Fp12.ForAll(
         a =>
         {
             Fp12 easy = a.Conjugate() * a.Invert();

@@ -8,7 +8,7 @@ namespace Walrus.Core.Tests.Signatures.Hashing;
 public sealed class HashToG2Tests
 {
     [Fact]
-    public void Points_and_steps_are_those_of_RFC_9380()
+    public void Results_and_intermediate_values_match_the_RFC_9380_test_vectors()
     {
         byte[] tag = System.Text.Encoding.ASCII.GetBytes(Rfc9380Vectors.Tag);
         foreach (HashVector vector in Rfc9380Vectors.All)
@@ -27,7 +27,7 @@ public sealed class HashToG2Tests
     }
 
     [Fact]
-    public void The_map_reaches_the_isogenous_curve_with_the_sign_of_its_argument() => Numbers.Fp2.ForAll(u =>
+    public void The_SWU_map_returns_a_point_on_the_isogenous_curve_with_the_sign_of_its_input() => Numbers.Fp2.ForAll(u =>
     {
         (Fp2 numerator, Fp2 denominator, Fp2 y) = SimplifiedSwu.Map(u);
         Fp2 x = numerator * denominator.Invert();
@@ -36,7 +36,7 @@ public sealed class HashToG2Tests
     });
 
     [Fact]
-    public void The_map_has_an_image_for_zero()
+    public void The_SWU_map_handles_an_input_of_zero()
     {
         (Fp2 numerator, Fp2 denominator, Fp2 y) = SimplifiedSwu.Map(Fp2.Zero);
         Fp2 z = -new Fp2(Fp.FromInteger(2), Fp.One);
@@ -45,7 +45,7 @@ public sealed class HashToG2Tests
     }
 
     [Fact]
-    public void Images_and_hashes_lie_where_they_shall() => Numbers.Fp2.ForAll(u =>
+    public void Mapped_points_are_on_the_curve_and_in_G2_after_clearing_the_cofactor() => Numbers.Fp2.ForAll(u =>
     {
         Point<Fp2, G2> image = HashToG2.MapToCurve(u);
         Assert.True(image.IsOnCurve && !image.IsInfinity);
@@ -53,7 +53,7 @@ public sealed class HashToG2Tests
     }, iter: 20);
 
     [Fact]
-    public void Other_tags_give_other_points()
+    public void Different_tags_produce_different_points()
     {
         Point<Fp2, G2> one = HashToG2.Hash("message"u8, HashToG2.SignatureTag);
         Assert.False(one.IsSameAs(HashToG2.Hash("message"u8, HashToG2.SignatureTag[1..])));

@@ -15,7 +15,7 @@ public sealed class MessageExpansionTests
         + "647e6c3163d40b76a73cf6a5674ef1d890f95b664ee0afa5359a5c4e07985635"
         + "bbecbac65d747d3d2da7ec2b8221b17b0ca9dc8a1ac1c07ea6a1e60583e2cb00"
         + "058e77b7b72a298425cd1b941ad4ec65e8afc50303a22c0f99b0509b4c895f40")]
-    public void Bytes_are_those_of_RFC_9380(string message, string expected)
+    public void The_output_matches_the_RFC_9380_test_vectors(string message, string expected)
     {
         byte[] output = new byte[expected.Length / 2];
         MessageExpansion.Expand(System.Text.Encoding.ASCII.GetBytes(message), "QUUX-V01-CS02-with-expander-SHA256-128"u8, output);
@@ -23,7 +23,7 @@ public sealed class MessageExpansionTests
     }
 
     [Fact]
-    public void Lengths_beyond_the_format_are_refused()
+    public void An_oversized_output_or_tag_is_rejected()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => MessageExpansion.Expand("m"u8, "tag"u8, new byte[8161]));
         Assert.Throws<ArgumentOutOfRangeException>(() => MessageExpansion.Expand("m"u8, new byte[256], new byte[32]));

@@ -8,7 +8,7 @@ namespace Walrus.Core.Tests.Signatures.Hashing;
 public sealed class RecentHashesTests
 {
     [Fact]
-    public void What_is_remembered_is_what_would_be_computed() => Parallel.For(0, 60, i =>
+    public void Cached_points_equal_freshly_computed_points() => Parallel.For(0, 60, i =>
     {
         byte[] message = [(byte)(i % 20), .. "recent"u8];
         Point<Fp2, G2> computed = HashToG2.Hash(message, HashToG2.SignatureTag);
@@ -17,7 +17,7 @@ public sealed class RecentHashesTests
     });
 
     [Fact]
-    public void Messages_that_share_a_slot_keep_their_own_points()
+    public void Messages_that_share_a_cache_slot_still_get_the_correct_points()
     {
         byte[] first = [0], second = SharingSlot(first);
         Point<Fp2, G2> one = new(RecentHashes.Of(first)), other = new(RecentHashes.Of(second));

@@ -13,7 +13,7 @@ public sealed class PairingTests
     private static readonly Point<Fp2, G2> Q = new(Points.GeneratorOfG2);
 
     [Fact]
-    public void Factors_move_from_point_to_point_and_to_the_exponent() => Gen.Select(Numbers.BelowR, Numbers.BelowR).ForAll(
+    public void The_pairing_is_bilinear() => Gen.Select(Numbers.BelowR, Numbers.BelowR).ForAll(
         (a, b) =>
         {
             Fp12 expected = Power(Pairing(P, Q), a * b % Numbers.R);
@@ -23,7 +23,7 @@ public sealed class PairingTests
         iter: 4);
 
     [Fact]
-    public void Values_are_roots_of_unity_of_the_order_of_the_groups()
+    public void The_pairing_of_the_generators_is_a_root_of_unity_of_order_r()
     {
         Fp12 value = Pairing(P, Q);
         Assert.NotEqual(Fp12.One, value);
@@ -31,11 +31,11 @@ public sealed class PairingTests
     }
 
     [Fact]
-    public void Products_of_pairings_are_pairings_of_sums() => Gen.Select(Points.InG1, Points.InG1, Points.InG2).ForAll(
+    public void The_pairing_of_a_sum_equals_the_product_of_the_pairings() => Gen.Select(Points.InG1, Points.InG1, Points.InG2).ForAll(
         (p1, p2, q) => Assert.Equal(Pairing(p1 + p2, q), Pairing(p1, q) * Pairing(p2, q)), iter: 4);
 
     [Fact]
-    public void A_product_is_one_just_if_its_exponents_cancel() => Gen.Select(Points.InG1, Points.InG2).ForAll(
+    public void A_product_of_pairings_is_one_only_if_its_exponents_cancel() => Gen.Select(Points.InG1, Points.InG2).ForAll(
         (p, q) =>
         {
             Assert.True(PairingProduct.IsOne([Pair(p, q), Pair(-p, q)]));
@@ -49,7 +49,7 @@ public sealed class PairingTests
     public void The_empty_product_is_one() => Assert.True(PairingProduct.IsOne([]));
 
     [Fact]
-    public void The_final_exponentiation_raises_to_three_times_the_quotient_of_the_orders() => Numbers.Fp12.ForAll(
+    public void The_final_exponentiation_matches_direct_exponentiation() => Numbers.Fp12.ForAll(
         value =>
         {
             Fp12 expected = Power(value, 3 * (System.Numerics.BigInteger.Pow(Numbers.P, 12) - 1) / Numbers.R);
