@@ -3,15 +3,15 @@ using Microsoft.CodeAnalysis;
 namespace Walrus.Ledger.Generators;
 
 /// <summary>The code that writes, reads and compares one field of a record.</summary>
-/// <param name="Write">Appends it to <c>writer</c>.</param>
-/// <param name="Read">Takes it from <c>reader</c>.</param>
-/// <param name="Elements">What holds its elements, if it is equal to another when these are.</param>
+/// <param name="Write">The code that writes the field to <c>writer</c>.</param>
+/// <param name="Read">The code that reads the field from <c>reader</c>.</param>
+/// <param name="Elements">An expression for the field's elements, if the field is compared element by element.</param>
 internal sealed record FieldFormat(string Write, string Read, string? Elements = null)
 {
-    /// <summary>Stands in for a field whose type has no form, so that the compiler names nothing but that.</summary>
+    /// <summary>A placeholder for a field of an unsupported type, so that the unsupported type is the only error reported.</summary>
     private static readonly FieldFormat None = new("", "default!");
 
-    /// <summary>The format that follows from the type, and whether there is one.</summary>
+    /// <summary>Gets the format for the field's type. Returns false if the type is not supported.</summary>
     public static bool TryFind(IParameterSymbol field, out FieldFormat format)
     {
         format = Find(field) ?? None;
@@ -55,14 +55,14 @@ internal sealed record FieldFormat(string Write, string Read, string? Elements =
     }
 }
 
-/// <summary>How a single value is written and read.</summary>
-/// <param name="Method">Method of the writer and the reader.</param>
-/// <param name="Size">Bytes that it takes at least.</param>
-/// <param name="TypeArgument">What the reader must be told to read, in angle brackets.</param>
-/// <param name="Wrapper">The type around the plain value, if there is one.</param>
+/// <summary>Describes how a single value is written and read.</summary>
+/// <param name="Method">The name of the method to call on the writer and on the reader.</param>
+/// <param name="Size">The minimum serialized size in bytes.</param>
+/// <param name="TypeArgument">The type argument of the reader's method, including the angle brackets.</param>
+/// <param name="Wrapper">The type that wraps the primitive value, if there is one.</param>
 internal sealed record ValueFormat(string Method, int Size, string TypeArgument = "", string? Wrapper = null)
 {
-    /// <summary>Whether the type knows its own form.</summary>
+    /// <summary>Whether the type implements <c>IBcs</c> and serializes itself.</summary>
     public bool IsBcs => TypeArgument.Length > 0;
 
     public string Write(string writer, string value) => $"{writer}.{Method}({value}{(Wrapper is null ? "" : ".Value")})";
@@ -70,7 +70,7 @@ internal sealed record ValueFormat(string Method, int Size, string TypeArgument 
     public string Read(string reader) =>
         Wrapper is null ? $"{reader}.{Method}{TypeArgument}()" : $"new {Wrapper}({reader}.{Method}())";
 
-    /// <summary>The form of a type, or null if it has none.</summary>
+    /// <summary>Returns the format of a type, or null if the type is not supported.</summary>
     public static ValueFormat? Of(ITypeSymbol type) => type.SpecialType switch
     {
         _ when type is { IsReferenceType: true, NullableAnnotation: NullableAnnotation.Annotated } => null,

@@ -1,4 +1,4 @@
 namespace System.Runtime.CompilerServices;
 
-/// <summary>The compiler asks for it where a record is declared; this framework has none.</summary>
+/// <summary>The compiler requires this type for records, and the target framework does not define it.</summary>
 internal static class IsExternalInit;

@@ -1,10 +1,10 @@
 namespace Walrus.Ledger.Generators;
 
-/// <summary>Records of one closed hierarchy, told apart in BCS by a number.</summary>
-/// <param name="Name">What one is called, in messages.</param>
-/// <param name="Folder">Last part of their namespace.</param>
-/// <param name="Base">The record that all derive from.</param>
-/// <param name="Kind">The enum of their numbers.</param>
+/// <summary>A closed hierarchy of records, which BCS distinguishes by a number.</summary>
+/// <param name="Name">The name of a member of the family, as used in diagnostics.</param>
+/// <param name="Folder">The last segment of the records' namespace.</param>
+/// <param name="Base">The name of the base record.</param>
+/// <param name="Kind">The name of the enum that lists the records' numbers.</param>
 internal sealed record RecordFamily(string Name, string Folder, string Base, string Kind)
 {
     public static readonly RecordFamily Commands = new("Command", "Commands", "Command", "CommandKind");
@@ -12,6 +12,6 @@ internal sealed record RecordFamily(string Name, string Folder, string Base, str
 
     public string Namespace => $"Walrus.Ledger.{Folder}";
 
-    /// <summary>Full name of the attribute that gives a record its number.</summary>
+    /// <summary>The full name of the attribute that assigns a record its number.</summary>
     public string Attribute => $"{Namespace}.{Name}Attribute";
 }

@@ -3,12 +3,12 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Ledger.Generators;
 
-/// <summary>The generated part of one record, as far as the compiler's further steps need it. Equal values let them rest.</summary>
-/// <param name="Name">Name of the record.</param>
-/// <param name="Number">Its number in BCS, if it is of a family.</param>
-/// <param name="Place">The location of its name.</param>
-/// <param name="Source">The source.</param>
-/// <param name="Problem">The first thing that is wrong with its fields.</param>
+/// <summary>The generated part of one record. Value equality lets the incremental pipeline skip records that have not changed.</summary>
+/// <param name="Name">The name of the record.</param>
+/// <param name="Number">The record's number in BCS, if it belongs to a family.</param>
+/// <param name="Place">The location of the record's name.</param>
+/// <param name="Source">The generated source code.</param>
+/// <param name="Problem">The diagnostic for the first invalid field, if there is one.</param>
 internal sealed record RecordPart(string Name, int Number, Location Place, string Source, Diagnostic? Problem)
 {
     public static RecordPart Of(GeneratorAttributeSyntaxContext found, RecordFamily? family, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal sealed record RecordPart(string Name, int Number, Location Place, strin
         return new(record.Name, number, Lasting(declaration.Identifier.GetLocation()), source.ToString(), problem);
     }
 
-    /// <summary>A location that does not keep the syntax tree alive, and is equal to the same place in the next one.</summary>
+    /// <summary>Copies a location so that it does not keep the syntax tree alive, and compares equal across compilations.</summary>
     private static Location Lasting(Location location) =>
         Location.Create(location.SourceTree!.FilePath, location.SourceSpan, location.GetLineSpan().Span);
 }

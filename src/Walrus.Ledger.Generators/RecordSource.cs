@@ -2,12 +2,12 @@ using Microsoft.CodeAnalysis;
 
 namespace Walrus.Ledger.Generators;
 
-/// <summary>The part of a record that follows from its constructor.</summary>
+/// <summary>Builds the source code that is generated from a record's constructor.</summary>
 /// <param name="record">The record.</param>
-/// <param name="family">What it is a kind of; null if it stands for itself.</param>
+/// <param name="family">The family that the record belongs to, or null for a standalone record.</param>
 internal sealed class RecordSource(INamedTypeSymbol record, RecordFamily? family)
 {
-    /// <summary>How many values <c>HashCode.Combine</c> takes.</summary>
+    /// <summary>The maximum number of arguments of <c>HashCode.Combine</c>.</summary>
     private const int HashedMax = 8;
 
     private readonly SortedSet<string> _namespaces =
@@ -53,7 +53,7 @@ internal sealed class RecordSource(INamedTypeSymbol record, RecordFamily? family
         ? $"/// <inheritdoc/>\n    public static {_name} Read"
         : $"internal static {_name} ReadFields";
 
-    /// <summary>Records compare arrays by reference, which says nothing of what is in them.</summary>
+    /// <summary>Generates equality members that compare arrays by content, because records compare them by reference by default.</summary>
     private string Equality() => _fields.All(static field => field.Format.Elements is null) ? "" : $$"""
 
             /// <inheritdoc/>

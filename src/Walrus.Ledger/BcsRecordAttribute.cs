@@ -1,5 +1,7 @@
 namespace Walrus.Ledger;
 
-/// <summary>Makes the constructor of a record its form in BCS: its fields in their order, which never changes.</summary>
+/// <summary>
+/// Generates a record's BCS format from its constructor. The fields are serialized in order, so the order must never change.
+/// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
 internal sealed class BcsRecordAttribute : Attribute;

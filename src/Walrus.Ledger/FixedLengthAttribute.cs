@@ -1,9 +1,9 @@
 namespace Walrus.Ledger;
 
-/// <summary>Bytes of a record that always have this length, so that it is not written.</summary>
+/// <summary>Marks a byte field of a record as having a fixed length, so that no length prefix is written.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 internal sealed class FixedLengthAttribute(int bytes) : Attribute
 {
-    /// <summary>The length.</summary>
+    /// <summary>The length in bytes.</summary>
     public int Bytes => bytes;
 }

@@ -12,12 +12,14 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger;
 
 /// <summary>
-/// Invariants that hold after every transaction, as far as the state alone can show it. Costs time in
-/// proportion to the state: for tests and for checks at epoch changes.
+/// Checks the invariants that hold after every transaction and can be verified from the state alone. The cost is proportional to the size
+/// of the state, so it is meant for tests and for checks at epoch changes.
 /// </summary>
 public static class LedgerInvariants
 {
-    /// <summary>A sentence for every invariant that a ledger's head violates; none for a sound ledger.</summary>
+    /// <summary>
+    /// Returns a message for each invariant that the ledger's current state violates. The list is empty for a consistent ledger.
+    /// </summary>
     public static IReadOnlyList<string> Check(LedgerMachine machine)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -36,7 +38,7 @@ public static class LedgerInvariants
         .. ChallengeInvariants.Check(state),
     ];
 
-    /// <summary>T1 alone, which is quick enough to look at after every transaction.</summary>
+    /// <summary>Checks only T1, the conservation of WAL, which is fast enough to run after every transaction.</summary>
     internal static IEnumerable<string> Conservation(LedgerState state)
     {
         UInt128 total = state.System.Value.Burned + MarketInvariants.Held(state);
@@ -52,7 +54,7 @@ public static class LedgerInvariants
             yield return $"T1: {total} FROST are accounted for, of {state.System.Value.InitialSupply}";
     }
 
-    // S1, S3, S4
+    // Checks S1, S3 and S4.
     private static IEnumerable<string> Space(LedgerState state)
     {
         IReadOnlyList<RingEntry> entries = state.System.Value.Ring.Entries;
@@ -64,7 +66,7 @@ public static class LedgerInvariants
                 yield return $"S1: entry {i} of the ring belongs to epoch {entries[i].Epoch}, not {state.Now.Plus((uint)i)}";
         }
 
-        // Event blobs of this epoch alone may exceed the capacity.
+        // Only the event blobs of this epoch may exceed the capacity.
         if ((UInt128)state.System.Value.TotalCapacity + state.Markets.EventBlobs.Value.UnpaidBytes < state.System.Value.UsedCapacity)
             yield return $"S3: {state.System.Value.UsedCapacity} bytes are sold, of {state.System.Value.TotalCapacity}";
     }
@@ -86,7 +88,7 @@ public static class LedgerInvariants
         }
     }
 
-    // S6, and the aggregates of 5.6
+    // Checks S6 and the per-blob summaries of control plane 5.6.
     private static IEnumerable<string> Blobs(LedgerState state)
     {
         foreach ((_, LedgerObject item) in state.Objects.Ascending())

@@ -17,13 +17,15 @@ public sealed partial class LedgerMachine
     /// <summary>The nonces, openings, commitments and disputes of this epoch.</summary>
     public EpochChallenge Challenge => _state.Challenge.Value;
 
-    /// <summary>When the rounds of this epoch begin and end; null while shards are moved, and in an epoch without a challenge.</summary>
+    /// <summary>The schedule of this epoch's rounds, or null during shard sync or if the epoch has no challenge.</summary>
     public ChallengeSchedule? ChallengeSchedule => ChallengeProgress.ScheduleOf(_state);
 
-    /// <summary>The numbers that challenges depend on now.</summary>
+    /// <summary>The current challenge settings.</summary>
     public ChallengeSettings ChallengeSettings => ChallengeSettings.Of(_state);
 
-    /// <summary>Says why this network holds no storage challenges, and when or how it would; null if it holds them.</summary>
+    /// <summary>
+    /// Explains why this network has no storage challenges, and when or how they will be enabled. Returns null if it has them.
+    /// </summary>
     public string? ExplainNoChallenges()
     {
         ChallengeSettings settings = ChallengeSettings;
@@ -54,20 +56,23 @@ public sealed partial class LedgerMachine
     /// <summary>The end of the founder's hash chain, or zero if this epoch's challenge needs none.</summary>
     internal Bytes32 ChallengeChainEnd => _state.ChallengeChainEnd;
 
-    /// <summary>The round that runs at the time of the last block, or null.</summary>
+    /// <summary>The round that is in progress at the time of the latest block, or null.</summary>
     public ChallengeRound? RunningRound => ChallengeProgress.Running(_state, Head.Header.TimestampMs);
 
-    /// <summary>When the challenge needs its next block even without a transaction; null if none is.</summary>
+    /// <summary>The time at which the challenge needs a block even if there are no transactions, or null if it needs none.</summary>
     public ulong? ChallengeBlockDueMs => ChallengeProgress.NextBlockMs(_state, Head.Header.TimestampMs);
 
-    /// <summary>M, how many blobs a round may ask for now.</summary>
+    /// <summary>The number of blobs that are currently eligible for a challenge (M).</summary>
     public ulong EligibleBlobs => (ulong)_state.Certified.Value.Eligible;
 
-    /// <summary>Whether a round may ask for a blob now; until it is opened, no node serves such blobs.</summary>
+    /// <summary>
+    /// Whether a blob is eligible for a challenge. From a round's start until its opening, nodes do not serve such blobs.
+    /// </summary>
     public bool IsEligible(BlobId blob) => Challenge.IsEligible(FindBlob(blob));
 
     /// <summary>
-    /// C, the blobs that a round of this epoch asks for, ascending; those included that are gone since. Null if it was not opened.
+    /// Returns the blobs that a round of this epoch challenges (C) in ascending order, including blobs that have since been removed.
+    /// Returns null if the round has not been opened.
     /// </summary>
     public IReadOnlyList<BlobId>? ChallengedBlobs(int round)
     {
@@ -79,15 +84,21 @@ public sealed partial class LedgerMachine
         return [.. challenged];
     }
 
-    /// <summary>How many of a member's shards would earn nothing if the epoch ended now; 0 until a round is over.</summary>
+    /// <summary>
+    /// Returns the number of a member's shards that would earn nothing if the epoch ended now. It is 0 until a round is over.
+    /// </summary>
     public int CountUnproven(string node) => Challenge.Rounds.IsEmpty || RunningRound is not null
         ? 0
         : ChallengeVerdict.Of(_state)?.Members.FirstOrDefault(member => FindNode(member.Member.Node)?.Name == node)?.Unproven.Length ?? 0;
 
-    /// <summary>The certified blobs that a round with this seed would ask for if it were opened now, ascending: for rehearsals.</summary>
+    /// <summary>
+    /// Returns the certified blobs that a round with this seed would challenge now, in ascending order. It is used for rehearsals.
+    /// </summary>
     public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed) => PlanRehearsal(seed).Blobs;
 
-    /// <summary>The blobs and the deadline of a first round with this seed. No deadline if no such round would be held.</summary>
+    /// <summary>
+    /// Returns the blobs and deadline of a first round with this seed. The deadline is null if no such round would be held.
+    /// </summary>
     internal (IReadOnlyList<BlobId> Blobs, ulong? AllowedMs) PlanRehearsal(ChallengeSeed seed)
     {
         ulong certified = (ulong)_state.Certified.Value.Count;
@@ -104,8 +115,8 @@ public sealed partial class LedgerMachine
         IsActive(Feature.DeclaredRepairs) ? RepairRules.Refuse(_state, node) : Reason.EUnknownCommand;
 
     /// <summary>
-    /// The nonces in a transaction with whatever it takes to check their signatures; for a verifier that remembers, as
-    /// <see cref="CertificatesToCheck"/>.
+    /// Returns the signature checks for the nonces in a transaction. As with <see cref="CertificatesToCheck"/>, a caching verifier can run
+    /// them in advance.
     /// </summary>
     public IReadOnlyList<NonceCheck> NoncesToCheck(SignedTransaction signed)
     {

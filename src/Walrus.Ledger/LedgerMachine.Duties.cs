@@ -6,13 +6,15 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
 
-/// <content>A block leaves out a duty that fails, and its nonce stays unused. Pools must find that out by themselves.</content>
+/// <content>Lets transaction pools detect failing duties. A block omits such a duty without consuming its nonce.</content>
 public sealed partial class LedgerMachine
 {
-    // A common step that is due has the same result for every sender, and may be costly. So each kind is tried once on a head.
+    // A network-wide step that is due has the same result for every sender and may be expensive, so each kind is tried once per head.
     private readonly Dictionary<Type, (LedgerHead Head, bool Fails)> _triedSteps = [];
 
-    /// <summary>Whether a block of this date would leave a transaction out as a failed duty. Callers hold an exclusive lock.</summary>
+    /// <summary>
+    /// Whether a block with this timestamp would omit a transaction as a failed duty. The caller must hold an exclusive lock.
+    /// </summary>
     internal bool IsFailingDuty(Transaction transaction, ulong nowMs)
     {
         if (!Tariff.Applies(_state))
@@ -27,7 +29,9 @@ public sealed partial class LedgerMachine
         return tried.Fails;
     }
 
-    /// <summary>The reason for a failing duty's sender: the one that it would abort with on a network without fees.</summary>
+    /// <summary>
+    /// Returns the reason to report for a failing duty, which is the abort reason that it would get on a network without fees.
+    /// </summary>
     internal string ExplainFailingDuty(Transaction transaction, ulong nowMs) => TryAlone(transaction, nowMs) ?? Reason.EDutyFailed;
 
     private string? TryAlone(Transaction transaction, ulong nowMs)

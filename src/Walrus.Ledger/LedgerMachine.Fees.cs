@@ -4,12 +4,12 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
 
-/// <content>What the next block would charge, as of the head (<c>docs/spec/fees.md</c>).</content>
+/// <content>The fees that the next block would charge (<c>docs/spec/fees.md</c>).</content>
 public sealed partial class LedgerMachine
 {
     private readonly RecentUse _recentUse = new();
 
-    /// <summary>The prices of the next block, and the use that led to them.</summary>
+    /// <summary>The prices of the next block, and the usage that determines them.</summary>
     internal FeeStatus Fees
     {
         get
@@ -24,12 +24,12 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// What a transaction would use and pay in the next block. It checks no signature and changes nothing. A later head may give
-    /// another lane and another fee.
+    /// Returns the resources that a transaction would use in the next block and the fee that it would pay. It has no side effects and does
+    /// not check the signature. The lane and fee may change with later blocks.
     /// </summary>
     /// <remarks>
-    /// Anybody can send a common step, such as the end of voting. Until the head's time shows that it is due, it has no claim to the
-    /// room for duties, and bids as a paying transaction whose fee is 0.
+    /// Anyone can send a network-wide step, such as the end of voting. Until the latest block's timestamp shows that the step is due, it
+    /// may not use the duty lane, and is treated as a paying transaction with a fee of 0.
     /// </remarks>
     internal Bid BidOf(Transaction transaction)
     {
@@ -44,8 +44,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// Why the next block would refuse a transaction, whatever its signature and nonce; null if it would not. One that bids less than
-    /// today's price, but at least the floor, is not refused: it waits.
+    /// Returns the reason why the next block would refuse a transaction regardless of its signature and nonce, or null. A transaction that
+    /// offers at least the floor price but less than the current price is not refused, and waits instead.
     /// </summary>
     internal string? FindRefusal(Transaction transaction)
     {
@@ -57,7 +57,7 @@ public sealed partial class LedgerMachine
         return Bidding.FindRefusal(_state, tariff, transaction, Bidding.Of(_state, tariff, transaction));
     }
 
-    /// <summary>Pairings are checked ahead only for a transaction that the next block would charge for them.</summary>
+    /// <summary>Whether to check a transaction's pairings in advance, which is done only if the next block would charge for them.</summary>
     private bool IsWorthChecking(SignedTransaction signed) =>
         FindRefusal(signed.Transaction) is null
         && !(Tariff.Applies(_state) && BidOf(signed.Transaction).IsUnderpriced)

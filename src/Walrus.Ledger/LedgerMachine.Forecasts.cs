@@ -7,12 +7,12 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger;
 
-/// <content>Forecasts of hypothetical steps. Changes nothing.</content>
+/// <content>Forecasts of hypothetical operations. They do not change the state.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>Forecasts the effect of staking with a node, by the rules of staking and selection.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="amount">FROST.</param>
+    /// <param name="amount">The amount in FROST.</param>
     /// <exception cref="LedgerException">The ledger would refuse the stake, or no committee could be chosen.</exception>
     public StakeForecast ForecastStake(ObjectId node, ulong amount)
     {
@@ -23,7 +23,7 @@ public sealed partial class LedgerMachine
         return new StakeForecast(moment.Activation, ShardsOf(_state, node), ShardsOf(trial, node));
     }
 
-    /// <summary>The committee that the present stakes would select; the current one if they select none.</summary>
+    /// <summary>Returns the committee that the current stakes would select, or the current committee if none can be selected.</summary>
     public Committee ForecastCommittee() => CommitteeSelection.Forecast(_state);
 
     private static int ShardsOf(LedgerState state, ObjectId node) => CommitteeSelection.Next(state).Find(node)?.Weight ?? 0;

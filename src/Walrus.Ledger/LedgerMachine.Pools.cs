@@ -8,10 +8,10 @@ namespace Walrus.Ledger;
 /// <content>Queries of storage pools, deny lists and event blobs, as of the head.</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>How far the event stream is stored in the network itself.</summary>
+    /// <summary>The progress of storing the event stream on the network.</summary>
     public EventBlobState EventBlobs => _state.Markets.EventBlobs.Value;
 
-    /// <summary>The storage pool with this id, or that of the bucket with this id; or null.</summary>
+    /// <summary>Returns the storage pool for the id of a pool or bucket, or null if there is none.</summary>
     public StoragePool? FindStoragePool(ObjectId id) => _state.Objects.Find(id) switch
     {
         StoragePool pool => pool,

@@ -11,10 +11,10 @@ public sealed partial class LedgerMachine
 {
     internal PublishedObjects Published => _indexes.Published;
 
-    /// <summary>Null if the object is not a site.</summary>
+    /// <summary>Returns a site's pointer, or null if the object is not a site.</summary>
     internal SitePointer? FindSite(ObjectId id) => SitePointer.Of((FindObject(id) as BlobObject)?.Attributes);
 
-    /// <summary>Who holds a blob, and for how long.</summary>
+    /// <summary>Returns a blob's certified copies and their end epochs.</summary>
     internal Holding FindHolding(BlobId blob, Address? owner)
     {
         if (FindBlob(blob) is not { } info || !info.IsCertified(Epoch))
@@ -33,7 +33,7 @@ public sealed partial class LedgerMachine
         return new Holding(blob, end, info.PermanentCertified?.End, owned, kept);
     }
 
-    /// <summary>The certified permanent copy that ends last, among those that anyone can extend.</summary>
+    /// <summary>Returns the shared, certified, permanent copy that expires last. Anyone can extend such a copy.</summary>
     internal SharedBlob? FindSharedCopy(BlobId blob) => FindBlob(blob)?.Objects.Values
         .Where(copy => copy is { CertifiedEpoch: not null, Deletable: false } && copy.End > Epoch)
         .Select(copy => _state.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
@@ -41,7 +41,9 @@ public sealed partial class LedgerMachine
         .Where(shared => Fits(shared.Blob))
         .MaxBy(static shared => shared.Blob.End);
 
-    /// <summary>A stranger could wrap a blob in a huge reservation, which would eat whatever is paid for it.</summary>
+    /// <summary>
+    /// Whether a copy has no unused space. An attacker could wrap a blob in a huge reservation, which would waste any funds paid for it.
+    /// </summary>
     private bool Fits(BlobObject copy) => Occupancy.Of(_state, copy).EmptyBytes == 0;
 
     /// <summary>The epoch until which nobody can delete a blob; null if it has no certified permanent copy.</summary>
@@ -52,8 +54,8 @@ public sealed partial class LedgerMachine
 
 /// <summary>The certified copies of a blob.</summary>
 /// <param name="Blob">The blob.</param>
-/// <param name="End">The end of the last copy; null if there is none.</param>
-/// <param name="PermanentEnd">The end of the last permanent copy.</param>
-/// <param name="Owned">The copies of one account.</param>
+/// <param name="End">The latest end epoch of any copy, or null if there is no copy.</param>
+/// <param name="PermanentEnd">The latest end epoch of any permanent copy.</param>
+/// <param name="Owned">The copies that the requested account owns.</param>
 /// <param name="Kept">The kept copy whose funds last longest.</param>
 internal sealed record Holding(BlobId Blob, Epoch? End, Epoch? PermanentEnd, BlobObject[] Owned, SharedBlob? Kept);

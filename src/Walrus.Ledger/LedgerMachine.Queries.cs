@@ -23,56 +23,56 @@ public sealed partial class LedgerMachine
     /// <summary>The phase of the current epoch, and when it advances.</summary>
     public EpochStatus EpochStatus => EpochStatus.Of(_state.Epochs.Value, Genesis.EpochDurationMs);
 
-    /// <summary>Committee of the epoch before; null in epoch 1, which has none before it.</summary>
+    /// <summary>The committee of the previous epoch, or null in epoch 1.</summary>
     public Committee? PreviousCommittee => _state.Epochs.Value.Previous is { Members.Count: > 0 } committee ? committee : null;
 
-    /// <summary>Committee of the current epoch.</summary>
+    /// <summary>The committee of the current epoch.</summary>
     public Committee CurrentCommittee => _state.Epochs.Value.Current;
 
-    /// <summary>Committee of the coming epoch, once it is chosen.</summary>
+    /// <summary>The committee of the next epoch, once it has been selected.</summary>
     public Committee? NextCommittee => _state.Epochs.Value.Next;
 
-    /// <summary>Prices of the current epoch.</summary>
+    /// <summary>The prices of the current epoch.</summary>
     public LedgerPrices Prices => _state.System.Value.Prices;
 
-    /// <summary>Encoded bytes that may be sold for each epoch.</summary>
+    /// <summary>The number of encoded bytes that may be sold for each epoch.</summary>
     public ulong TotalCapacity => _state.System.Value.TotalCapacity;
 
-    /// <summary>Encoded bytes sold for the current epoch.</summary>
+    /// <summary>The number of encoded bytes sold for the current epoch.</summary>
     public ulong UsedCapacity => _state.System.Value.UsedCapacity;
 
-    /// <summary>FROST that exists.</summary>
+    /// <summary>The total supply in FROST.</summary>
     public ulong Supply => _state.System.Value.InitialSupply - _state.System.Value.Burned;
 
-    /// <summary>FROST destroyed since the genesis.</summary>
+    /// <summary>The FROST burned since genesis.</summary>
     public ulong Burned => _state.System.Value.Burned;
 
-    /// <summary>Buckets of the current epoch and those ahead.</summary>
+    /// <summary>The buckets of the current and future epochs.</summary>
     public FutureAccounting FutureAccounting => _state.System.Value.Ring;
 
-    /// <summary>Position that the next event will have.</summary>
+    /// <summary>The position that the next event will have.</summary>
     public ulong NextEventPosition => _state.System.Value.NextEventPosition;
 
-    /// <summary>Position of the oldest event that is kept in memory; older ones come from the blocks.</summary>
+    /// <summary>The position of the oldest event that is kept in memory. Older events must be read from the blocks.</summary>
     public ulong FirstRetainedEvent => _events.First;
 
     /// <summary>The account, or null if nothing was ever sent to it.</summary>
     public Account? FindAccount(Address address) => _state.Accounts.Find(address);
 
-    /// <summary>Ids of the objects an account owns, in ascending order.</summary>
+    /// <summary>Returns the ids of the objects that an account owns, in ascending order.</summary>
     public IEnumerable<ObjectId> OwnedObjects(Address owner) => _indexes.Owned.Of(owner);
 
-    /// <summary>Ids of the objects an account owns after <paramref name="after"/>, in ascending order.</summary>
+    /// <summary>Returns the ids of the objects that an account owns, in ascending order, starting after <paramref name="after"/>.</summary>
     public IEnumerable<ObjectId> OwnedObjects(Address owner, ObjectId? after) => _indexes.Owned.Of(owner, after);
 
-    /// <summary>Reservations of storage that an account owns and no blob uses, by id; some may have ended.</summary>
+    /// <summary>Returns an account's unused storage reservations, ordered by id. Some of them may have expired.</summary>
     public IEnumerable<StorageReservation> OwnedReservations(Address owner) =>
         _indexes.Reservations.Of(owner).Select(id => (StorageReservation)_state.Objects.Find(id)!);
 
-    /// <summary>The object, or null if there is none with this id. What another object wraps has none of its own.</summary>
+    /// <summary>Returns the object with this id, or null. An object that is wrapped in another object is not found.</summary>
     public LedgerObject? FindObject(ObjectId id) => _state.Objects.Find(id);
 
-    /// <summary>The blob object, shared or not; or null.</summary>
+    /// <summary>Returns the blob object for the id of an owned or shared blob, or null.</summary>
     public BlobObject? FindBlobObject(ObjectId id) => _state.Objects.Find(id) switch
     {
         BlobObject blob => blob,
@@ -81,11 +81,13 @@ public sealed partial class LedgerMachine
     };
 
     /// <summary>
-    /// The objects of a blob that have not ended, inside shared blobs and storage pools too, each with the attributes that it has.
+    /// Returns the size and attributes of each unexpired object of a blob, including objects inside shared blobs and storage pools.
     /// </summary>
     public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob) => RegistrationsOf(blob, int.MaxValue);
 
-    /// <summary>The first <paramref name="limit"/> of them. Each costs a read, and anybody can add more.</summary>
+    /// <summary>
+    /// Returns the first <paramref name="limit"/> registrations of a blob. Each one costs a read, and anyone can add more.
+    /// </summary>
     internal IReadOnlyList<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob, int limit) =>
         FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info).Take(limit)] : [];
 
@@ -98,17 +100,17 @@ public sealed partial class LedgerMachine
     /// <summary>Every storage node, by id.</summary>
     public IReadOnlyList<StorageNode> Nodes() => [.. _state.Nodes.Sorted().Select(static entry => entry.Value)];
 
-    /// <summary>FROST that counts for a node in the next selection.</summary>
+    /// <summary>Returns a node's stake for the next selection, in FROST.</summary>
     public ulong StakeOf(ObjectId node) => _state.ActiveSet.Value.StakeOf(node);
 
-    /// <summary>Effects of a transaction that has not expired, or null.</summary>
+    /// <summary>Returns the effects of a transaction that has not expired, or null.</summary>
     public TransactionEffects? FindEffects(TransactionDigest digest) =>
         _recent.Find(digest) is { IsEmpty: false } bytes ? BcsFormat.FromBytes<TransactionEffects>(bytes) : null;
 
-    /// <summary>BCS of the effects of a transaction that has not expired; empty if there is none.</summary>
+    /// <summary>Returns the BCS-encoded effects of a transaction that has not expired, or an empty span.</summary>
     public ReadOnlySpan<byte> FindEffectsBytes(TransactionDigest digest) => _recent.Find(digest);
 
-    /// <summary>Up to <paramref name="limit"/> retained events from <paramref name="position"/> on.</summary>
+    /// <summary>Returns up to <paramref name="limit"/> retained events, starting at <paramref name="position"/>.</summary>
     public IReadOnlyList<LedgerEvent> Events(ulong position, int limit) => _events.From(position, limit);
 
     /// <summary>The ledger's record of a blob id, or null.</summary>
@@ -118,14 +120,14 @@ public sealed partial class LedgerMachine
         return _state.Blobs.Find(blob);
     }
 
-    /// <summary>Whether an object of the blob has not ended, and the id is not invalid.</summary>
+    /// <summary>Whether the blob has an unexpired object, and is neither invalid nor denied.</summary>
     public bool IsRegistered(BlobId blob) => FindBlob(blob)?.IsRegistered(Epoch) ?? false;
 
     /// <summary>Whether the network must hold the blob now.</summary>
     public bool IsCertified(BlobId blob) => FindBlob(blob)?.IsCertified(Epoch) ?? false;
 
     /// <summary>
-    /// The epoch at whose start the last object of the blob ends; null when none is left, or the id is invalid or denied.
+    /// Returns the epoch at whose start the blob's last object expires, or null if it has no objects or is invalid or denied.
     /// </summary>
     public Epoch? FindEnd(BlobId blob)
     {
@@ -136,29 +138,29 @@ public sealed partial class LedgerMachine
         return info.Objects.Values.Select(static item => item.End).Concat(pools).Max();
     }
 
-    /// <summary>How many blobs are certified.</summary>
+    /// <summary>The number of certified blobs.</summary>
     public long CertifiedCount => _state.Certified.Value.Count;
 
-    /// <summary>The unencoded bytes of the certified blobs. One whose objects were burned may count as 0.</summary>
+    /// <summary>The total unencoded size of the certified blobs. A blob whose objects were burned may count as 0.</summary>
     internal ulong CertifiedBytes => _indexes.CertifiedBytes;
 
-    /// <summary>How many blobs queries have looked up or listed. Exact only if they run one at a time.</summary>
+    /// <summary>The number of blobs that queries have looked up or listed. The count is exact only if queries run one at a time.</summary>
     internal long BlobLookups { get; private set; }
 
     /// <summary>Up to <paramref name="limit"/> certified blobs in ascending order, after <paramref name="after"/>.</summary>
     public IReadOnlyList<BlobId> CertifiedBlobs(BlobId? after, int limit) => ListBlobs(_indexes.CertifiedAfter(after), limit);
 
     /// <summary>
-    /// Up to <paramref name="limit"/> certified blobs in the order of the events that certified them, from
-    /// <paramref name="position"/> on. Continue after the position of the last.
+    /// Returns up to <paramref name="limit"/> certified blobs in certification order, starting at the event <paramref name="position"/>. To
+    /// get the next page, continue after the position of the last result.
     /// </summary>
     public IReadOnlyList<CertifiedBlob> CertifiedBlobs(ulong position, int limit) =>
         ListBlobs(_indexes.CertifiedFrom(position).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob)), limit);
 
-    /// <summary>Up to <paramref name="limit"/> certified blobs, those certified last first.</summary>
+    /// <summary>Returns up to <paramref name="limit"/> certified blobs, starting with the most recently certified.</summary>
     public IReadOnlyList<BlobId> NewestBlobs(int limit) => ListBlobs(_indexes.NewestCertified(), limit);
 
-    /// <summary>As the other overload, of those that were certified by an event before <paramref name="position"/>.</summary>
+    /// <summary>Returns the most recently certified blobs among those certified before the event <paramref name="position"/>.</summary>
     public IReadOnlyList<CertifiedBlob> NewestBlobs(ulong position, int limit) =>
         ListBlobs(_indexes.CertifiedBefore(position).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob)), limit);
 

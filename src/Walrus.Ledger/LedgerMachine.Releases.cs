@@ -15,25 +15,27 @@ public sealed partial class LedgerMachine
     /// <summary>The release that a node runs, as far as the ledger knows.</summary>
     internal Release ReleaseOf(StorageNode node) => ReleaseAgreement.Of(_state, node);
 
-    /// <summary>The members that keep the ledger from accepting proposals that release 1.0 does not know.</summary>
+    /// <summary>
+    /// Returns the members whose old release prevents the ledger from accepting proposals that are unknown to release 1.0.
+    /// </summary>
     internal IReadOnlyList<StorageNode> LaggingMembers() => LaggingMembers(Release.OfOpenNetwork);
 
-    /// <summary>The members that keep the ledger from accepting the proposals that a release has brought.</summary>
+    /// <summary>Returns the members whose old release prevents the ledger from accepting the proposals that a release introduced.</summary>
     internal IReadOnlyList<StorageNode> LaggingMembers(Release release) => [.. ReleaseAgreement.Lagging(_state, release)];
 
-    /// <summary>Whether a feature is on, or has passed its vote.</summary>
+    /// <summary>Whether a feature is active or has passed its vote.</summary>
     internal bool HasAdopted(Feature feature) =>
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
     /// <summary>The open proposal for a feature that has the most nodes in favor; null if there is none.</summary>
     internal Proposal? FindProposal(Feature feature) => Proposals()
         .Where(open => open.Change == new GovernedChange.Activate(feature))
-        // A proposal that names a later epoch would put the feature off.
+        // A proposal with a later epoch would delay the feature.
         .Where(open => open.Earliest <= Epoch.Plus(2))
         .MaxBy(static open => open.NodeVotes.Count(static vote => vote.Value));
 
-    /// <summary>Refuses to go on under rules that this release does not know. Call it before decoding the next block.</summary>
-    /// <exception cref="UpgradeRequiredException">A later release's feature is on, or its parameter is set.</exception>
+    /// <summary>Throws if the network uses rules that this release does not know. Call it before decoding the next block.</summary>
+    /// <exception cref="UpgradeRequiredException">A feature or parameter of a later release is in effect.</exception>
     internal void RequireKnownRules()
     {
         if (FindRequiredUpgrade() is { } upgrade)
@@ -44,7 +46,9 @@ public sealed partial class LedgerMachine
         ? new UpgradeRequiredException(Head.Height + 1, ReleaseAgreement.Agreed(_state), $"the network has {rule}")
         : null;
 
-    /// <summary>Executes the transactions of a block that was made elsewhere. If the headers differ, its source is to blame.</summary>
+    /// <summary>
+    /// Executes the transactions of a block that was produced elsewhere. If the resulting header differs, the block's source is at fault.
+    /// </summary>
     /// <exception cref="UpgradeRequiredException">A later release explains the difference.</exception>
     internal PreparedBlock PrepareClaimed(Block claimed)
     {
@@ -54,7 +58,10 @@ public sealed partial class LedgerMachine
         return own;
     }
 
-    /// <summary>A later release first shows in a proposal that it accepts and this one aborts, once all members have stated it.</summary>
+    /// <summary>
+    /// Throws if a differing block contains a proposal and all members report a later release. The first sign of a later release is a
+    /// proposal that it accepts and this release aborts.
+    /// </summary>
     private void RequireKnownProposals(Block claimed, LedgerState after)
     {
         if (!claimed.Transactions.Any(static signed => signed.Transaction.Commands.OfType<ProposeChange>().Any()))

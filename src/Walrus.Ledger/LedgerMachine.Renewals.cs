@@ -7,7 +7,7 @@ namespace Walrus.Ledger;
 /// <content>The space that is for sale, and whether its price is unusual (<c>docs/spec/renewals.md</c>).</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>The encoded bytes up to which an epoch's space is sold.</summary>
+    /// <summary>The maximum number of encoded bytes that may be sold for an epoch.</summary>
     internal ulong CapacityForSale => SpaceMarket.Capacity(_state);
 
     /// <summary>The median storage price of the last epochs.</summary>
@@ -16,7 +16,7 @@ public sealed partial class LedgerMachine
     /// <summary>Whether storage costs more than twice the recent price.</summary>
     internal bool IsPriceSpike => PriceSpikes.IsOn(_state);
 
-    /// <summary>For how many epochs in a row, from the current one, so many bytes can be bought.</summary>
+    /// <summary>Returns the number of consecutive epochs, starting with the current one, for which the bytes can be bought.</summary>
     internal uint EpochsForSale(ulong encodedBytes) => SpaceMarket.EpochsWithRoom(_state, Epoch, encodedBytes, CapacityForSale);
 
     /// <summary>The first epoch that has no room for even the smallest blob; null if there is none.</summary>
@@ -26,6 +26,6 @@ public sealed partial class LedgerMachine
         return epochs < Genesis.MaxEpochsAhead ? Epoch.Plus(epochs) : null;
     }
 
-    /// <summary>Whether a new blob fits beside the live ones. It also needs a reservation.</summary>
+    /// <summary>Whether there is capacity for a new blob in addition to the live blobs. The blob also needs a reservation.</summary>
     internal bool HasRoomToRegister(ulong encodedBytes) => LiveSpace.HasRoom(_state, encodedBytes);
 }

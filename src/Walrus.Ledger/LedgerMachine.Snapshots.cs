@@ -11,12 +11,14 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger;
 
-/// <content>Snapshots: taken between two blocks, written while blocks are appended, and read back.</content>
+/// <content>
+/// Taking and restoring snapshots. A snapshot is taken between two blocks, and is written while more blocks are appended.
+/// </content>
 public sealed partial class LedgerMachine
 {
     private const int LeavesAtATime = 4096;
 
-    // While a snapshot is written, a state in memory is frozen, and changes go to a layer over it. A store gives a view instead.
+    // While a snapshot is written, an in-memory state is frozen and changes go to a new layer. A stored state uses a view instead.
     private LedgerState? _frozen;
     private IStateView? _view;
 
@@ -24,8 +26,8 @@ public sealed partial class LedgerMachine
     public bool IsSnapshotOpen => _frozen is not null || _view is not null;
 
     /// <summary>
-    /// The ledger as it is now. Until <see cref="EndSnapshot"/> it stays so, even as blocks are appended. No block may be prepared
-    /// and not yet committed.
+    /// Takes a snapshot of the ledger. It stays unchanged until <see cref="EndSnapshot"/>, even as blocks are appended. Do not call this
+    /// between preparing and committing a block.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another snapshot is open.</exception>
     public LedgerSnapshot BeginSnapshot()
@@ -40,7 +42,7 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// Ends the open snapshot, once it is written or abandoned. Takes time in proportion to what changed since it was started.
+    /// Ends the open snapshot after it has been written or abandoned. The cost is proportional to the changes since the snapshot began.
     /// </summary>
     public void EndSnapshot()
     {
@@ -55,14 +57,14 @@ public sealed partial class LedgerMachine
         _frozen = null;
     }
 
-    /// <summary>A machine that resumes where a snapshot was taken.</summary>
+    /// <summary>Creates a ledger that resumes from a snapshot.</summary>
     /// <param name="genesis">The network's genesis.</param>
-    /// <param name="verifier">Decides what certificates are worth.</param>
-    /// <param name="frames">What <see cref="LedgerSnapshot.Write"/> gave.</param>
-    /// <param name="header">What the snapshot is of.</param>
-    /// <param name="options">How it is run.</param>
-    /// <exception cref="InvalidSnapshotException">It is of another network, or not as it was made.</exception>
-    /// <exception cref="BcsException">It is not a snapshot.</exception>
+    /// <param name="verifier">The certificate verifier.</param>
+    /// <param name="frames">The frames that <see cref="LedgerSnapshot.Write"/> produced.</param>
+    /// <param name="header">The snapshot's header.</param>
+    /// <param name="options">The runtime options.</param>
+    /// <exception cref="InvalidSnapshotException">The snapshot belongs to another network or is corrupt.</exception>
+    /// <exception cref="BcsException">The data is not a snapshot.</exception>
     public static LedgerMachine Restore(
         Genesis genesis, ICertificateVerifier verifier, IEnumerable<ReadOnlyMemory<byte>> frames,
         out SnapshotHeader header, LedgerOptions? options = null)
@@ -87,7 +89,7 @@ public sealed partial class LedgerMachine
         }
         catch (Exception beyond) when (beyond is ArithmeticException or ArgumentException)
         {
-            // Bytes of the right form may still be numbers that no ledger ever has; the hash, which would tell, comes last.
+            // Well-formed bytes can still contain impossible values, and the hash that would detect them is checked last.
             throw new InvalidSnapshotException($"it holds a value that no ledger has: {beyond.Message}");
         }
 

@@ -24,22 +24,21 @@ public sealed partial class LedgerMachine
         where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
         select FindNode(node)!;
 
-    /// <summary>When a sync that takes too long may be forced, in milliseconds; null if this epoch's has ended.</summary>
+    /// <summary>The time in milliseconds at which an overdue sync may be forced to end, or null if this epoch's sync has ended.</summary>
     public ulong? SyncTimeoutMs => _state.Epochs.Value.Phase.Kind == EpochPhaseKind.ChangeSync
         ? EpochChange.SyncTimeoutMs(_state)
         : null;
 
-    /// <summary>The stake behind a node, or null if there is no such node.</summary>
+    /// <summary>Returns a node's staking pool, or null if there is no such node.</summary>
     public PoolView? FindPool(ObjectId node) => _state.Pools.Find(node) is { } pool ? PoolView.Of(node, pool) : null;
 
-    /// <summary>
-    /// FROST that will be active with a node in <paramref name="epoch"/>, rewards to come not counted.
-    /// </summary>
+    /// <summary>Returns the FROST that will be staked with a node in <paramref name="epoch"/>, excluding future rewards.</summary>
     /// <exception cref="LedgerException"><c>EObjectNotFound</c>: there is no such node.</exception>
     public ulong ExpectedBalance(ObjectId node, Epoch epoch) => PoolRules.Find(_state, node).BalanceAt(epoch);
 
     /// <summary>
-    /// FROST that a principal with a node earned from <paramref name="activation"/> to <paramref name="withdrawal"/>.
+    /// Returns the rewards in FROST that a principal staked with a node earned from <paramref name="activation"/> to
+    /// <paramref name="withdrawal"/>.
     /// </summary>
     /// <exception cref="LedgerException"><c>EObjectNotFound</c>: there is no such node.</exception>
     public ulong StakingRewards(ObjectId node, ulong principal, Epoch activation, Epoch withdrawal)
@@ -48,7 +47,7 @@ public sealed partial class LedgerMachine
         return withdrawal <= activation ? 0 : ExchangeRate.Rewards(principal, pool.RateAt(activation), pool.RateAt(withdrawal));
     }
 
-    /// <summary>A stake position with what it is worth now, or null if there is none with this id.</summary>
+    /// <summary>Returns a stake position and its current value, or null if there is none with this id.</summary>
     public StakeView? FindStake(ObjectId stake)
     {
         if (_state.Objects.Find(stake) is not StakedWal position)
@@ -69,10 +68,12 @@ public sealed partial class LedgerMachine
         }
     }
 
-    /// <summary>The committee of the coming epoch: the chosen one, or that which would be chosen now.</summary>
-    /// <exception cref="LedgerException"><c>ENoStake</c> or <c>EPopFromEmptyHeap</c>: none could be chosen now.</exception>
+    /// <summary>
+    /// Returns the next epoch's committee if it has been selected, and otherwise the committee that would be selected now.
+    /// </summary>
+    /// <exception cref="LedgerException"><c>ENoStake</c> or <c>EPopFromEmptyHeap</c> if no committee can be selected.</exception>
     public Committee NextCommitteeNow() => NextCommittee ?? CommitteeSelection.Next(_state);
 
-    /// <summary>Votes of this or an earlier epoch for burning a node's commission, or null.</summary>
+    /// <summary>Returns the votes, from this or an earlier epoch, to burn a node's commission, or null.</summary>
     public SlashingProposal? FindSlashing(ObjectId candidate) => _state.Slashings.Find(candidate);
 }

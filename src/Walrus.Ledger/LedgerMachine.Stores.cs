@@ -16,7 +16,7 @@ public sealed partial class LedgerMachine
 {
     private StoreSession? _session;
 
-    /// <summary>Starts the network of a genesis in an empty store.</summary>
+    /// <summary>Creates a ledger from a genesis in an empty store.</summary>
     internal static LedgerMachine Create(Genesis genesis, ICertificateVerifier verifier, StoreOptions store, LedgerOptions? options = null)
     {
         LedgerMachine machine = new(genesis, verifier, options);
@@ -28,7 +28,9 @@ public sealed partial class LedgerMachine
         return machine;
     }
 
-    /// <summary>Resumes at the store's last block, without retained events. It writes nothing and visits no blob.</summary>
+    /// <summary>
+    /// Opens a ledger at the store's latest block, with no retained events. It does not write anything or scan the blobs.
+    /// </summary>
     internal static LedgerMachine Open(Genesis genesis, ICertificateVerifier verifier, StoreOptions store, LedgerOptions? options = null)
     {
         StoreSession session = new(store);
@@ -55,7 +57,7 @@ public sealed partial class LedgerMachine
         header = machine.Load(frames);
         StoredHead.Save(session, header.Head);
 
-        // The machine that filled the store has every large pool in its cache.
+        // Reopen the ledger, because the instance that filled the store still has every large pool in its cache.
         return Open(genesis, verifier, store, options);
     }
 
@@ -66,7 +68,7 @@ public sealed partial class LedgerMachine
         _availability = SparseMerkleMap.Open(session);
     }
 
-    /// <summary>The snapshot reads from a view, so later blocks still go straight to the store.</summary>
+    /// <summary>Takes a snapshot that reads from a view of the store, so that later blocks can still be written directly.</summary>
     private LedgerSnapshot BeginSnapshot(StoreSession session)
     {
         _view = session.OpenView();

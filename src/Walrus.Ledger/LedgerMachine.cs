@@ -17,9 +17,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger;
 
 /// <summary>
-/// The ledger as a deterministic state machine: signed transactions in, blocks, effects and events out. No clock, no
-/// disk, no network. Not thread-safe: callers hold a lock, shared for queries and <see cref="Simulate"/>, exclusive
-/// for <see cref="Produce"/> and <see cref="Apply"/>.
+/// The ledger as a deterministic state machine, which turns signed transactions into blocks, effects and events. It does not use a clock, a
+/// disk or the network. It is not thread-safe. Callers must hold a shared lock for queries and <see cref="Simulate"/>, and an exclusive
+/// lock for <see cref="Produce"/> and <see cref="Apply"/>.
 /// </summary>
 public sealed partial class LedgerMachine
 {
@@ -30,15 +30,15 @@ public sealed partial class LedgerMachine
     private LedgerIndexes _indexes;
     private IRecentTransactions _recent = new RecentTransactions();
 
-    // The layer of the block before, which is empty again: its tables have the room that the next block wants.
+    // The previous block's layer, which is empty again. It is reused because its tables are already allocated.
     private LedgerState? _idle;
     private SparseMerkleMap _availability = SparseMerkleMap.Empty;
 
-    /// <summary>Starts the network of a genesis: block 0 chooses the first committee and opens epoch 1.</summary>
-    /// <param name="genesis">What the network starts with.</param>
-    /// <param name="verifier">Decides what certificates are worth.</param>
-    /// <param name="options">How it is run.</param>
-    /// <exception cref="LedgerException">No network can start from this genesis.</exception>
+    /// <summary>Creates a ledger from a genesis. Block 0 selects the first committee and begins epoch 1.</summary>
+    /// <param name="genesis">The network's initial state.</param>
+    /// <param name="verifier">The certificate verifier.</param>
+    /// <param name="options">The runtime options.</param>
+    /// <exception cref="LedgerException">The genesis is invalid.</exception>
     public LedgerMachine(Genesis genesis, ICertificateVerifier verifier, LedgerOptions? options = null)
         : this(genesis, verifier, options, isGenesisChecked: false)
     {
@@ -61,13 +61,13 @@ public sealed partial class LedgerMachine
         Head = HeadOf(GenesisBlock.Header);
     }
 
-    /// <summary>The head's state, for checks.</summary>
+    /// <summary>The state after the latest block, exposed for invariant checks.</summary>
     internal LedgerState State => _state;
 
     /// <summary>The network's genesis.</summary>
     public Genesis Genesis { get; }
 
-    /// <summary>The network.</summary>
+    /// <summary>The network's id.</summary>
     public NetworkId Network { get; }
 
     /// <summary>Block 0, which has no transactions.</summary>
@@ -77,8 +77,8 @@ public sealed partial class LedgerMachine
     public LedgerHead Head { get; private set; }
 
     /// <summary>Executes transactions in the given order and appends the block.</summary>
-    /// <param name="transactions">Candidates; those refused or repeated do not enter the block.</param>
-    /// <param name="nowMs">The sequencer's clock, in milliseconds since 1970; block time never runs back.</param>
+    /// <param name="transactions">The candidate transactions. Refused and repeated transactions are not included in the block.</param>
+    /// <param name="nowMs">The orderer's time in Unix milliseconds. A block's timestamp is never earlier than the previous one.</param>
     public ProducedBlock Produce(IReadOnlyList<SignedTransaction> transactions, ulong nowMs)
     {
         PreparedBlock block = Prepare(transactions, nowMs);
@@ -87,8 +87,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// As <see cref="Produce"/>, but changes nothing before <see cref="Commit"/>:
-    /// a lock shared with queries is enough, for one call at a time.
+    /// Like <see cref="Produce"/>, but does not change the ledger until <see cref="Commit"/> is called. A shared lock is sufficient, as
+    /// long as only one call runs at a time.
     /// </summary>
     public PreparedBlock Prepare(IReadOnlyList<SignedTransaction> transactions, ulong nowMs)
     {
@@ -103,7 +103,7 @@ public sealed partial class LedgerMachine
         return new PreparedBlock(_state, Head, draft, availability, new ProducedBlock(block, outcomes, events));
     }
 
-    /// <summary>Appends a block that was prepared on the present head.</summary>
+    /// <summary>Appends a block that was prepared on the current head.</summary>
     /// <exception cref="InvalidOperationException">Another block was appended since this one was prepared.</exception>
     public void Commit(PreparedBlock block)
     {
@@ -114,10 +114,10 @@ public sealed partial class LedgerMachine
         Append(block.Draft, block.Produced.Block.Header, block.Availability, block.Produced.Events);
     }
 
-    /// <summary>Executes a block made elsewhere and appends it, if everything its header commits to comes out the same.</summary>
-    /// <returns>Effects of its transactions.</returns>
-    /// <exception cref="LedgerDivergedException">It does not follow from this ledger; nothing has changed.</exception>
-    /// <exception cref="NotSupportedException">Only a later release can execute it; nothing has changed.</exception>
+    /// <summary>Executes a block that was produced elsewhere, and appends it if the results match its header.</summary>
+    /// <returns>The effects of the block's transactions.</returns>
+    /// <exception cref="LedgerDivergedException">The block does not match this ledger. The ledger is unchanged.</exception>
+    /// <exception cref="NotSupportedException">The block requires a later release. The ledger is unchanged.</exception>
     public ImmutableArray<TransactionEffects> Apply(Block block)
     {
         ArgumentNullException.ThrowIfNull(block);
@@ -143,8 +143,10 @@ public sealed partial class LedgerMachine
         return [.. draft.Effects];
     }
 
-    /// <summary>Simulates a transaction in the next block, without checking its signature or nonce. Changes nothing.</summary>
-    /// <exception cref="LedgerException">It would be refused.</exception>
+    /// <summary>
+    /// Simulates a transaction in the next block, without checking its signature or nonce and without changing the ledger.
+    /// </summary>
+    /// <exception cref="LedgerException">The transaction would be refused.</exception>
     public TransactionEffects Simulate(Transaction transaction, ulong nowMs)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -152,8 +154,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// The certificate checks that a transaction will need; none if it would be refused earlier. For a verifier
-    /// that remembers, to be asked on other threads.
+    /// Returns the certificate checks that a transaction will need, so that a caching verifier can run them in advance on other threads.
+    /// The list is empty if the transaction would be refused first.
     /// </summary>
     public IReadOnlyList<CertificateCheck> CertificatesToCheck(SignedTransaction signed)
     {
@@ -163,7 +165,7 @@ public sealed partial class LedgerMachine
         return CertificatesOf(signed.Transaction);
     }
 
-    /// <summary>The certificates of a transaction that is still to come, with what they are worth if the epoch lasts until then.</summary>
+    /// <summary>Returns the certificate checks for a future transaction, assuming that it executes in the current epoch.</summary>
     public IReadOnlyList<CertificateCheck> CertificatesOf(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -172,7 +174,7 @@ public sealed partial class LedgerMachine
             .Select(evidence => new CertificateCheck(evidence.Certificate, committee, evidence.Type))];
     }
 
-    /// <summary>Hash of the whole state. Costs time in proportion to it.</summary>
+    /// <summary>Computes the hash of the entire state. The cost is proportional to the size of the state.</summary>
     public Bytes32 StateHash() => StateHasher.Hash(_state);
 
     private static LedgerHead HeadOf(BlockHeader header) => new(header.Height, header.ComputeHash(), header);

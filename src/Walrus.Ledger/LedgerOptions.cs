@@ -2,13 +2,13 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger;
 
-/// <summary>How a <see cref="LedgerMachine"/> is run; no option changes what the ledger says.</summary>
+/// <summary>Runtime options for a <see cref="LedgerMachine"/>. They do not affect the ledger's results.</summary>
 public sealed record LedgerOptions
 {
-    /// <summary>For how many blocks events are kept in memory, at most.</summary>
+    /// <summary>The maximum number of blocks whose events are kept in memory.</summary>
     public int RetainedBlocks { get; init; } = 1024;
 
-    /// <summary>How many events are kept in memory, at most: but always those of the last block.</summary>
+    /// <summary>The maximum number of events that are kept in memory. The events of the latest block are always kept.</summary>
     public int RetainedEvents { get; init; } = 32_768;
 
     /// <summary>Checks that nodes have the keys they register.</summary>

@@ -5,11 +5,11 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Ledger.Accounting;
 
 /// <summary>
-/// The ring of buckets for this epoch and those that can be bought ahead; entry i belongs to the current epoch + i. Immutable.
+/// An immutable ring of buckets for the current epoch and the future epochs that can be bought. Entry i belongs to the current epoch + i.
 /// </summary>
 public sealed class FutureAccounting
 {
-    // Most purchases are for the next few epochs: a page of the ring is copied for them, and the rest is shared.
+    // Most purchases are for the next few epochs, so they copy one page of the ring and share the other pages.
     private const int PageLength = 8;
 
     private readonly RingEntry[][] _pages;
@@ -17,12 +17,12 @@ public sealed class FutureAccounting
 
     private FutureAccounting(RingEntry[][] pages, int length) => (_pages, _length) = (pages, length);
 
-    /// <summary>The entries, from the current epoch on.</summary>
+    /// <summary>The entries, starting with the current epoch.</summary>
     public IReadOnlyList<RingEntry> Entries => [.. _pages.SelectMany(static page => page)];
 
     private Epoch First => _pages[0][0].Epoch;
 
-    /// <summary>Empty buckets for <paramref name="length"/> epochs from <paramref name="first"/>.</summary>
+    /// <summary>Creates empty buckets for <paramref name="length"/> epochs, starting with <paramref name="first"/>.</summary>
     internal static FutureAccounting Create(Epoch first, uint length) =>
         Of(Enumerable.Range(0, (int)length).Select(i => new RingEntry(first.Plus((uint)i), 0, 0)));
 
@@ -34,7 +34,7 @@ public sealed class FutureAccounting
         return _pages[(int)ahead / PageLength][(int)ahead % PageLength];
     }
 
-    /// <summary>With bytes and FROST added to every bucket in <c>[start, end)</c>.</summary>
+    /// <summary>Returns a copy with the bytes and FROST added to every bucket in <c>[start, end)</c>.</summary>
     internal FutureAccounting Add(Epoch start, Epoch end, ulong bytes, ulong frost)
     {
         uint from = start.Value - First.Value;
@@ -53,10 +53,10 @@ public sealed class FutureAccounting
         return new FutureAccounting(pages, _length);
     }
 
-    /// <summary>With FROST added to the bucket of the current epoch.</summary>
+    /// <summary>Returns a copy with the FROST added to the bucket of the current epoch.</summary>
     internal FutureAccounting AddNow(ulong frost) => Add(First, First.Plus(1), 0, frost);
 
-    /// <summary>The bucket of the epoch that ends, and the ring without it.</summary>
+    /// <summary>Returns the bucket of the ending epoch, and the ring advanced by one epoch.</summary>
     internal (RingEntry Ended, FutureAccounting Ahead) Pop()
     {
         RingEntry added = new(First.Plus((uint)_length), 0, 0);

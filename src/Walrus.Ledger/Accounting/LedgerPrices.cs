@@ -2,13 +2,13 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>Prices of an epoch in FROST.</summary>
-/// <param name="Storage">Per started MiB of encoded bytes and epoch.</param>
-/// <param name="Write">Per started MiB of encoded bytes, once per registration.</param>
-/// <param name="Read">Per started MiB of unencoded bytes delivered.</param>
+/// <summary>The prices of an epoch, in FROST. Sizes are rounded up to whole MiB.</summary>
+/// <param name="Storage">The price of storing one encoded MiB for one epoch.</param>
+/// <param name="Write">The price of writing one encoded MiB, charged once per registration.</param>
+/// <param name="Read">The price of reading one unencoded MiB.</param>
 public sealed record LedgerPrices(ulong Storage, ulong Write, ulong Read) : IBcs<LedgerPrices>
 {
-    /// <summary>Prices at which nothing can be bought: those of an epoch without committee.</summary>
+    /// <summary>The prices of an epoch without a committee. They are too high for anything to be bought.</summary>
     public static readonly LedgerPrices Closed = new(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue);
 
     void IBcs<LedgerPrices>.Write(BcsWriter writer)

@@ -5,12 +5,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>A reservation, and how much of it blobs fill.</summary>
-/// <param name="Storage">The reservation.</param>
-/// <param name="LiveBytes">The encoded size of its blobs.</param>
+/// <summary>A reservation and the total encoded size of the blobs in it.</summary>
 internal readonly record struct Occupancy(StorageReservation Storage, ulong LiveBytes)
 {
-    /// <summary>The bytes that hold nothing. A reservation that is only rounded up to a whole unit counts as full.</summary>
+    /// <summary>The number of unused bytes. A reservation that is only rounded up to a whole unit counts as full.</summary>
     public ulong EmptyBytes => Pricing.Units(Storage.Size) == Pricing.Units(LiveBytes) ? 0 : Storage.Size - LiveBytes;
 
     public static Occupancy Of(LedgerState state, BlobObject blob) =>
@@ -18,11 +16,13 @@ internal readonly record struct Occupancy(StorageReservation Storage, ulong Live
 
     public static Occupancy Of(StoragePool pool) => new(pool.Storage, pool.UsedBytes);
 
-    /// <summary>Counts a certified blob unless it is invalid or denied, since nodes delete those.</summary>
+    /// <summary>Returns the occupancy of a certified blob. Invalid and denied blobs count as empty, because nodes delete them.</summary>
     public static Occupancy OfCertified(LedgerState state, BlobObject blob) =>
         IsClosed(state, blob.BlobId) ? new Occupancy(blob.Storage, LiveBytes: 0) : Of(state, blob);
 
-    /// <summary>Counts only the blobs that nodes really hold. It visits all blobs of the pool.</summary>
+    /// <summary>
+    /// Returns the occupancy of a pool, counting only the blobs that nodes actually store. Visits every blob in the pool.
+    /// </summary>
     public static Occupancy OfCertified(LedgerState state, StoragePool pool)
     {
         IEnumerable<PooledBlob> certified =

@@ -7,7 +7,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>Buying, cutting and joining reservations (control plane 1.3).</summary>
+/// <summary>The rules for buying, splitting and fusing reservations (control plane 1.3).</summary>
 internal static class ReservationRules
 {
     public static void Reserve(TransactionContext context, ReserveSpace command)
@@ -81,7 +81,7 @@ internal static class ReservationRules
     {
         StorageReservation remaining = context.Owned<StorageReservation>(first);
         StorageReservation consumed = context.Owned<StorageReservation>(second);
-        // A reservation cannot be joined with itself: its bytes would count twice.
+        // A reservation cannot be fused with itself, because its bytes would be counted twice.
         LedgerException.Require(remaining.Id != consumed.Id, Reason.EObjectNotFound);
         context.Put(join(remaining, consumed));
         context.Remove(consumed.Id);

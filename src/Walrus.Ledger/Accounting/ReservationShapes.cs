@@ -4,7 +4,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>The arithmetic of cutting and joining reservations (control plane 1.3). Touches no ledger state.</summary>
+/// <summary>The arithmetic of splitting and fusing reservations (control plane 1.3). It does not access the ledger state.</summary>
 internal static class ReservationShapes
 {
     public static (StorageReservation Kept, StorageReservation Cut) SplitByEpoch(StorageReservation whole, Epoch at)

@@ -2,8 +2,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>The sales of one epoch so far.</summary>
+/// <summary>The storage that has been sold for one epoch so far.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="UsedCapacity">Encoded bytes sold for it.</param>
-/// <param name="Rewards">FROST paid for it.</param>
+/// <param name="UsedCapacity">The encoded bytes sold for the epoch.</param>
+/// <param name="Rewards">The FROST paid for the epoch.</param>
 public readonly record struct RingEntry(Epoch Epoch, ulong UsedCapacity, ulong Rewards);

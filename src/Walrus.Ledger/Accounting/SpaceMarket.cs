@@ -5,17 +5,17 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>Selling space in the ring, and taking fees into it (control plane 1.3, 2.3, 2.4).</summary>
+/// <summary>Records storage sales and fees in the accounting ring (control plane 1.3, 2.3, 2.4).</summary>
 internal static class SpaceMarket
 {
-    /// <summary>The bytes that may be sold for an epoch. Today's capacity also counts for the epochs ahead.</summary>
+    /// <summary>The number of bytes that may be sold for an epoch. The current capacity also applies to future epochs.</summary>
     public static ulong Capacity(LedgerState state) =>
         state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Space.Value.Capacity : state.System.Value.TotalCapacity;
 
-    /// <summary>Counts <paramref name="size"/> bytes in every epoch of the period and returns what the buyer owes, in FROST.</summary>
+    /// <summary>Reserves <paramref name="size"/> bytes in every epoch of the period and returns the cost in FROST.</summary>
     public static ulong Sell(LedgerState state, Epoch start, Epoch end, ulong size) => Sell(state, start, end, size, Capacity(state));
 
-    /// <summary>Sells a reservation's size for more epochs after its end.</summary>
+    /// <summary>Sells the space that extends a reservation by more epochs, and returns the cost.</summary>
     public static ulong SellExtension(LedgerState state, Occupancy occupancy, uint epochs)
     {
         Epoch end = occupancy.Storage.End;
@@ -24,11 +24,14 @@ internal static class SpaceMarket
         return Sell(state, end, end.Plus(epochs), occupancy.Storage.Size, LimitFor(state, occupancy));
     }
 
-    /// <summary>By how many epochs a reservation can be extended, after <paramref name="pendingBytes"/> were sold for each.</summary>
+    /// <summary>
+    /// Returns the number of epochs by which a reservation can be extended, assuming that another <paramref name="pendingBytes"/> are sold
+    /// for each epoch first.
+    /// </summary>
     public static uint EpochsForSale(LedgerState state, Occupancy occupancy, UInt128 pendingBytes = default) =>
         EpochsWithRoom(state, occupancy.Storage.End, pendingBytes + occupancy.Storage.Size, LimitFor(state, occupancy));
 
-    /// <summary>How many epochs in a row can take so many more bytes without exceeding a limit.</summary>
+    /// <summary>Returns the number of consecutive epochs that have room for the bytes without exceeding the limit.</summary>
     public static uint EpochsWithRoom(LedgerState state, Epoch start, UInt128 bytes, ulong limit)
     {
         FutureAccounting ring = state.System.Value.Ring;
@@ -39,7 +42,7 @@ internal static class SpaceMarket
         return ahead - first;
     }
 
-    /// <summary>Today's price of so many bytes. It cannot overflow.</summary>
+    /// <summary>Returns the current price of storing the bytes for one epoch. The result cannot overflow.</summary>
     public static UInt128 PricePerEpoch(LedgerState state, ulong bytes) =>
         (UInt128)state.System.Value.Prices.Storage * Pricing.Units(bytes);
 
@@ -54,7 +57,10 @@ internal static class SpaceMarket
     public static void AddToCurrentBucket(LedgerState state, ulong frost) =>
         state.System.Value = state.System.Value with { Ring = state.System.Value.Ring.AddNow(frost) };
 
-    /// <summary>How full an extension may make an epoch. Blobs are on the disks already, so only empty space needs capacity.</summary>
+    /// <summary>
+    /// Returns the maximum used capacity that an extension may leave in an epoch. Existing blobs are already on disk, so only the empty
+    /// part of the reservation needs free capacity.
+    /// </summary>
     private static ulong LimitFor(LedgerState state, Occupancy occupancy)
     {
         if (!state.IsActive(Feature.AssuredRenewals))

@@ -2,13 +2,13 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>Space and money of the network as a whole (control plane 1.2).</summary>
-/// <param name="TotalCapacity">Encoded bytes that may be sold, for every epoch.</param>
-/// <param name="Prices">Prices of the current epoch.</param>
-/// <param name="Ring">Buckets of this epoch and those ahead.</param>
-/// <param name="InitialSupply">FROST minted with the genesis.</param>
-/// <param name="Burned">FROST destroyed since.</param>
-/// <param name="NextEventPosition">Position of the next event.</param>
+/// <summary>The network-wide totals of storage and money (control plane 1.2).</summary>
+/// <param name="TotalCapacity">The number of encoded bytes that may be sold for each epoch.</param>
+/// <param name="Prices">The prices of the current epoch.</param>
+/// <param name="Ring">The buckets of the current and future epochs.</param>
+/// <param name="InitialSupply">The FROST minted at genesis.</param>
+/// <param name="Burned">The FROST burned since genesis.</param>
+/// <param name="NextEventPosition">The position of the next event.</param>
 internal sealed record SystemState(
     ulong TotalCapacity, LedgerPrices Prices, FutureAccounting Ring, ulong InitialSupply, ulong Burned, ulong NextEventPosition)
 {

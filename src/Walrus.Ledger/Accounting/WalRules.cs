@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>Moving and destroying WAL (control plane 2.1).</summary>
+/// <summary>The rules for transferring and burning WAL (control plane 2.1).</summary>
 internal static class WalRules
 {
     public static void Transfer(TransactionContext context, TransferWal command)
@@ -40,7 +40,7 @@ internal static class WalRules
         state.Accounts.Set(payer, account with { Balance = account.Balance - amount });
     }
 
-    /// <summary>Counts coins as destroyed that were taken from somewhere.</summary>
+    /// <summary>Records an amount as burned. The caller is responsible for debiting it.</summary>
     public static void Destroy(LedgerState state, ulong amount) =>
         state.System.Value = state.System.Value with { Burned = state.System.Value.Burned + amount };
 }

@@ -3,8 +3,8 @@ using Walrus.Core.Bcs;
 namespace Walrus.Ledger.Accounts;
 
 /// <summary>A holder of WAL.</summary>
-/// <param name="Balance">FROST.</param>
-/// <param name="Nonce">Nonce of the account's next transaction.</param>
+/// <param name="Balance">The balance in FROST.</param>
+/// <param name="Nonce">The nonce of the account's next transaction.</param>
 public sealed record Account(ulong Balance, ulong Nonce)
 {
     internal static readonly Account Empty = new(0, 0);

@@ -1,12 +1,12 @@
 namespace Walrus.Ledger.Accounts;
 
 /// <summary>
-/// The text of an account's key file: a zero byte and the secret seed, in base64. Readers also take these bytes in Bech32, which is how
-/// Sui's wallets and SDK export a key.
+/// The format of an account's key file: a zero byte and the secret seed, in Base64. The parser also accepts these bytes in Bech32, which is
+/// how Sui's wallets and SDK export a key.
 /// </summary>
 internal static class AccountKeyFile
 {
-    /// <summary>The format in words, for error messages.</summary>
+    /// <summary>A description of the format for error messages.</summary>
     public const string Expected = "expected the base64 form of a zero byte and 32 bytes, or an Ed25519 key that starts with suiprivkey";
 
     private const int Length = 1 + Ed25519Account.SeedLength;
@@ -15,7 +15,7 @@ internal static class AccountKeyFile
 
     public static string Format(ReadOnlySpan<byte> seed) => Convert.ToBase64String([0, .. seed]);
 
-    /// <summary>The seed, or null if the text is not a key file.</summary>
+    /// <summary>Returns the seed, or null if the text is not a valid key file.</summary>
     public static byte[]? Parse(string text)
     {
         Span<byte> bytes = stackalloc byte[Length];
@@ -41,7 +41,7 @@ internal static class AccountKeyFile
         return true;
     }
 
-    /// <summary>One step of the checksum of BIP 173.</summary>
+    /// <summary>Performs one step of the BIP 173 checksum.</summary>
     private static int AddToChecksum(int checksum, int value)
     {
         ReadOnlySpan<int> generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];

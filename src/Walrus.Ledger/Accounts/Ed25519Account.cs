@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Accounts;
 /// <summary>A key pair that signs transactions; the address is the hash of its scheme and public key.</summary>
 public sealed class Ed25519Account : IDisposable
 {
-    /// <summary>Bytes of a seed, which is the private key.</summary>
+    /// <summary>The length in bytes of a seed, which is the private key.</summary>
     public const int SeedLength = 32;
 
     internal const int PublicKeyLength = 32;
@@ -24,13 +24,13 @@ public sealed class Ed25519Account : IDisposable
         Address = AddressOf(_publicKey);
     }
 
-    /// <summary>The account that the public key names.</summary>
+    /// <summary>The address that is derived from the public key.</summary>
     public Address Address { get; }
 
     /// <summary>The 32 bytes of the public key.</summary>
     public ReadOnlyMemory<byte> PublicKey => _publicKey;
 
-    /// <summary>The key pair of a 32-byte seed; the same seed always gives the same account.</summary>
+    /// <summary>Creates the key pair for a 32-byte seed. The same seed always gives the same account.</summary>
     /// <exception cref="ArgumentException"><paramref name="seed"/> is not 32 bytes long.</exception>
     public static Ed25519Account FromSeed(ReadOnlySpan<byte> seed)
     {
@@ -48,7 +48,7 @@ public sealed class Ed25519Account : IDisposable
         return new Address(LedgerHash.Of(preimage));
     }
 
-    /// <summary>The transaction with this account's signature over its digest.</summary>
+    /// <summary>Signs the digest of a transaction with this account's key.</summary>
     public SignedTransaction Sign(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -58,7 +58,7 @@ public sealed class Ed25519Account : IDisposable
 
     internal byte[] SignBytes(ReadOnlySpan<byte> bytes) => SignatureAlgorithm.Ed25519.Sign(_key, bytes);
 
-    /// <summary>Whether a key signed some bytes; false for an invalid key.</summary>
+    /// <summary>Verifies a signature. Returns false if the public key is invalid.</summary>
     internal static bool IsSigned(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> signature) =>
         NSec.Cryptography.PublicKey.TryImport(SignatureAlgorithm.Ed25519, publicKey, KeyBlobFormat.RawPublicKey, out PublicKey? key)
         && key is not null

@@ -6,11 +6,13 @@ namespace Walrus.Ledger.Availability;
 
 /// <summary>A blob's entry under a header's availability root: <c>blob id ‖ option(value) ‖ path</c>.</summary>
 /// <param name="BlobId">The blob.</param>
-/// <param name="Value">Until when it is certified; null when it is not, and not invalid.</param>
-/// <param name="Path">The path that shows it.</param>
+/// <param name="Value">The blob's certification status, or null if the blob is neither certified nor invalid.</param>
+/// <param name="Path">The Merkle path that proves the value.</param>
 public sealed record AvailabilityEvidence(BlobId BlobId, AvailabilityValue? Value, SparseMerklePath Path) : IBcs<AvailabilityEvidence>
 {
-    /// <summary>Whether this is what the root in <paramref name="header"/> says. The header must be trusted for other reasons.</summary>
+    /// <summary>
+    /// Checks this entry against the availability root in <paramref name="header"/>. The caller must verify the header separately.
+    /// </summary>
     public bool IsShownBy(BlockHeader header)
     {
         ArgumentNullException.ThrowIfNull(header);

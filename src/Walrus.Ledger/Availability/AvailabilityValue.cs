@@ -9,15 +9,15 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Availability;
 
 /// <summary>A certified deletable object.</summary>
-/// <param name="Object">Its id.</param>
-/// <param name="End">Epoch at which it ends.</param>
+/// <param name="Object">The object's id.</param>
+/// <param name="End">The epoch in which the object expires.</param>
 [BcsRecord]
 public readonly partial record struct DeletableEnd(ObjectId Object, Epoch End) : IBcs<DeletableEnd>;
 
-/// <summary>Until when a blob is certified, as block headers commit to it.</summary>
+/// <summary>Describes how long a blob is certified. Block headers commit to this value.</summary>
 /// <param name="Invalid">Whether the id is certified as invalid.</param>
-/// <param name="PermanentEnd">Latest end of its certified permanent objects.</param>
-/// <param name="Deletable">Its certified deletable objects, by id.</param>
+/// <param name="PermanentEnd">The latest end epoch of the blob's certified permanent objects.</param>
+/// <param name="Deletable">The blob's certified deletable objects, ordered by id.</param>
 [BcsRecord]
 public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd, ImmutableArray<DeletableEnd> Deletable)
     : IBcs<AvailabilityValue>
@@ -25,7 +25,7 @@ public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd
     /// <summary>Whether the network must hold the blob in <paramref name="epoch"/>.</summary>
     public bool IsAvailable(Epoch epoch) => !Invalid && (PermanentEnd > epoch || Deletable.Any(item => item.End > epoch));
 
-    /// <summary>Hash of the canonical bytes, which the map's leaf holds.</summary>
+    /// <summary>Computes the hash of the canonical bytes, which is stored in the leaf of the availability map.</summary>
     public Bytes32 ComputeHash() => LedgerHash.Of(BcsFormat.ToBytes(this));
 
     /// <summary>A blob's value in the map, or null if it has none.</summary>

@@ -2,7 +2,5 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Availability;
 
-/// <summary>A new value for a key of the availability map.</summary>
-/// <param name="Key">The key.</param>
-/// <param name="ValueHash">Hash of its value; null for none.</param>
+/// <summary>A new value hash for a key of the availability map. A null hash removes the key.</summary>
 internal readonly record struct SparseMerkleChange(Bytes32 Key, Bytes32? ValueHash);

@@ -3,7 +3,7 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Availability;
 
-/// <summary>Node hashes of the availability map (ledger format 4).</summary>
+/// <summary>Computes the node hashes of the availability map (ledger format 4).</summary>
 internal static class SparseMerkleHash
 {
     private const byte InnerFlag = 1;

@@ -6,8 +6,8 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Ledger.Availability;
 
 /// <content>
-/// In a store, the tree is cut into pages of four levels. A page refers to those below it by their hashes, so each one that is read is
-/// checked against the root. A map is valid only until a later one is committed.
+/// In a store, the tree is split into pages of four levels. A page refers to its child pages by hash, so every page that is read is
+/// verified against the root. A map is valid only until a later map is committed.
 /// </content>
 internal sealed partial class SparseMerkleMap
 {
@@ -21,7 +21,7 @@ internal sealed partial class SparseMerkleMap
         Link,
     }
 
-    /// <summary>The map that a store holds; an empty one if the store is new.</summary>
+    /// <summary>Opens the map in a store. The map is empty if the store is new.</summary>
     public static SparseMerkleMap Open(StoreSession session)
     {
         ValueFormat<Page> format = new(static (ref r) => new(ReadNode(ref r, LevelsPerPage)), static (page, w) => WriteNode(page.Top, w));
@@ -31,7 +31,7 @@ internal sealed partial class SparseMerkleMap
         return new SparseMerkleMap(pages.Root.Value.Top, pages);
     }
 
-    /// <summary>Hands the pages that <see cref="With"/> changed to the store, and returns the map to go on with.</summary>
+    /// <summary>Writes the pages that <see cref="With"/> changed to the store, and returns the map to use afterwards.</summary>
     public SparseMerkleMap Commit()
     {
         if (_pages?.Table.Parent is not { } stored)

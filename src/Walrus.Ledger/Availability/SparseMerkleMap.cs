@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Availability;
 
 /// <summary>
-/// The availability map: a binary tree over the 256 bits of a key in which a subtree with a single leaf is that leaf
-/// (ledger format 4). Immutable: changes rebuild the nodes on their paths, each once, and share the rest.
+/// The availability map: a binary tree over the 256 bits of a key, in which a subtree with a single leaf is replaced by that leaf (ledger
+/// format 4). The map is immutable. An update rebuilds each node on the changed paths once and shares the other nodes.
 /// </summary>
 internal sealed partial class SparseMerkleMap
 {
@@ -16,16 +16,16 @@ internal sealed partial class SparseMerkleMap
 
     private SparseMerkleMap(Node? root, Pages? pages) => (_root, _pages) = (root, pages);
 
-    /// <summary>The root that headers carry; zero for an empty map.</summary>
+    /// <summary>The root hash that is stored in block headers. It is zero for an empty map.</summary>
     public Bytes32 Root => HashOf(_root);
 
-    /// <summary>With the hash of a value at <paramref name="key"/>.</summary>
+    /// <summary>Returns a copy with the value hash set for <paramref name="key"/>.</summary>
     public SparseMerkleMap Set(Bytes32 key, Bytes32 valueHash) => With([new SparseMerkleChange(key, valueHash)]);
 
-    /// <summary>Without <paramref name="key"/>, if it was there.</summary>
+    /// <summary>Returns a copy without <paramref name="key"/>.</summary>
     public SparseMerkleMap Remove(Bytes32 key) => With([new SparseMerkleChange(key, null)]);
 
-    /// <summary>With changes, whose keys must ascend.</summary>
+    /// <summary>Returns a copy with the changes applied. The changes must be sorted by key.</summary>
     public SparseMerkleMap With(List<SparseMerkleChange> changes)
     {
         SparseMerkleMap draft = _pages is null ? this : new(_root, _pages with { Table = new(_pages.Table) });
@@ -33,7 +33,7 @@ internal sealed partial class SparseMerkleMap
         return ReferenceEquals(root, _root) ? this : new SparseMerkleMap(root, draft._pages);
     }
 
-    /// <summary>The proof that <paramref name="key"/> has its value, or none.</summary>
+    /// <summary>Returns a proof of the value of <paramref name="key"/>, or of its absence.</summary>
     public SparseMerklePath Prove(Bytes32 key)
     {
         List<Bytes32> siblings = [];
@@ -75,7 +75,7 @@ internal sealed partial class SparseMerkleMap
         return changes.Length == 1 ? ChangeOne(node as Leaf, changes[0], depth) : Grow(node as Leaf, changes, depth);
     }
 
-    /// <summary>A subtree of at most one leaf, after a change of one key.</summary>
+    /// <summary>Applies one change to a subtree that has at most one leaf.</summary>
     private Node? ChangeOne(Leaf? leaf, SparseMerkleChange change, int depth)
     {
         if (change.ValueHash is not { } hash)
@@ -85,7 +85,7 @@ internal sealed partial class SparseMerkleMap
         return Split(leaf, new Leaf(change.Key, hash), depth);
     }
 
-    /// <summary>A subtree of at most one leaf, after changes of several keys: it goes to the side its key says.</summary>
+    /// <summary>Applies several changes to a subtree that has at most one leaf. The leaf moves to the side that its key selects.</summary>
     private Node? Grow(Leaf? leaf, ReadOnlySpan<SparseMerkleChange> changes, int depth)
     {
         int rights = FirstRight(changes, depth);
@@ -105,7 +105,7 @@ internal sealed partial class SparseMerkleMap
         return firstRight ? new Inner(null, below) : new Inner(below, null);
     }
 
-    /// <summary>How many of the changes, which ascend, go left at this depth.</summary>
+    /// <summary>Returns how many of the sorted changes belong to the left subtree at this depth.</summary>
     private static int FirstRight(ReadOnlySpan<SparseMerkleChange> changes, int depth)
     {
         int low = 0;
@@ -122,7 +122,7 @@ internal sealed partial class SparseMerkleMap
         return low;
     }
 
-    // A lone leaf moves up to where it is alone; anything else stays where it is.
+    // A leaf without a sibling replaces its parent. All other nodes keep their depth.
     private static Node? Join(Inner? before, Node? left, Node? right) => (left, right) switch
     {
         (null, null) => null,

@@ -5,22 +5,23 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Availability;
 
 /// <summary>The leaf at which a path ends.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="ValueHash">Hash of its value.</param>
+/// <param name="Key">The leaf's key.</param>
+/// <param name="ValueHash">The hash of the leaf's value.</param>
 public readonly record struct SparseMerkleLeaf(Bytes32 Key, Bytes32 ValueHash);
 
 /// <summary>
 /// A path through the availability map, from the root down to where a key is or would be:
 /// <c>siblings ‖ option(key ‖ value hash)</c>.
 /// </summary>
-/// <param name="Siblings">The node beside the path at each depth, from the root down.</param>
-/// <param name="End">The leaf at its end; null where the map is empty.</param>
+/// <param name="Siblings">The sibling hash at each depth, starting at the root.</param>
+/// <param name="End">The leaf at the end of the path, or null if the path ends in an empty subtree.</param>
 public sealed record SparseMerklePath(ImmutableArray<Bytes32> Siblings, SparseMerkleLeaf? End) : IBcs<SparseMerklePath>
 {
     private const int MaxDepth = 256;
 
     /// <summary>
-    /// Whether the path shows, under <paramref name="root"/>, that <paramref name="key"/> has this value, or none when it is null.
+    /// Checks whether the path proves that <paramref name="key"/> has this value under <paramref name="root"/>. A null value checks that
+    /// the key is absent.
     /// </summary>
     public bool Shows(Bytes32 root, Bytes32 key, AvailabilityValue? value)
     {
@@ -55,7 +56,7 @@ public sealed record SparseMerklePath(ImmutableArray<Bytes32> Siblings, SparseMe
         return node;
     }
 
-    // Another leaf shows that a key is absent only if the key would lie in that leaf's subtree.
+    // Another leaf proves that a key is absent only if the key belongs in that leaf's subtree.
     private bool SharesPath(Bytes32 other, Bytes32 key)
     {
         for (int depth = 0; depth < Siblings.Length; depth++)

@@ -2,7 +2,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>The attribute operations on a map that may be absent (control plane 1.6).</summary>
+/// <summary>The operations on a blob's attribute map, which may be null (control plane 1.6).</summary>
 internal static class AttributeChanges
 {
     public static Func<BlobAttributes?, BlobAttributes?> Add(BlobAttributes attributes) => present =>

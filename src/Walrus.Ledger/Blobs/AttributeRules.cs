@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Changing the attributes of a blob (control plane 1.6).</summary>
+/// <summary>The rules for changing the attributes of a blob (control plane 1.6).</summary>
 internal static class AttributeRules
 {
     public static void Add(TransactionContext context, AddAttributes command) =>

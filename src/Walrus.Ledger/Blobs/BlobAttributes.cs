@@ -3,18 +3,18 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Attributes of a blob: unique names in the order in which they were last set.</summary>
+/// <summary>The attributes of a blob. Names are unique, and are kept in the order in which they were last set.</summary>
 public sealed class BlobAttributes : IBcs<BlobAttributes>, IEquatable<BlobAttributes>
 {
-    /// <summary>No attributes.</summary>
+    /// <summary>An instance without attributes.</summary>
     public static readonly BlobAttributes Empty = new([]);
 
     private BlobAttributes(ImmutableArray<KeyValuePair<string, string>> pairs) => Pairs = pairs;
 
-    /// <summary>Names and values, in order.</summary>
+    /// <summary>The names and values, in order.</summary>
     public ImmutableArray<KeyValuePair<string, string>> Pairs { get; }
 
-    /// <summary>Attributes from pairs; a later one of the same name replaces an earlier one.</summary>
+    /// <summary>Creates attributes from name-value pairs. If a name occurs more than once, the last value wins.</summary>
     public static BlobAttributes From(IEnumerable<KeyValuePair<string, string>> pairs)
     {
         ArgumentNullException.ThrowIfNull(pairs);
@@ -28,10 +28,10 @@ public sealed class BlobAttributes : IBcs<BlobAttributes>, IEquatable<BlobAttrib
         return index < 0 ? null : Pairs[index].Value;
     }
 
-    /// <summary>With <paramref name="key"/> set, at the end of the order.</summary>
+    /// <summary>Returns a copy in which <paramref name="key"/> has the given value and is the last attribute.</summary>
     public BlobAttributes With(string key, string value) => new(Without(key).Pairs.Add(KeyValuePair.Create(key, value)));
 
-    /// <summary>Without <paramref name="key"/>, if it was there.</summary>
+    /// <summary>Returns a copy without <paramref name="key"/>.</summary>
     public BlobAttributes Without(string key)
     {
         int index = IndexOf(key);

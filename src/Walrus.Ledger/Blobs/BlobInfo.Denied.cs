@@ -8,12 +8,12 @@ namespace Walrus.Ledger.Blobs;
 public sealed partial record BlobInfo
 {
     /// <summary>
-    /// Set once one correct node denies the blob and the network has <see cref="Networks.Feature.DeniedBlobsEnd"/>; like
-    /// <see cref="Invalid"/>, it absorbs everything that comes later.
+    /// Set once a correct node denies the blob, if the network has <see cref="Networks.Feature.DeniedBlobsEnd"/>. As with
+    /// <see cref="Invalid"/>, all later changes to the blob are ignored.
     /// </summary>
     public DeniedBlob? Denied { get; private init; }
 
-    /// <summary>Whether no object of it counts any more, nor ever will.</summary>
+    /// <summary>Whether the blob is invalid or denied, so that its current and future objects are ignored.</summary>
     public bool IsClosed => Invalid is not null || Denied is not null;
 
     internal BlobInfo DeniedAt(Epoch at, EventPlace place) =>
@@ -28,7 +28,7 @@ public sealed partial record BlobInfo
     private BlobInfo WithDenied(ref BcsReader reader) => reader.Bool() ? this with { Denied = DeniedBlob.Read(ref reader) } : this;
 }
 
-/// <summary>When a blob was denied network-wide.</summary>
+/// <summary>Records when a blob was denied network-wide.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Event">The event.</param>
 public sealed record DeniedBlob(Epoch Epoch, EventId Event)

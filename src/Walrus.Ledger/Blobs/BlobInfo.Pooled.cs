@@ -9,19 +9,19 @@ namespace Walrus.Ledger.Blobs;
 /// <content>Objects inside storage pools.</content>
 public sealed partial record BlobInfo
 {
-    /// <summary>Pooled objects whose pools have not ended.</summary>
+    /// <summary>The number of pooled objects whose pools have not expired.</summary>
     public int PooledTotal => Pooled.Count;
 
-    /// <summary>Certified ones of <see cref="PooledTotal"/>.</summary>
+    /// <summary>The number of objects in <see cref="PooledTotal"/> that are certified.</summary>
     public int PooledCertified { get; private init; }
 
-    /// <summary>The pooled objects whose pools have not ended, by id.</summary>
+    /// <summary>The pooled objects whose pools have not expired, by id.</summary>
     public ImmutableSortedDictionary<ObjectId, PooledObjectInfo> Pooled { get; private init; } =
         ImmutableSortedDictionary<ObjectId, PooledObjectInfo>.Empty;
 
     /// <summary>
-    /// Whether nodes may confirm that they store the blob: for the deletable object <paramref name="deletable"/>, or,
-    /// when that is null, for good.
+    /// Checks whether nodes may confirm that they store the blob for the deletable object <paramref name="deletable"/>, or as a permanent
+    /// blob if the argument is null.
     /// </summary>
     public bool IsConfirmable(ObjectId? deletable, Epoch at)
     {
@@ -51,7 +51,7 @@ public sealed partial record BlobInfo
         };
     }
 
-    /// <summary>Without a pooled object that was deleted, or whose pool has ended.</summary>
+    /// <summary>Returns a copy without a pooled object that was deleted or whose pool has expired.</summary>
     internal BlobInfo PooledGone(ObjectId id)
     {
         if (IsClosed)
@@ -60,7 +60,7 @@ public sealed partial record BlobInfo
         return (this with { Pooled = Pooled.Remove(id), PooledCertified = PooledCertified - (certified ? 1 : 0) }).Settled();
     }
 
-    // Forgets since when it is certified, once nothing certified is left.
+    // Clears the certification epoch and position once no certified object is left.
     private BlobInfo Settled() => DeletableCertified > 0 || PermanentCertified is not null || PooledCertified > 0
         ? this
         : this with { InitialCertifiedEpoch = null, CertifiedPosition = null };

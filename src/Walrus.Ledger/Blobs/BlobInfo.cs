@@ -7,8 +7,8 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The aggregate over all objects with one blob id, which nodes decide by. Immutable; the ledger
-/// removes objects that ended when the epoch changes, so that counts need no clock.
+/// An immutable summary of all objects with the same blob id, on which nodes base their decisions. The ledger removes expired objects at
+/// each epoch change, so the counts do not depend on the current time.
 /// </summary>
 public sealed partial record BlobInfo
 {
@@ -17,42 +17,45 @@ public sealed partial record BlobInfo
     /// <summary>The blob.</summary>
     public BlobId BlobId { get; }
 
-    /// <summary>Set once the id is certified as invalid; it absorbs everything that comes later.</summary>
+    /// <summary>Set once the id is certified as invalid. All later changes to the blob are ignored.</summary>
     public InvalidBlob? Invalid { get; private init; }
 
-    /// <summary>Since when it has been certified without a gap; null while it is not.</summary>
+    /// <summary>The epoch since which the blob has been continuously certified, or null if it is not certified.</summary>
     public Epoch? InitialCertifiedEpoch { get; private init; }
 
-    /// <summary>Position of the event that certified it; null while it is not certified.</summary>
+    /// <summary>The position of the event that certified the blob, or null if it is not certified.</summary>
     public ulong? CertifiedPosition { get; private init; }
 
-    /// <summary>Deletable objects that have not ended.</summary>
+    /// <summary>The number of deletable objects that have not expired.</summary>
     public int DeletableTotal { get; private init; }
 
-    /// <summary>Certified ones of <see cref="DeletableTotal"/>.</summary>
+    /// <summary>The number of objects in <see cref="DeletableTotal"/> that are certified.</summary>
     public int DeletableCertified { get; private init; }
 
-    /// <summary>Permanent objects that have not ended.</summary>
+    /// <summary>The tally of permanent objects that have not expired.</summary>
     public PermanentTally? PermanentTotal { get; private init; }
 
-    /// <summary>Certified ones of <see cref="PermanentTotal"/>.</summary>
+    /// <summary>The tally of the objects in <see cref="PermanentTotal"/> that are certified.</summary>
     public PermanentTally? PermanentCertified { get; private init; }
 
-    /// <summary>The objects that have not ended, by id.</summary>
+    /// <summary>The objects that have not expired, by id.</summary>
     public ImmutableSortedDictionary<ObjectId, BlobObjectInfo> Objects { get; private init; } =
         ImmutableSortedDictionary<ObjectId, BlobObjectInfo>.Empty;
 
-    /// <summary>Whether an object of it is left, certified or not, and it is neither invalid nor denied.</summary>
+    /// <summary>Whether the blob has at least one object, certified or not, and is neither invalid nor denied.</summary>
     public bool IsRegistered(Epoch at) => !IsClosed && (DeletableTotal > 0 || PooledTotal > 0 || PermanentTotal?.End > at);
 
-    /// <summary>Whether the network must hold its data in <paramref name="at"/>.</summary>
+    /// <summary>Whether the network must store the blob in epoch <paramref name="at"/>.</summary>
     public bool IsCertified(Epoch at) =>
         InitialCertifiedEpoch <= at && (DeletableCertified > 0 || PooledCertified > 0 || PermanentCertified?.End > at);
 
-    /// <summary>The blob's size, noted when an object of it is burned: storage challenges need it, and only objects have it.</summary>
+    /// <summary>
+    /// The blob's size, recorded when one of its objects is burned. Storage challenges need the size, which is otherwise stored only in the
+    /// objects.
+    /// </summary>
     internal ulong? BurnedSize { get; init; }
 
-    /// <summary>Whether nothing is left to remember.</summary>
+    /// <summary>Whether the entry holds no information and can be removed.</summary>
     internal bool IsEmpty => !IsClosed && Objects.IsEmpty && Pooled.IsEmpty;
 
     internal BlobInfo Registered(ObjectId id, Epoch at, Epoch end, bool deletable, EventPlace place)
@@ -124,7 +127,7 @@ public sealed partial record BlobInfo
         WriteDenied(writer);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote; the counts follow from the objects.</summary>
+    /// <summary>Reads the format that <see cref="Write"/> produces. The counts are recomputed from the objects.</summary>
     internal static BlobInfo Read(ref BcsReader reader)
     {
         BlobInfo info = new(BlobId.Read(ref reader))

@@ -5,13 +5,13 @@ using Walrus.Ledger.Events;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The record that nodes keep of one blob object until it ends or is deleted. Burning the object on the ledger
-/// does not touch it.
+/// The record that nodes keep of a blob object until it expires or is deleted. Burning the object on the ledger does not affect this
+/// record.
 /// </summary>
 /// <param name="Id">The object.</param>
-/// <param name="RegisteredEpoch">When it was registered.</param>
-/// <param name="CertifiedEpoch">When it was first certified, if it was.</param>
-/// <param name="End">Epoch at which it ends, itself not covered.</param>
+/// <param name="RegisteredEpoch">The epoch in which the object was registered.</param>
+/// <param name="CertifiedEpoch">The epoch in which the object was first certified, or null.</param>
+/// <param name="End">The end epoch (exclusive).</param>
 /// <param name="Deletable">Whether the owner may delete it.</param>
 /// <param name="Event">The event that last changed its status.</param>
 public sealed record BlobObjectInfo(ObjectId Id, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, Epoch End, bool Deletable, EventId Event)
@@ -35,7 +35,7 @@ public sealed record BlobObjectInfo(ObjectId Id, Epoch RegisteredEpoch, Epoch? C
     }
 }
 
-/// <summary>When a blob id was certified as invalid.</summary>
+/// <summary>Records when a blob id was certified as invalid.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Event">The event.</param>
 public sealed record InvalidBlob(Epoch Epoch, EventId Event);

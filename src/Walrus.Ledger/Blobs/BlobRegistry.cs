@@ -6,13 +6,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Keeps the aggregates per blob id in the state.</summary>
+/// <summary>Maintains the <c>BlobInfo</c> of each blob id in the ledger state.</summary>
 internal static class BlobRegistry
 {
-    /// <summary>The aggregate, empty for a blob that the ledger knows nothing of.</summary>
+    /// <summary>Returns a blob's entry, or an empty entry if the blob is unknown.</summary>
     public static BlobInfo Get(LedgerState state, BlobId blob) => state.Blobs.Find(blob) ?? new BlobInfo(blob);
 
-    /// <summary>The aggregate of a blob that may be registered.</summary>
+    /// <summary>Returns a blob's entry, and throws if the blob is denied and may not be registered.</summary>
     /// <exception cref="LedgerException"><c>EBlobDenied</c>.</exception>
     public static BlobInfo GetAllowed(LedgerState state, BlobId blob)
     {
@@ -21,7 +21,7 @@ internal static class BlobRegistry
         return info;
     }
 
-    /// <summary>The objects of a blob that still exist, inside shared blobs and pools too.</summary>
+    /// <summary>Enumerates the existing objects of a blob, including objects inside shared blobs and pools.</summary>
     public static IEnumerable<(ulong Size, BlobAttributes? Attributes)> Registrations(LedgerState state, BlobInfo blob)
     {
         foreach (ObjectId id in blob.Objects.Keys)
@@ -38,7 +38,7 @@ internal static class BlobRegistry
         }
     }
 
-    /// <summary>The unencoded size; null if all objects were burned before the ledger noted their sizes.</summary>
+    /// <summary>Returns the unencoded size, or null if all objects were burned before the ledger began to record their sizes.</summary>
     public static ulong? FindSize(LedgerState state, BlobInfo blob) =>
         blob.BurnedSize ?? Registrations(state, blob).Select(static copy => (ulong?)copy.Size).FirstOrDefault();
 

@@ -12,7 +12,7 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>The life of a blob object (control plane 1.4) and invalid blob ids (6.3).</summary>
+/// <summary>The rules for the lifecycle of a blob object (control plane 1.4) and for invalid blob ids (6.3).</summary>
 internal static class BlobRules
 {
     public static void Register(TransactionContext context, RegisterBlob command)
@@ -110,7 +110,7 @@ internal static class BlobRules
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
     }
 
-    /// <summary>The blob with space for more epochs that was paid for.</summary>
+    /// <summary>Extends a blob by epochs that have already been paid for, and returns the updated object.</summary>
     public static BlobObject ExtendBought(TransactionContext context, BlobObject blob, uint epochs, ulong cost)
     {
         BlobObject extended = ExtendInto(context, blob, blob.Storage with { End = blob.End.Plus(epochs) });
@@ -118,7 +118,7 @@ internal static class BlobRules
         return extended;
     }
 
-    /// <summary>The blob with a longer reservation, after the event and the aggregate say so.</summary>
+    /// <summary>Emits the extension event, updates the blob's entry, and returns the object with the longer reservation.</summary>
     private static BlobObject ExtendInto(TransactionContext context, BlobObject blob, StorageReservation storage)
     {
         EventPlace place = context.Emit(new BlobCertified(
@@ -130,7 +130,7 @@ internal static class BlobRules
         return blob with { Storage = storage };
     }
 
-    /// <summary>Encoded bytes of a blob whose id, size and encoding fit each other.</summary>
+    /// <summary>Checks that a blob's id, size and encoding are consistent, and returns its encoded size.</summary>
     public static ulong RequireEncodable(TransactionContext context, BlobId blob, Bytes32 rootHash, ulong size, byte encodingType)
     {
         LedgerException.Require(encodingType == (byte)EncodingType.RS2, Reason.EInvalidEncodingType);
@@ -141,7 +141,7 @@ internal static class BlobRules
 
     private static ulong EncodedSize(TransactionContext context, ulong size)
     {
-        // What no shard count of this network can hold fits in no reservation.
+        // A blob that is too large for this network's shard count cannot fit in any reservation.
         LedgerException.Require(size <= (ulong)context.Rules.Encoding.MaxBlobSize, Reason.EResourceSize);
         return (ulong)context.Rules.Encoding.EncodedLength((long)size);
     }

@@ -4,14 +4,16 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>How many blobs are certified. Follows from the blobs, and so is in no hash; kept because counting them takes long.</summary>
-/// <param name="Count">All of them.</param>
-/// <param name="Eligible">Those that the epoch's storage challenge may ask for.</param>
+/// <summary>
+/// Cached counts of certified blobs, because counting them is slow. The counts are derived from the blobs, so they are not hashed.
+/// </summary>
+/// <param name="Count">The number of certified blobs.</param>
+/// <param name="Eligible">The number of blobs that are eligible for the epoch's storage challenge.</param>
 internal sealed record CertifiedBlobs(long Count, long Eligible)
 {
     public static readonly CertifiedBlobs None = new(0, 0);
 
-    /// <summary>Follows one blob.</summary>
+    /// <summary>Updates the counts after one blob has changed.</summary>
     public static void Follow(LedgerState state, BlobInfo? before, BlobInfo after)
     {
         if (before?.CertifiedPosition == after.CertifiedPosition)
@@ -25,7 +27,7 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
             state.Challenge.Value = challenge.Without(after.BlobId);
     }
 
-    /// <summary>Counts everything in a state.</summary>
+    /// <summary>Computes the counts by scanning all blobs in a state.</summary>
     public static CertifiedBlobs Of(LedgerState state)
     {
         (long count, long eligible) = (0, 0);
@@ -46,9 +48,9 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
         writer.U64((ulong)Eligible);
     }
 
-    /// <summary>Blobs that are certified at the selection are eligible; after that the set only shrinks.</summary>
+    /// <summary>Marks all certified blobs as eligible when the next committee is selected. Afterwards, the set can only shrink.</summary>
     public CertifiedBlobs Selected() => this with { Eligible = Count };
 
-    /// <summary>Nothing is eligible before the selection.</summary>
+    /// <summary>Resets the eligible count, because no blob is eligible before the next committee is selected.</summary>
     public CertifiedBlobs InNewEpoch() => Eligible == 0 ? this : this with { Eligible = 0 };
 }

@@ -4,9 +4,9 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>The permanent objects of one blob id, all or the certified ones.</summary>
-/// <param name="Count">How many.</param>
-/// <param name="End">The latest end among them.</param>
+/// <summary>A summary of a blob id's permanent objects. It covers either all of them or only the certified objects.</summary>
+/// <param name="Count">The number of objects.</param>
+/// <param name="End">The latest end epoch of the objects.</param>
 /// <param name="Event">The event that set the latest end.</param>
 public sealed record PermanentTally(int Count, Epoch End, EventId Event)
 {
@@ -15,7 +15,7 @@ public sealed record PermanentTally(int Count, Epoch End, EventId Event)
 
     internal PermanentTally Raise(Epoch end, EventId id) => end > End ? this with { End = end, Event = id } : this;
 
-    // Only expiry removes permanent objects, and the one that ends last goes last: the end remains that of an object that is left.
+    // Permanent objects are removed only when they expire, so the object with the latest end is removed last and End stays correct.
     internal static PermanentTally? Remove(PermanentTally? tally, int count) =>
         tally is null || tally.Count <= count ? null : tally with { Count = tally.Count - count };
 

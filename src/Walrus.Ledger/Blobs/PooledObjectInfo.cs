@@ -5,12 +5,12 @@ using Walrus.Ledger.Events;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The record that nodes keep of one pooled blob until its pool ends or it is deleted; the pool knows the end.
+/// The record that nodes keep of a pooled blob until it is deleted or its pool expires. The end epoch is stored in the pool.
 /// </summary>
 /// <param name="Id">The pooled blob.</param>
 /// <param name="Pool">The pool that holds it.</param>
-/// <param name="RegisteredEpoch">When it was registered.</param>
-/// <param name="CertifiedEpoch">When it was certified, if it was.</param>
+/// <param name="RegisteredEpoch">The epoch in which the blob was registered.</param>
+/// <param name="CertifiedEpoch">The epoch in which the blob was certified, or null.</param>
 /// <param name="Deletable">Whether the pool's owner may delete it.</param>
 /// <param name="Event">The event that last changed its status.</param>
 public sealed record PooledObjectInfo(

@@ -10,7 +10,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Public blobs that live on funds (control plane 1.5).</summary>
+/// <summary>The rules for shared blobs, which anyone can fund and extend (control plane 1.5).</summary>
 internal static class SharedBlobRules
 {
     public static void Share(TransactionContext context, ShareBlob command)
@@ -50,7 +50,10 @@ internal static class SharedBlobRules
         context.Put(shared with { Blob = extended, Funds = shared.Funds - cost });
     }
 
-    /// <summary>What a transaction has added to the funds is its sender's money, which it may spend at any price.</summary>
+    /// <summary>
+    /// Checks whether the cost exceeds the funds added in this transaction. Those funds are the sender's own money, so the sender may spend
+    /// them at any price.
+    /// </summary>
     private static bool SpendsEarlierFunds(TransactionContext context, SharedBlob shared, ulong cost) =>
         context.State.Parent?.Objects.Find(shared.Id) is SharedBlob before && shared.Funds - cost < before.Funds;
 }

@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Blocks;
 
-/// <summary>Transactions in the order in which they were executed, and the header that commits to what came of them.</summary>
+/// <summary>A list of transactions in execution order, and the header that commits to their results.</summary>
 /// <param name="Header">The header.</param>
 /// <param name="Transactions">The transactions.</param>
 public sealed record Block(BlockHeader Header, ImmutableArray<SignedTransaction> Transactions) : IBcs<Block>
@@ -21,7 +21,7 @@ public sealed record Block(BlockHeader Header, ImmutableArray<SignedTransaction>
     }
 
     /// <inheritdoc/>
-    /// <exception cref="Errors.LedgerException">A transaction is too large, or has a command this program does not know.</exception>
+    /// <exception cref="Errors.LedgerException">A transaction is too large or contains an unknown command.</exception>
     public static Block Read(ref BcsReader reader) => new(
         BlockHeader.Read(ref reader),
         [.. reader.Vector(static (ref BcsReader r) => SignedTransaction.FromBytes(r.Bytes()))]);

@@ -5,17 +5,17 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Blocks;
 
-/// <summary>Commits to a block and, through <paramref name="Previous"/>, to all before it.</summary>
+/// <summary>A block header. It commits to its block and, through <paramref name="Previous"/>, to all earlier blocks.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="Height">From 0, the block that applies the genesis.</param>
-/// <param name="Previous">Hash of the header before; zero at height 0.</param>
-/// <param name="TimestampMs">Network time in milliseconds since 1970; never runs back.</param>
-/// <param name="Epoch">The epoch at the block's beginning, whose committee signs its checkpoint.</param>
-/// <param name="TransactionRoot">Merkle root over <c>digest ‖ status</c> of each transaction.</param>
-/// <param name="EventRoot">Merkle root over the events.</param>
-/// <param name="AvailabilityRoot">Root of the availability map after the block.</param>
-/// <param name="CommitteeHash">Hash of the committee of <paramref name="Epoch"/>.</param>
-/// <param name="NextCommitteeHash">Hash of the committee of the epoch after, once it is chosen.</param>
+/// <param name="Height">The block's height. Block 0 applies the genesis.</param>
+/// <param name="Previous">The hash of the previous header, or zero at height 0.</param>
+/// <param name="TimestampMs">The network time in Unix milliseconds. It never decreases.</param>
+/// <param name="Epoch">The epoch at the start of the block. That epoch's committee signs the block's checkpoint.</param>
+/// <param name="TransactionRoot">The Merkle root over <c>digest ‖ status</c> of each transaction.</param>
+/// <param name="EventRoot">The Merkle root over the events.</param>
+/// <param name="AvailabilityRoot">The root of the availability map after the block.</param>
+/// <param name="CommitteeHash">The hash of the committee of <paramref name="Epoch"/>.</param>
+/// <param name="NextCommitteeHash">The hash of the next epoch's committee, once it has been selected.</param>
 public sealed record BlockHeader(
     NetworkId Network,
     ulong Height,
@@ -28,12 +28,12 @@ public sealed record BlockHeader(
     Bytes32 CommitteeHash,
     Bytes32? NextCommitteeHash) : IBcs<BlockHeader>
 {
-    /// <summary>Version of the layout.</summary>
+    /// <summary>The version of the header format.</summary>
     public const byte FormatVersion = 1;
 
     private const string Tag = "walrus-cloud/header/1";
 
-    /// <summary>Hash that the next block and checkpoints refer to.</summary>
+    /// <summary>Computes the hash by which the next block and checkpoints refer to this header.</summary>
     public Bytes32 ComputeHash() => LedgerHash.Tagged(Tag, BcsFormat.ToBytes(this));
 
     /// <inheritdoc/>

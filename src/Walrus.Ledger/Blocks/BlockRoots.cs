@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Blocks;
 
-/// <summary>The Merkle roots that a header carries (ledger format 3). One object serves for many blocks. Not thread-safe.</summary>
+/// <summary>Computes the Merkle roots of a header (ledger format 3). An instance is reused across blocks and is not thread-safe.</summary>
 internal sealed class BlockRoots
 {
     private readonly MerkleLeaves _effects = new();

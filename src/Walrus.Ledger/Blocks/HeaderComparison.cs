@@ -2,7 +2,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Blocks;
 
-/// <summary>Finds the first field in which two headers of one height differ.</summary>
+/// <summary>Compares two headers of the same height and reports the fields that differ.</summary>
 internal static class HeaderComparison
 {
     public static void RequireEqual(BlockHeader computed, BlockHeader claimed)

@@ -2,36 +2,39 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>How many windows a round has, and the time from its opening to its deadline.</summary>
+/// <summary>The number of windows in a round, and the time from its opening to its deadline.</summary>
 internal readonly record struct RoundPlan(int Windows, ulong AllowedMs);
 
 /// <summary>
-/// Fits a round's sample and deadline to the bytes that the largest member has to read (proof of storage 1.1).
-/// These numbers are ledger rules: a change needs a new feature.
+/// Sizes a round's sample and deadline for the bytes that the largest member has to read (proof of storage 1.1). These constants are ledger
+/// rules, so changing them requires a new feature.
 /// </summary>
-/// <param name="schedule">The epoch's schedule, whose settings have a disk speed.</param>
-/// <param name="weight">The shards of the largest member.</param>
+/// <param name="schedule">The epoch's schedule. Its settings must include a disk speed.</param>
+/// <param name="weight">The shard count of the largest member.</param>
 internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 {
     private const ulong PreferredMs = 300_000;
 
-    // The opening block looks the sample up after its timestamp. On hard disks, proposer and voters each take a while.
+    // The sample is looked up after the opening block gets its timestamp. On hard disks, this delays both the proposer and the voters.
     private const ulong LookupMsPerWindow = 100;
 
-    // A seek costs as much as these bytes: 10 ms at 150 MB/s.
+    // The cost of a seek, expressed in bytes: 10 ms at 150 MB/s.
     private const ulong SeekBytes = 1_500_000;
 
-    // One for the slivers, and three for lookups in indexes.
+    // One seek reads the slivers, and three are for index lookups.
     private const ulong SeeksPerBlob = 4;
 
-    // Uploads arrive in bundles, and those of other blobs lie in between.
+    // Uploads arrive in bundles, which are interleaved on disk with the bundles of other blobs.
     private const ulong BytesPerSeek = 1 << 20;
 
     private readonly RedStuffParameters _encoding = new(schedule.Settings.Shards);
 
-    /// <summary>Takes windows until the next would not fit. If the first blob is in that one, the round is over at once.</summary>
+    /// <summary>
+    /// Adds windows to the plan until the next one does not fit. If no blob has been sampled by then, the plan is empty and the round ends
+    /// immediately.
+    /// </summary>
     /// <param name="round">The round.</param>
-    /// <param name="windows">For each window, the sizes of its blobs that no earlier window has, in any order.</param>
+    /// <param name="windows">For each window, the sizes of the blobs that are not in an earlier window, in any order.</param>
     public RoundPlan Fit(int round, IEnumerable<IEnumerable<ulong>> windows)
     {
         bool isLastRound = round == schedule.Rounds - 1;
@@ -45,7 +48,7 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
             foreach (ulong size in sizes)
             {
                 micros += MicrosFor(size, mayBeScattered: isLastRound);
-                // A stranger can crowd any number of blobs into one window.
+                // Stop early, because an attacker can place any number of blobs in one window.
                 if (DeadlineMs(count, micros) > limitMs)
                     break;
             }
@@ -63,8 +66,8 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
     private ulong DeadlineMs(int windows, ulong micros) => Math.Max(schedule.CommitMs(windows), schedule.AnswerMs + micros / 1000);
 
     /// <summary>
-    /// Twice the time that a hard disk needs for a blob. An uploader can also send each sliver at another time, so that each takes a
-    /// seek. The ledger cannot see that, so the last round allows for it, with a margin of a quarter.
+    /// Returns twice the time that a hard disk needs to read a blob. An uploader can also send each sliver at a different time, so that
+    /// each one costs a seek. The ledger cannot detect that, so the last round allows for it, with a 25% margin.
     /// </summary>
     private ulong MicrosFor(ulong size, bool mayBeScattered)
     {

@@ -7,12 +7,12 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// The hash chain whose elements open storage challenges, from its end backwards: three for every epoch. Anyone who
-/// knows an element knows those before it and none after it. Some are remembered on the way, so that each is a few hashes away.
+/// The hash chain whose elements open storage challenges. Elements are revealed in reverse order, three per epoch, so a revealed element
+/// gives away the earlier ones but not the later ones. Intermediate elements are cached to make lookups fast.
 /// </summary>
 public sealed class ChallengeChain
 {
-    /// <summary>Epochs that a chain serves unless it is told otherwise; making it takes a few hundredths of a second.</summary>
+    /// <summary>The default number of epochs that a chain covers. Computing such a chain takes tens of milliseconds.</summary>
     public const int DefaultEpochs = 1 << 16;
 
     private const int Stride = 512;
@@ -23,9 +23,9 @@ public sealed class ChallengeChain
     private readonly Bytes32[] _remembered;
     private readonly long _length;
 
-    /// <summary>The chain that begins with <paramref name="secret"/>.</summary>
+    /// <summary>Creates the chain that begins with <paramref name="secret"/>.</summary>
     /// <param name="secret">The secret from which the chain is derived.</param>
-    /// <param name="epochs">For how many epochs it lasts.</param>
+    /// <param name="epochs">The number of epochs that the chain covers.</param>
     public ChallengeChain(Bytes32 secret, int epochs = DefaultEpochs)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(epochs);
@@ -37,10 +37,10 @@ public sealed class ChallengeChain
         End = Hash(_remembered[^1], _length % Stride);
     }
 
-    /// <summary>The commitment to the chain that the genesis holds.</summary>
+    /// <summary>The last element of the chain, which the genesis stores as a commitment.</summary>
     public Bytes32 End { get; }
 
-    /// <summary>The chain of an account in the network of this name: it can be derived again from the account's key.</summary>
+    /// <summary>Derives an account's chain for the named network. The same key always gives the same chain.</summary>
     public static ChallengeChain Of(Ed25519Account account, string network)
     {
         ArgumentNullException.ThrowIfNull(account);
@@ -48,17 +48,17 @@ public sealed class ChallengeChain
         return Recent.Find(secret) ?? Recent.GetOrAdd(secret, new ChallengeChain(secret));
     }
 
-    /// <summary>Which element opens a round: how often it is hashed to give the end.</summary>
+    /// <summary>Returns the index of the element that opens a round, which is the number of hashes from that element to the end.</summary>
     public static long ElementOf(Epoch epoch, int round) => (long)epoch.Value * ChallengeSchedule.MostRounds + round;
 
-    /// <summary>The element that opens a round; null when the chain has run out.</summary>
+    /// <summary>Returns the element that opens a round, or null if the chain is exhausted.</summary>
     public Bytes32? Preimage(Epoch epoch, int round)
     {
         long distance = _length - ElementOf(epoch, round);
         return distance < 0 ? null : Hash(_remembered[distance / Stride], distance % Stride);
     }
 
-    /// <summary>Hashes <paramref name="times"/> times.</summary>
+    /// <summary>Hashes an element <paramref name="times"/> times.</summary>
     public static Bytes32 Hash(Bytes32 element, long times)
     {
         Span<byte> bytes = stackalloc byte[Bytes32.Length];

@@ -4,26 +4,24 @@ using Walrus.Ledger.Epochs;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>A member's part in an epoch that ends, and what it proved to hold.</summary>
-/// <param name="Share">Its part.</param>
-/// <param name="Proven">How many of its shards are proven; at most its weight.</param>
+/// <summary>A member's reward share for the ending epoch, and the number of its shards that are proven (at most its weight).</summary>
 internal readonly record struct ProvenShare(RewardShare Share, int Proven);
 
 /// <summary>
-/// The split of a bucket when shards stay unproven (proof of storage 5): their part is burned beside what is burned anyway, so that
-/// no member gains from the failure of others. In FROST: <c>bucket = Burned + Σ Paid + Forfeited + Carried</c>.
+/// The split of a bucket when some shards are unproven (proof of storage 5). Their rewards are burned in addition to the regular burn, so
+/// that no member gains from another's failure. In FROST, <c>bucket = Burned + Σ Paid + Forfeited + Carried</c>.
 /// </summary>
-/// <param name="Burned">Burned of every bucket.</param>
-/// <param name="Paid">To each member, for its proven shards.</param>
-/// <param name="Lost">Burned for the shards that each member did not prove.</param>
-/// <param name="Carried">Left by rounding, for the next bucket; as if all were proven.</param>
+/// <param name="Burned">The regular burn, which applies to every bucket.</param>
+/// <param name="Paid">The amount paid to each member for its proven shards.</param>
+/// <param name="Lost">The amount burned for each member's unproven shards.</param>
+/// <param name="Carried">The rounding remainder for the next bucket, computed as if all shards were proven.</param>
 internal sealed record ChallengeForfeiture(ulong Burned, ImmutableArray<ulong> Paid, ImmutableArray<ulong> Lost, ulong Carried)
 {
-    /// <summary>Burned for all shards that are not proven.</summary>
+    /// <summary>The total amount burned for unproven shards.</summary>
     public ulong Forfeited => Lost.Aggregate(0UL, static (sum, lost) => sum + lost);
 
-    /// <summary>Burns, then divides the rest in the order of <paramref name="members"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">A member proved more shards than it has, or fewer than none.</exception>
+    /// <summary>Deducts the burn and divides the rest among <paramref name="members"/>, in their order.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A member's proven shard count is negative or exceeds its weight.</exception>
     public static ChallengeForfeiture Of(ulong bucket, ulong usedCapacity, IReadOnlyList<ProvenShare> members)
     {
         BucketSplit full = BucketSplit.Of(bucket, usedCapacity, [.. members.Select(static member => member.Share)]);

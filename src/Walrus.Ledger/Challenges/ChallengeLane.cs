@@ -3,11 +3,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>Part of what a window's start is hashed from. All shards are challenged on the same blobs, those of lane 0.</summary>
+/// <summary>
+/// An input to the hash that determines a window's start. All shards use lane 0, so they are challenged on the same blobs.
+/// </summary>
 public readonly record struct ChallengeLane(ushort Value)
 {
-    /// <summary>The lane of a shard among <paramref name="lanes"/>: <c>s mod G</c>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is not even one lane.</exception>
+    /// <summary>Returns the lane of a shard when there are <paramref name="lanes"/> lanes: <c>s mod G</c>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The number of lanes is less than 1.</exception>
     [Obsolete("All shards are in lane 0.")]
     public static ChallengeLane Of(ShardIndex shard, int lanes)
     {
@@ -15,6 +17,6 @@ public readonly record struct ChallengeLane(ushort Value)
         return new ChallengeLane((ushort)(shard.Value % lanes));
     }
 
-    /// <summary>Decimal form.</summary>
+    /// <summary>Returns the lane as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -5,24 +5,24 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The question of an opened round. Immutable.</summary>
+/// <summary>The immutable parameters of an opened round, which determine the challenged blobs.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="AtMs">When it was opened, in milliseconds since 1970.</param>
-/// <param name="Seed">R.</param>
-/// <param name="Eligible">M, how many blobs were eligible.</param>
-/// <param name="Windows">K.</param>
-/// <param name="CommitByMs">When the round is over at the latest, in milliseconds since 1970.</param>
+/// <param name="AtMs">The time when the round was opened, in Unix milliseconds.</param>
+/// <param name="Seed">The round's seed (R).</param>
+/// <param name="Eligible">The number of blobs that were eligible (M).</param>
+/// <param name="Windows">The number of windows (K).</param>
+/// <param name="CommitByMs">The round's deadline, in Unix milliseconds.</param>
 public sealed record ChallengeOpening(Epoch Epoch, ulong AtMs, ChallengeSeed Seed, ulong Eligible, int Windows, ulong CommitByMs)
 {
     private ChallengeWindows? _laid;
 
-    /// <summary>Challenged blobs that have been deleted or found invalid since.</summary>
+    /// <summary>The challenged blobs that have been deleted or found invalid since the round was opened.</summary>
     public ImmutableSortedSet<BlobId> Gone { get; private init; } = [];
 
-    /// <summary>The windows, laid when they are first asked for.</summary>
+    /// <summary>The round's windows, which are computed on first use.</summary>
     internal ChallengeWindows Laid => _laid ??= new ChallengeWindows(Seed, Epoch, Eligible, Windows);
 
-    /// <summary>Remembers a challenged blob that is not eligible any more.</summary>
+    /// <summary>Records that a challenged blob is no longer eligible.</summary>
     internal ChallengeOpening Without(BlobId blob) => Laid.Contains(blob.Bytes) ? this with { Gone = Gone.Add(blob) } : this;
 
     internal void Write(BcsWriter writer)

@@ -8,13 +8,15 @@ namespace Walrus.Ledger.Challenges;
 /// <summary>The state of an epoch's challenge at a given network time (proof of storage 1).</summary>
 internal static class ChallengeProgress
 {
-    // A member that sees the opening late still reveals its nonce, and is then waited for.
+    // Keeps the round open long enough for a member that sees the opening late to reveal its nonce. The round then waits for that member.
     private const ulong MinAnswerMs = 1000;
 
-    // How often the nodes are told a round's state.
+    // The interval between blocks during a round, which keeps the nodes informed of its state.
     private const ulong BlockEveryMs = 1000;
 
-    /// <summary>The times of the current epoch's challenge; null while shards are moved, and in an epoch without one.</summary>
+    /// <summary>
+    /// Returns the schedule of the current epoch's challenge, or null during shard sync or if the epoch has no challenge.
+    /// </summary>
     public static ChallengeSchedule? ScheduleOf(LedgerState state)
     {
         EpochPhase phase = state.Epochs.Value.Phase;
@@ -24,7 +26,7 @@ internal static class ChallengeProgress
         return schedule.Rounds > 0 ? schedule : null;
     }
 
-    /// <summary>The round that runs, or null.</summary>
+    /// <summary>Returns the round that is in progress, or null.</summary>
     public static ChallengeRound? Running(LedgerState state, ulong nowMs)
     {
         if (ScheduleOf(state) is not { } schedule || schedule.RoundAt(nowMs) is not { } number)
@@ -36,9 +38,10 @@ internal static class ChallengeProgress
         return runs ? round : null;
     }
 
-    /// <summary>When a ledger without transactions makes its next block for the challenge, so that all nodes see its state.</summary>
-    /// <param name="state">The head's state.</param>
-    /// <param name="headMs">Time of the last block.</param>
+    /// <summary>
+    /// Returns the time at which an idle ledger must produce its next block so that all nodes see the state of the challenge.
+    /// <paramref name="headMs"/> is the timestamp of the latest block.
+    /// </summary>
     public static ulong? NextBlockMs(LedgerState state, ulong headMs)
     {
         if (ScheduleOf(state) is not { } schedule)

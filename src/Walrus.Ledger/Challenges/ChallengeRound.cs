@@ -7,14 +7,14 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>One round of a storage challenge. Immutable.</summary>
-/// <param name="Number">From 0.</param>
+/// <param name="Number">The zero-based number of the round.</param>
 public sealed record ChallengeRound(byte Number)
 {
-    /// <summary>The nonces revealed so far, signatures of 96 bytes, by node.</summary>
+    /// <summary>The nonces revealed so far, by node. Each nonce is a 96-byte signature.</summary>
     public ImmutableSortedDictionary<ObjectId, ReadOnlyMemory<byte>> Nonces { get; internal init; } =
         ImmutableSortedDictionary<ObjectId, ReadOnlyMemory<byte>>.Empty;
 
-    /// <summary>The round's question; null before it is opened.</summary>
+    /// <summary>The round's parameters, or null if the round has not been opened.</summary>
     public ChallengeOpening? Opening { get; internal init; }
 
     internal void Write(BcsWriter writer)

@@ -17,9 +17,10 @@ internal static class ChallengeRules
 {
     private const int LastRound = ChallengeSchedule.MostRounds - 1;
 
-    /// <summary>The next committee was selected: blobs that are certified now may be asked for in this epoch.</summary>
-    /// <param name="state">The state after the selection.</param>
-    /// <param name="position">Position of its event.</param>
+    /// <summary>
+    /// Makes the currently certified blobs eligible for this epoch's challenge. Called after the next committee has been selected, with the
+    /// position of the selection event.
+    /// </summary>
     public static void TakeEligible(LedgerState state, ulong position)
     {
         if (state.Parameter(GovernedParameter.ChallengeRounds) == 0 && state.Challenge.Value.IsNone)
@@ -44,7 +45,7 @@ internal static class ChallengeRules
         LedgerState state = context.State;
         ChallengeRound round = RequireRunning(context, command.Epoch, command.Round);
         LedgerException.Require(round.Opening is null, Reason.EWrongChallengeStep);
-        // Sizing the sample is expensive. If another command could abort the transaction, anybody could have that work repeated.
+        // Sizing the sample is expensive. If another command could abort the transaction, anyone could force that work to be repeated.
         LedgerException.Require(context.CommandCount == 1 || !state.IsActive(Feature.SizedChallenges), Reason.EWrongChallengeStep);
         Committee committee = state.Epochs.Value.Current;
         int revealed = round.Nonces.Keys.Sum(node => committee.Find(node)!.Weight);
@@ -108,7 +109,10 @@ internal static class ChallengeRules
         return context.State.Epochs.Value.Current.Find(id) ?? throw new LedgerException(Reason.ENotInCommittee);
     }
 
-    /// <summary>Proposers could stall until a round is over, so the committee's first block after that still takes answers.</summary>
+    /// <summary>
+    /// Returns the round that was running at the previous block. Proposers could stall until a round is over, so the committee's first
+    /// block after the deadline still accepts answers.
+    /// </summary>
     private static ChallengeRound? FindJustEnded(TransactionContext context, CommitAnswers command) =>
         context.State.OrdersByCommittee && command.Epoch == context.Now
         && ChallengeProgress.Running(context.State, context.PreviousTimestampMs) is { } round && round.Number == command.Round
@@ -121,7 +125,9 @@ internal static class ChallengeRules
         return running?.Number == number ? running : throw new LedgerException(Reason.EWrongChallengeStep);
     }
 
-    /// <summary>The chain's element that a preimage is; null for 32 zero bytes where they will do.</summary>
+    /// <summary>
+    /// Verifies the preimage and returns it as a chain element. Returns null for an all-zero preimage where one is allowed.
+    /// </summary>
     private static ChainElement? RequireElement(TransactionContext context, OpenChallenge command, ChallengeSchedule schedule)
     {
         Bytes32 end = context.State.ChallengeChainEnd;
@@ -129,7 +135,7 @@ internal static class ChallengeRules
         if (command.Preimage == default && openToAll)
             return null;
         LedgerException.Require(end != default, Reason.EInvalidPreimage);
-        // A caller that has already hashed a later element need not go back to the end.
+        // Hash only as far as the most recently used element, rather than to the end of the chain.
         ChainElement known = Of(context).Chain ?? new ChainElement(0, end);
         ChainElement element = new(ChallengeChain.ElementOf(command.Epoch, command.Round), command.Preimage);
         LedgerException.Require(ChallengeChain.Hash(element.Value, element.Index - known.Index) == known.Value, Reason.EInvalidPreimage);

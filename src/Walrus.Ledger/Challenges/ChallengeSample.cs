@@ -5,11 +5,11 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>Looks up the blobs that a seed picks, to plan a round. It visits only the blobs in the seed's windows.</summary>
-/// <param name="state">The state at the opening.</param>
-/// <param name="seed">R.</param>
-/// <param name="eligible">M.</param>
-/// <param name="isEligible">Whether a blob is one of those M.</param>
+/// <summary>Plans a round by looking up the blobs that a seed selects. Only the blobs in the seed's windows are visited.</summary>
+/// <param name="state">The state when the round is opened.</param>
+/// <param name="seed">The round's seed (R).</param>
+/// <param name="eligible">The number of eligible blobs (M).</param>
+/// <param name="isEligible">Checks whether a blob is eligible.</param>
 internal sealed class ChallengeSample(LedgerState state, ChallengeSeed seed, ulong eligible, Func<BlobInfo, bool> isEligible)
 {
     private readonly BigInteger _windowLength = ChallengeWindow.LengthFor(eligible);
@@ -35,6 +35,6 @@ internal sealed class ChallengeSample(LedgerState state, ChallengeSeed seed, ulo
         }
     }
 
-    // The size is unknown if all its objects were burned before the network had the feature.
+    // The size is unknown if all of the blob's objects were burned before sized challenges were activated.
     private ulong SizeOf(BlobInfo info) => BlobRegistry.FindSize(state, info) ?? (ulong)state.Rules.Encoding.MaxBlobSize;
 }

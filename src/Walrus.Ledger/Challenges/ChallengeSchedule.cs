@@ -1,17 +1,17 @@
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// When the rounds of an epoch's storage challenge begin and end, and how much they ask. Times are network time in
-/// milliseconds since 1970; one that cannot be counted stands at the end of time, and is never reached.
+/// The timing and sample sizes of the rounds in an epoch's storage challenge. Times are network time in Unix milliseconds. A time that
+/// would overflow saturates, and is never reached.
 /// </summary>
-/// <param name="Settings">The network's numbers.</param>
-/// <param name="EpochStartMs">When the epoch's sync ended.</param>
+/// <param name="Settings">The network's challenge settings.</param>
+/// <param name="EpochStartMs">The time when the epoch's shard sync ended.</param>
 public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochStartMs)
 {
-    /// <summary>Rounds that an epoch has at most.</summary>
+    /// <summary>The maximum number of rounds in an epoch.</summary>
     public const int MostRounds = 3;
 
-    /// <summary>Windows below which a challenge proves too little to be held.</summary>
+    /// <summary>The minimum number of windows. A challenge with fewer windows proves too little and is not held.</summary>
     public const int FewestWindows = 16;
 
     private const ulong RoundPermille = 50;
@@ -22,10 +22,10 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     private const ulong ProposalAllowanceMs = 1500;
     private const int FewestShortWindows = 4;
 
-    /// <summary>How many rounds there may be; 0 when the epoch has no challenge.</summary>
+    /// <summary>The maximum number of rounds in this epoch, or 0 if the epoch has no challenge.</summary>
     public int Rounds => FitsEpoch ? Math.Min(Settings.Rounds, RoundsThatFit) : 0;
 
-    /// <summary>W, the windows that can be answered in time.</summary>
+    /// <summary>The maximum number of windows that can be answered in time (W).</summary>
     public int MostWindows
     {
         get
@@ -37,19 +37,19 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
         }
     }
 
-    /// <summary>From when on nothing is disputed.</summary>
+    /// <summary>The time from which disputes are no longer accepted.</summary>
     public ulong EndMs => Later(EpochStartMs, Part(Settings.EndPermille, 1000));
 
-    /// <summary>From when on a node that does not show its answers counts as wrong.</summary>
+    /// <summary>The time from which a node that has not revealed its answers is treated as having answered incorrectly.</summary>
     public ulong SilenceMs => EndMs - Math.Min(EndMs, Part(1, 40));
 
-    /// <summary>Longest time from an opening to the last commitment.</summary>
+    /// <summary>The maximum time between the opening of a round and its last commitment.</summary>
     public ulong LongestCommitMs => Settings.BytesPerSecond is null ? CommitMs(MostWindows) : RoomMs;
 
-    /// <summary>When the nodes stop serving eligible blobs.</summary>
+    /// <summary>Returns the time when the nodes stop serving eligible blobs for a round.</summary>
     public ulong PauseMs(int round) => Later(EpochStartMs, Part(StartPermille(Existing(round)), 1000));
 
-    /// <summary>The last round that has started; null before the first.</summary>
+    /// <summary>Returns the latest round that has started, or null if none has.</summary>
     public int? RoundAt(ulong nowMs)
     {
         for (int round = Rounds - 1; round >= 0; round--)
@@ -61,7 +61,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
         return null;
     }
 
-    /// <summary>When the pause has started on every correct clock, and members reveal their nonces.</summary>
+    /// <summary>Returns the time when members reveal their nonces. By then, the pause has started on every correct clock.</summary>
     public ulong RevealMs(int round) => Later(PauseMs(round), 2 * Settings.SkewMs);
 
     /// <summary>
@@ -69,33 +69,35 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// </summary>
     public ulong AnybodyMs => Later(RevealMs(MostRounds - 1), GatheringMs / 2);
 
-    /// <summary>When a round is over that was not opened.</summary>
+    /// <summary>Returns the time when a round ends if it has not been opened.</summary>
     public ulong OpenUntilMs(int round) => Later(RevealMs(round), GatheringMs);
 
-    /// <summary>When a round is over on every correct clock, however late it was opened.</summary>
+    /// <summary>Returns the time by which a round has ended on every correct clock, however late it was opened.</summary>
     public ulong ForgottenMs(int round) => Later(OpenUntilMs(round), LongestCommitMs + 2 * Settings.SkewMs);
 
-    /// <summary>K, the windows of a round. With sized challenges, large blobs can make them fewer.</summary>
+    /// <summary>Returns the number of windows in a round (K). With sized challenges, large blobs can reduce this number.</summary>
     /// <param name="round">The round.</param>
-    /// <param name="eligible">M, how many blobs are eligible.</param>
+    /// <param name="eligible">The number of eligible blobs (M).</param>
     public int Windows(int round, ulong eligible) =>
         (int)Math.Min(MostWindows, (long)ChallengeWindow.CountFor(eligible, MostWindows) << Existing(round));
 
-    /// <summary>The deadline of an opened round. With sized challenges, it is the earliest possible one.</summary>
+    /// <summary>Returns the deadline of an opened round. With sized challenges, this is the earliest possible deadline.</summary>
     public ulong CommitByMs(ulong openedMs, int windows) => Later(openedMs, CommitMs(windows));
 
-    /// <summary>Whether an epoch is long enough for a useful sample, and for the error of the clocks.</summary>
+    /// <summary>Whether an epoch is long enough for a useful sample and for the allowed clock skew.</summary>
     internal bool FitsEpoch => MostWindows >= (Settings.AllowsShortEpochs ? FewestShortWindows : FewestWindows)
         && Settings.EpochDurationMs / MinSkewsPerEpoch >= Settings.SkewMs;
 
-    /// <summary>The time that the schedule has for the answers to one round.</summary>
+    /// <summary>The maximum time that the schedule allows for answering one round.</summary>
     internal ulong RoomMs => Settings.EpochDurationMs / 30;
 
     /// <summary>The part of a deadline that does not depend on the sample.</summary>
     internal ulong AnswerMs => MisdatingMs
         + (Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs);
 
-    /// <summary>The time that proposers can take from the nodes, by dating the opening early and the last block late.</summary>
+    /// <summary>
+    /// The time that proposers can cost the nodes by giving the opening an early timestamp and the last block a late one.
+    /// </summary>
     private ulong MisdatingMs => Settings.OrdersByCommittee ? (4 * Settings.SkewMs) + ProposalAllowanceMs : 0;
 
     private int RoundsThatFit =>

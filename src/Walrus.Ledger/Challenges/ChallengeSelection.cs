@@ -3,19 +3,21 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>Which blobs a round challenges.</summary>
-/// <param name="Seed">R.</param>
+/// <summary>Determines which blobs a round challenges.</summary>
+/// <param name="Seed">The round's seed (R).</param>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Lane">0 in every challenge.</param>
-/// <param name="Windows">K, how many windows are laid.</param>
+/// <param name="Lane">The lane, which is always 0.</param>
+/// <param name="Windows">The number of windows (K).</param>
 public sealed record ChallengeSelection(ChallengeSeed Seed, Epoch Epoch, ChallengeLane Lane, int Windows)
 {
-    /// <summary>The selection of a round.</summary>
+    /// <summary>Creates the selection of a round in lane 0.</summary>
     public ChallengeSelection(ChallengeSeed seed, Epoch epoch, int windows) : this(seed, epoch, default, windows) { }
 
-    /// <summary>The blobs in any of the windows, ascending. Costs K binary searches and what is found.</summary>
-    /// <param name="eligible">All blobs that may be challenged, ascending, none twice.</param>
-    /// <exception cref="ArgumentException">They are out of order.</exception>
+    /// <summary>
+    /// Returns the blobs that are in any window, in ascending order. The cost is K binary searches plus the number of results.
+    /// </summary>
+    /// <param name="eligible">All blobs that may be challenged, in ascending order and without duplicates.</param>
+    /// <exception cref="ArgumentException">The blobs are not in ascending order.</exception>
     public IReadOnlyList<BlobId> Of(IReadOnlyList<BlobId> eligible)
     {
         ArgumentNullException.ThrowIfNull(eligible);
@@ -38,7 +40,7 @@ public sealed record ChallengeSelection(ChallengeSeed Seed, Epoch Epoch, Challen
             challenged.Add(eligible[i]);
     }
 
-    /// <summary>Index of the first blob that is not before <paramref name="start"/>.</summary>
+    /// <summary>Returns the index of the first blob whose id is at least <paramref name="start"/>.</summary>
     private static int FirstFrom(Bytes32 start, IReadOnlyList<BlobId> eligible)
     {
         (int low, int high) = (0, eligible.Count);

@@ -3,36 +3,36 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The numbers that storage challenges depend on: governed ones, and what is fixed for the network.</summary>
-/// <param name="Shards">n, the number of shards.</param>
-/// <param name="EpochDurationMs">D, duration of an epoch in milliseconds.</param>
+/// <summary>The governed parameters and network constants that storage challenges depend on.</summary>
+/// <param name="Shards">The number of shards (n).</param>
+/// <param name="EpochDurationMs">The duration of an epoch in milliseconds (D).</param>
 public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
 {
-    /// <summary>Most rounds in an epoch; 0 for no challenges.</summary>
+    /// <summary>The maximum number of rounds in an epoch. Zero disables challenges.</summary>
     public int Rounds { get; init; } = ChallengeSchedule.MostRounds;
 
-    /// <summary>When the first round begins, in thousandths of the epoch.</summary>
+    /// <summary>The start of the first round, in thousandths of the epoch.</summary>
     public ulong StartPermille { get; init; } = Default(GovernedParameter.ChallengeStartPermille);
 
-    /// <summary>From when on nothing is disputed, in thousandths of the epoch.</summary>
+    /// <summary>The end of the dispute period, in thousandths of the epoch.</summary>
     public ulong EndPermille { get; init; } = Default(GovernedParameter.ChallengeEndPermille);
 
-    /// <summary>Most windows.</summary>
+    /// <summary>The maximum number of windows.</summary>
     public ulong Windows { get; init; } = Default(GovernedParameter.ChallengeWindows);
 
-    /// <summary>σ, how far a correct clock may be off, in milliseconds.</summary>
+    /// <summary>The maximum skew of a correct clock in milliseconds (σ).</summary>
     public ulong SkewMs { get; init; } = Default(GovernedParameter.ChallengeSkewMillis);
 
-    /// <summary>Time to answer, for each shard and window, in microseconds.</summary>
+    /// <summary>The time allowed for answering, in microseconds per shard and window.</summary>
     public ulong CommitMicros { get; init; } = Default(GovernedParameter.ChallengeCommitMicros);
 
-    /// <summary>FROST that a failing node pays for each of its unproven shards.</summary>
+    /// <summary>The penalty in FROST that a failing node pays for each unproven shard.</summary>
     public ulong PenaltyFrost { get; init; } = Default(GovernedParameter.ChallengePenaltyFrost);
 
     /// <summary>Whether the network has the feature <see cref="Feature.ShortChallenges"/>.</summary>
     public bool AllowsShortEpochs { get; init; }
 
-    /// <summary>Whether the committee orders the ledger, so that a proposer chooses each block's date.</summary>
+    /// <summary>Whether the committee orders the ledger, so that a proposer chooses each block's timestamp.</summary>
     internal bool OrdersByCommittee { get; init; }
 
     /// <summary>The governed disk speed; null without <see cref="Feature.SizedChallenges"/>.</summary>
@@ -43,7 +43,7 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
 
     private bool FitsEpoch => new ChallengeSchedule(this, EpochStartMs: 0).FitsEpoch;
 
-    /// <summary>The settings of a network whose governed parameters have these values.</summary>
+    /// <summary>Creates the settings of a network from the values of its governed parameters.</summary>
     public static ChallengeSettings Of(int shards, ulong epochDurationMs, Func<GovernedParameter, ulong> valueOf)
     {
         ArgumentNullException.ThrowIfNull(valueOf);
@@ -75,7 +75,7 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
         BytesPerSecond = state.IsActive(Feature.SizedChallenges) ? state.Parameter(GovernedParameter.ChallengeBytesPerSecond) : null,
     };
 
-    /// <summary>Says why there are no challenges with these settings, and what it would take; null if there are some.</summary>
+    /// <summary>Explains why these settings disable challenges and how to enable them. Returns null if challenges are enabled.</summary>
     internal string? ExplainAbsence()
     {
         const string Off = "Storage challenges are off, so a node that loses data is still paid";

@@ -6,13 +6,15 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The consequences of a challenge, right after the rewards of its epoch are computed (proof of storage 5).</summary>
+/// <summary>Applies the results of a challenge right after the rewards of its epoch are computed (proof of storage 5).</summary>
 internal static class ChallengeSettlement
 {
-    /// <summary>Burns the penalties, which the pools pay as they take up the next epoch, and closes the epoch's challenge.</summary>
+    /// <summary>
+    /// Burns the penalties and closes the epoch's challenge. The pools pay the penalties when they advance to the next epoch.
+    /// </summary>
     /// <param name="state">The state before the pools advance.</param>
-    /// <param name="verdict">What the members proved; null if there was no round.</param>
-    /// <param name="split">What they earned by it.</param>
+    /// <param name="verdict">The members' results, or null if no round was held.</param>
+    /// <param name="split">The rewards that the members earned or forfeited.</param>
     public static ChallengeSettled? Settle(LedgerState state, ChallengeVerdict? verdict, ChallengeForfeiture split)
     {
         ChallengeSettled? settled = verdict is null ? null : new ChallengeSettled(
@@ -28,7 +30,7 @@ internal static class ChallengeSettlement
         return settled;
     }
 
-    /// <summary>Reports how each member was settled, and which ones are no longer candidates.</summary>
+    /// <summary>Emits events for the settlement and for the members that are no longer candidates.</summary>
     public static void Report(LedgerState state, ChallengeSettled? settled, Action<EventBody> emit)
     {
         if (settled is null)

@@ -3,19 +3,19 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The guarantees of a challenge, and which cheaters it detects. All weights are shards.</summary>
-/// <param name="FreezeWeight">Weight of acknowledgements before the seed may be published.</param>
-/// <param name="CertificateWeight">Weight of verdicts that proves a shard.</param>
-/// <param name="SymbolsToRebuild">Symbols from which a primary sliver that was thrown away can be rebuilt.</param>
+/// <summary>The security thresholds of a challenge, which determine the cheating that it detects. All weights are shard counts.</summary>
+/// <param name="FreezeWeight">The weight of acknowledgements that is required before the seed may be published.</param>
+/// <param name="CertificateWeight">The weight of verdicts that is required to prove a shard.</param>
+/// <param name="SymbolsToRebuild">The number of symbols that is needed to rebuild a discarded primary sliver.</param>
 /// <param name="SymbolsInReach">
-/// The most symbols that a cheater can get from accomplices and from correct nodes that have not stopped yet.
+/// The maximum number of symbols that a cheater can get from accomplices and from correct nodes that have not paused yet.
 /// </param>
 public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, int SymbolsToRebuild, int SymbolsInReach)
 {
     /// <summary>
-    /// The strength with <paramref name="shards"/> shards: a sliver cannot be rebuilt, because fewer symbols are in reach than that takes.
+    /// Returns the thresholds for <paramref name="shards"/> shards. A cheater cannot obtain enough symbols to rebuild a sliver.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">No network has as many, or as few.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The shard count is not valid for a network.</exception>
     [Obsolete("Nodes neither acknowledge nor certify a challenge: they commit, and dispute. Use IsRefuted.")]
     public static ChallengeStrength Of(int shards)
     {
@@ -25,11 +25,11 @@ public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, 
     }
 
     /// <summary>
-    /// Logarithm to the base of ten of the probability that a node passes which holds only some of its blobs:
-    /// about <c>e^(−K(1−q))</c>. It is for display only.
+    /// Returns the base-10 logarithm of the probability that a node passes although it stores only some of its blobs. The probability is
+    /// about <c>e^(−K(1−q))</c>. The result is for display only.
     /// </summary>
-    /// <param name="heldFraction">q, from 0 to 1.</param>
-    /// <param name="windows">K.</param>
+    /// <param name="heldFraction">The fraction of its blobs that the node stores (q), from 0 to 1.</param>
+    /// <param name="windows">The number of windows (K).</param>
     public static double Log10PassProbability(double heldFraction, int windows)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(heldFraction);
@@ -38,9 +38,11 @@ public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, 
         return -windows * (1 - heldFraction) / Math.Log(10);
     }
 
-    /// <summary>Whether those who dispute a shard suffice to refute it: the others are no quorum any more.</summary>
-    /// <param name="disputing">Shards of the members that dispute it.</param>
-    /// <param name="shards">n, the number of shards.</param>
+    /// <summary>
+    /// Checks whether enough members dispute a shard to refute it, meaning that the other members no longer form a quorum.
+    /// </summary>
+    /// <param name="disputing">The total weight of the members that dispute the shard.</param>
+    /// <param name="shards">The number of shards (n).</param>
     public static bool IsRefuted(int disputing, int shards) => disputing > ShardWeights.MaxFaulty(shards);
 
     /// <summary>Whether a node fails the challenge: fewer than half of its shards are proven.</summary>

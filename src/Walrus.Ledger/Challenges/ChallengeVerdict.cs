@@ -6,15 +6,15 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The part that a member left unproven.</summary>
+/// <summary>A member's challenge result, which lists its unproven shards.</summary>
 internal sealed record MemberVerdict(CommitteeMember Member, ImmutableArray<UnprovenShard> Unproven, bool IsRepairing)
 {
     public int Proven => Member.Weight - Unproven.Length;
 }
 
-/// <summary>The members' challenge results in an epoch that ends (proof of storage 5).</summary>
-/// <param name="Applies">Whether it has consequences.</param>
-/// <param name="Members">In certificate order.</param>
+/// <summary>The members' challenge results for the ending epoch (proof of storage 5).</summary>
+/// <param name="Applies">Whether the results affect rewards and penalties.</param>
+/// <param name="Members">The result of each member, in certificate order.</param>
 internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdict> Members)
 {
     /// <summary>The verdict of the current epoch; null if no round was held in it.</summary>
@@ -39,7 +39,7 @@ internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdi
             : ChallengeStrength.IsRefuted(against[shard.Value], committee.Weight) ? new UnprovenShard(shard, UnprovenReason.Refuted) : null;
     }
 
-    /// <summary>The shards for which the member at this position of the committee is paid.</summary>
+    /// <summary>Returns the number of shards for which the committee member at this position is paid.</summary>
     public static int CountPaid(LedgerState state, ChallengeVerdict? verdict, int position)
     {
         CommitteeMember member = state.Epochs.Value.Current.Members[position];
@@ -48,7 +48,7 @@ internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdi
         return verdict is { Applies: true } ? verdict.Members[position].Proven : member.Weight;
     }
 
-    /// <summary>Whether a member has failed without an excuse.</summary>
+    /// <summary>Whether a member has failed the challenge and is not excused by a declared repair.</summary>
     public bool IsFailing(MemberVerdict member) =>
         Applies && !member.IsRepairing && ChallengeStrength.IsFailing(member.Proven, member.Member.Weight);
 }

@@ -4,15 +4,15 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// A stretch of the ring of all 2²⁵⁶ blob ids, from <paramref name="First"/> to <paramref name="Last"/> inclusive; it may run over
+/// A range on the ring of all 2²⁵⁶ blob ids, from <paramref name="First"/> to <paramref name="Last"/> inclusive. The range may wrap around
 /// the end of the ring.
 /// </summary>
 public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
 {
     private static readonly BigInteger Ring = BigInteger.One << 256;
 
-    /// <summary>The window of this length from <paramref name="start"/> on.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The length is not 1 to 2²⁵⁶.</exception>
+    /// <summary>Creates a window of the given length that begins at <paramref name="start"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The length is not between 1 and 2²⁵⁶.</exception>
     public static ChallengeWindow From(Bytes32 start, BigInteger length)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(length);
@@ -20,12 +20,15 @@ public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
         return new ChallengeWindow(start, ToBytes((ToNumber(start) + length - 1) % Ring));
     }
 
-    /// <summary>L, the ids that each window spans: <c>⌊2²⁵⁶ / max(M, 1)⌋</c>.</summary>
-    /// <param name="eligible">M, how many blobs may be challenged.</param>
+    /// <summary>Returns the number of ids that each window spans (L): <c>⌊2²⁵⁶ / max(M, 1)⌋</c>.</summary>
+    /// <param name="eligible">The number of blobs that may be challenged (M).</param>
     public static BigInteger LengthFor(ulong eligible) => Ring / Math.Max(eligible, 1);
 
-    /// <summary>K for a network of few blobs: <c>min(most, max(16, ⌈M / 100⌉))</c>, so that not all of them are frozen.</summary>
-    /// <param name="eligible">M, how many blobs may be challenged.</param>
+    /// <summary>
+    /// Returns the number of windows (K): <c>min(most, max(16, ⌈M / 100⌉))</c>. A network with few blobs gets fewer windows, so that a
+    /// challenge does not pause reads of all its blobs.
+    /// </summary>
+    /// <param name="eligible">The number of blobs that may be challenged (M).</param>
     /// <param name="most">The governed number of windows.</param>
     public static int CountFor(ulong eligible, int most) =>
         (int)Math.Min((ulong)most, Math.Max(16, eligible / 100 + (eligible % 100 == 0 ? 0UL : 1)));
@@ -33,7 +36,7 @@ public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
     /// <summary>Whether an id lies in the window.</summary>
     public bool Contains(Bytes32 id) => RunsOver ? id >= First || id <= Last : id >= First && id <= Last;
 
-    /// <summary>Whether it wraps around to zero after the greatest id.</summary>
+    /// <summary>Whether the window wraps around to zero after the largest id.</summary>
     public bool RunsOver => Last < First;
 
     private static BigInteger ToNumber(Bytes32 bytes) => new(bytes.ToArray(), isUnsigned: true, isBigEndian: true);

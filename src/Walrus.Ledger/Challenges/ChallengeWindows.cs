@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The windows of one round, by where they begin; all of the same length.</summary>
+/// <summary>The windows of one round, sorted by their start. All windows have the same length.</summary>
 internal sealed class ChallengeWindows
 {
     private readonly ChallengeWindow[] _windows;
@@ -16,10 +16,11 @@ internal sealed class ChallengeWindows
         Array.Sort(_windows, static (left, right) => left.First.CompareTo(right.First));
     }
 
-    /// <summary>The windows.</summary>
     public IReadOnlyList<ChallengeWindow> All => _windows;
 
-    /// <summary>Whether an id lies in one of them: then it lies in the last that begins before it, around the ring.</summary>
+    /// <summary>
+    /// Checks whether an id is in any window. It is enough to test the nearest window that starts at or before the id on the ring.
+    /// </summary>
     public bool Contains(Bytes32 id)
     {
         (int low, int high) = (0, _windows.Length);

@@ -6,11 +6,11 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>An element of the hash chain.</summary>
-/// <param name="Index">How often it is hashed to give the end.</param>
+/// <param name="Index">The number of hashes from this element to the end of the chain.</param>
 /// <param name="Value">The element.</param>
 internal sealed record ChainElement(long Index, Bytes32 Value);
 
-/// <content>Its bytes, for snapshots and the hash of the state.</content>
+/// <content>Serialization for snapshots and the state hash.</content>
 public sealed partial record EpochChallenge
 {
     internal void Write(BcsWriter writer)

@@ -13,14 +13,15 @@ public sealed partial record EpochChallenge
     private EpochChallenge() { }
 
     /// <summary>
-    /// Position of this epoch's selection: blobs certified since before are eligible. Null before it, and without challenges.
+    /// The position of this epoch's committee selection event. Blobs that were certified before it are eligible. The value is null before
+    /// the selection, or if challenges are disabled.
     /// </summary>
     public ulong? SelectionPosition { get; private init; }
 
-    /// <summary>The rounds in which a member revealed a nonce, in their order.</summary>
+    /// <summary>The rounds in which a member revealed a nonce, in ascending order.</summary>
     public ImmutableArray<ChallengeRound> Rounds { get; private init; } = [];
 
-    /// <summary>The members that committed to answers, each with the round in which it did.</summary>
+    /// <summary>The members that committed to answers, and the round in which each one committed.</summary>
     public ImmutableSortedDictionary<ObjectId, byte> Answered { get; private init; } = ImmutableSortedDictionary<ObjectId, byte>.Empty;
 
     /// <summary>The commitment of each shard that has one.</summary>
@@ -31,31 +32,31 @@ public sealed partial record EpochChallenge
     public ImmutableSortedDictionary<ObjectId, ImmutableSortedSet<ShardIndex>> Disputes { get; private init; } =
         ImmutableSortedDictionary<ObjectId, ImmutableSortedSet<ShardIndex>>.Empty;
 
-    /// <summary>The largest deny list that each member had at an opening, in encoded bytes.</summary>
+    /// <summary>The largest size, in encoded bytes, that each member's deny list had when a round was opened.</summary>
     public ImmutableSortedDictionary<ObjectId, ulong> DenyListSizes { get; private init; } =
         ImmutableSortedDictionary<ObjectId, ulong>.Empty;
 
-    /// <summary>Nodes that failed in the epoch before.</summary>
+    /// <summary>The nodes that failed the previous epoch's challenge.</summary>
     public ImmutableSortedSet<ObjectId> Failing { get; private init; } = [];
 
     /// <summary>
-    /// Nodes that failed in the two epochs before: the next selection passes over them, and then they may join the candidates again.
+    /// The nodes that failed in both of the last two epochs. The next selection skips them, after which they may become candidates again.
     /// </summary>
     public ImmutableSortedSet<ObjectId> Suspended { get; private init; } = [];
 
     /// <summary>The element of the hash chain that was used last.</summary>
     internal ChainElement? Chain { get; private init; }
 
-    /// <summary>Whether there is nothing to remember, as in a network without challenges.</summary>
+    /// <summary>Whether this record is empty, as it is in a network without challenges.</summary>
     internal bool IsNone => SelectionPosition is null && Rounds.IsEmpty && Failing.IsEmpty && Suspended.IsEmpty && Chain is null;
 
     /// <summary>The round with this number; null until a member has revealed a nonce in it.</summary>
     public ChallengeRound? FindRound(int number) => Rounds.FirstOrDefault(round => round.Number == number);
 
-    /// <summary>Whether a blob has been certified without a gap since before this epoch's selection.</summary>
+    /// <summary>Whether a blob has been continuously certified since before this epoch's committee selection.</summary>
     public bool IsEligible(BlobInfo? blob) => blob?.CertifiedPosition < SelectionPosition;
 
-    /// <summary>By shard, how many shards the members have that dispute it.</summary>
+    /// <summary>Returns, for each shard, the total weight of the members that dispute it.</summary>
     internal int[] WeightsAgainst(Committee committee)
     {
         int[] weights = new int[committee.Weight];
@@ -69,15 +70,16 @@ public sealed partial record EpochChallenge
         return weights;
     }
 
-    /// <summary>The next committee was selected by the event at this position; those passed over may come back.</summary>
+    /// <summary>Records the position of the event that selected the next committee, and lifts the suspensions.</summary>
     internal EpochChallenge Selected(ulong position) => this with { SelectionPosition = position, Suspended = [] };
 
-    /// <summary>With a round as it is now, which is the last.</summary>
+    /// <summary>Returns a copy with the latest round added or replaced.</summary>
     internal EpochChallenge With(ChallengeRound round) =>
         this with { Rounds = Rounds.RemoveAll(other => other.Number == round.Number).Add(round) };
 
     /// <summary>
-    /// With a round that was opened by <paramref name="element"/>, or without the chain, when the lists of denied blobs had these sizes.
+    /// Records an opened round and the members' current deny list sizes. <paramref name="element"/> is null if the round was opened without
+    /// the hash chain.
     /// </summary>
     internal EpochChallenge Opened(ChallengeRound round, ChainElement? element, IEnumerable<StorageNode> members) => With(round) with
     {
@@ -97,7 +99,7 @@ public sealed partial record EpochChallenge
         Disputes = Disputes.SetItem(node, Disputes.GetValueOrDefault(node, []).Union(shards)),
     };
 
-    /// <summary>An eligible blob was deleted, or found invalid: the rounds that ask for it remember it.</summary>
+    /// <summary>Records an eligible blob that was deleted or found invalid in each round that challenges it.</summary>
     internal EpochChallenge Without(BlobId blob) => this with
     {
         Rounds = [.. Rounds.Select(round => round.Opening is { } opening ? round with { Opening = opening.Without(blob) } : round)],

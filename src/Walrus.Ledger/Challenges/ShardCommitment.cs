@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>A node commits to its answers for one shard.</summary>
+/// <summary>A node's commitment to its answers for one shard.</summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="Hash">Hash of the answers with every shard.</param>
+/// <param name="Hash">The hash of the answers that this shard gives to every shard.</param>
 [BcsRecord]
 public readonly partial record struct ShardCommitment(ShardIndex Shard, Bytes32 Hash) : IBcs<ShardCommitment>;

@@ -6,11 +6,11 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Ledger.Checkpoints;
 
 /// <summary>
-/// A header and what shows that the committee of its epoch replayed the ledger up to it: a quorum's certificate over height and hash.
-/// Evidence, not state. BCS: <c>header ‖ certificate</c>.
+/// A header and a quorum certificate over its height and hash, which proves that the epoch's committee replayed the ledger up to that
+/// header. A checkpoint is not part of the ledger state. BCS: <c>header ‖ certificate</c>.
 /// </summary>
 /// <param name="Header">The header.</param>
-/// <param name="Certificate">Certificate of the message that <see cref="MessageOf"/> makes.</param>
+/// <param name="Certificate">The certificate for the message that <see cref="MessageOf"/> returns.</param>
 [BcsRecord]
 public sealed partial record Checkpoint(BlockHeader Header, Certificate Certificate) : IBcs<Checkpoint>
 {
@@ -21,8 +21,8 @@ public sealed partial record Checkpoint(BlockHeader Header, Certificate Certific
         return new ProtocolMessage(header.Epoch, new CheckpointMessage(header.Height, header.ComputeHash()));
     }
 
-    /// <summary>Requires that <paramref name="committee"/> is the one that the header names, and that a quorum of it signed.</summary>
-    /// <exception cref="InvalidProofException">It is not, or did not.</exception>
+    /// <summary>Verifies that the header refers to <paramref name="committee"/>, and that a quorum of that committee signed it.</summary>
+    /// <exception cref="InvalidProofException">The committee does not match, or the certificate is invalid.</exception>
     public void Verify(CommitteeRoster committee, ICertificateVerifier certificates)
     {
         ArgumentNullException.ThrowIfNull(committee);

@@ -5,15 +5,17 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Ledger.Checkpoints;
 
 /// <summary>
-/// How one committee vouches for the next: the checkpoint of the block that changes the epoch, signed by the outgoing committee, and the
-/// members whose hash its header carries. BCS: <c>header ‖ certificate ‖ members</c>.
+/// A committee's endorsement of its successor. It consists of the checkpoint of the block that changes the epoch, signed by the outgoing
+/// committee, and the members whose hash is in that block's header. BCS: <c>header ‖ certificate ‖ members</c>.
 /// </summary>
 /// <param name="Checkpoint">The checkpoint of the outgoing committee.</param>
-/// <param name="Next">The committee of the epoch after.</param>
+/// <param name="Next">The committee of the next epoch.</param>
 public sealed record CommitteeHandover(Checkpoint Checkpoint, CommitteeRoster Next) : IBcs<CommitteeHandover>
 {
-    /// <summary>Requires that <paramref name="outgoing"/> certified the checkpoint, and that it names <see cref="Next"/>.</summary>
-    /// <exception cref="InvalidProofException">It did not, or names others.</exception>
+    /// <summary>
+    /// Verifies that <paramref name="outgoing"/> certified the checkpoint, and that its header refers to <see cref="Next"/>.
+    /// </summary>
+    /// <exception cref="InvalidProofException">The checkpoint is invalid or refers to a different next committee.</exception>
     public void Verify(CommitteeRoster outgoing, ICertificateVerifier certificates)
     {
         Checkpoint.Verify(outgoing, certificates);

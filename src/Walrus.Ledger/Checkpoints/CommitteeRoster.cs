@@ -9,16 +9,16 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Checkpoints;
 
-/// <summary>A node of a roster: <c>node id 32 ‖ BLS key 48 ‖ weight u16</c>.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Key">The key it signs with in the roster's epoch.</param>
-/// <param name="Weight">Number of its shards.</param>
+/// <summary>A member of a roster: <c>node id 32 ‖ BLS key 48 ‖ weight u16</c>.</summary>
+/// <param name="Node">The node's id.</param>
+/// <param name="Key">The node's signing key in the roster's epoch.</param>
+/// <param name="Weight">The number of shards that the node holds.</param>
 [BcsRecord]
 public readonly partial record struct RosterMember(ObjectId Node, BlsPublicKey Key, ushort Weight) : IBcs<RosterMember>;
 
 /// <summary>
-/// A committee as a verifier of checkpoints needs it: its members, with their keys and weights. Block headers carry the hash of
-/// its members. BCS: <c>epoch u32 ‖ members</c>. Immutable.
+/// An immutable list of a committee's members with their keys and weights, which is needed to verify checkpoints. Block headers contain the
+/// hash of the members. BCS: <c>epoch u32 ‖ members</c>.
 /// </summary>
 public sealed class CommitteeRoster : IBcs<CommitteeRoster>
 {
@@ -28,7 +28,7 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
 
     /// <summary>A roster for <paramref name="epoch"/>.</summary>
     /// <exception cref="ArgumentException">
-    /// There are no members, they are not in ascending order of ids, one has no shards, or all have more than 65535.
+    /// The list is empty or not sorted by id, a member has no shards, or the members have more than 65535 shards in total.
     /// </exception>
     public CommitteeRoster(Epoch epoch, ImmutableArray<RosterMember> members)
     {
@@ -41,20 +41,20 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
             epoch, members.Select(static member => new CertifyingMember(member.Key, member.Weight))));
     }
 
-    /// <summary>The epoch it serves in.</summary>
+    /// <summary>The epoch in which the committee serves.</summary>
     public Epoch Epoch { get; }
 
-    /// <summary>Members in certificate order: by ascending id.</summary>
+    /// <summary>The members in certificate order, which is by ascending id.</summary>
     public ImmutableArray<RosterMember> Members { get; }
 
-    /// <summary>Hash of the members, as block headers carry it.</summary>
+    /// <summary>The hash of the members that is stored in block headers.</summary>
     public Bytes32 Hash { get; }
 
-    /// <summary>The committee as certificates are checked against it.</summary>
+    /// <summary>The committee in the form that is used to verify certificates.</summary>
     public CertifyingCommittee Certifying => _certifying.Value;
 
-    /// <summary>The roster of a committee of the ledger.</summary>
-    /// <exception cref="ArgumentException">It has no members: nothing is certified in epoch 0.</exception>
+    /// <summary>Creates the roster of a ledger committee.</summary>
+    /// <exception cref="ArgumentException">The committee has no members, as in epoch 0, where nothing can be certified.</exception>
     public static CommitteeRoster Of(Committee committee)
     {
         ArgumentNullException.ThrowIfNull(committee);
@@ -63,8 +63,8 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
             [.. committee.Members.Select(static member => new RosterMember(member.Node, member.Key, (ushort)member.Weight))]);
     }
 
-    /// <summary>The committee of epoch 1, which follows from the genesis alone: what a light client may begin with.</summary>
-    /// <exception cref="Errors.LedgerException">No network can start from this genesis.</exception>
+    /// <summary>Derives the committee of epoch 1 from the genesis alone. A light client can use it as its starting point.</summary>
+    /// <exception cref="Errors.LedgerException">The genesis is invalid.</exception>
     public static CommitteeRoster First(Genesis genesis, LedgerOptions? options = null) =>
         Of(new LedgerMachine(genesis, new CertificateVerifier(), options).CurrentCommittee);
 

@@ -7,12 +7,14 @@ namespace Walrus.Ledger.Checkpoints;
 /// A block that changed the epoch, with the committees before and after it.
 /// BCS: <c>header ‖ members of the outgoing committee ‖ members of the next</c>.
 /// </summary>
-/// <param name="Header">Its header, of the epoch that ended.</param>
-/// <param name="Outgoing">The committee that signs it.</param>
-/// <param name="Next">The committee it hands over to.</param>
+/// <param name="Header">The block's header, which belongs to the epoch that ended.</param>
+/// <param name="Outgoing">The committee that signs the block.</param>
+/// <param name="Next">The committee that takes over.</param>
 public sealed record EpochTurn(BlockHeader Header, CommitteeRoster Outgoing, CommitteeRoster Next) : IBcs<EpochTurn>
 {
-    /// <summary>The turn that the head of a ledger made, or null if it made none. Block 0 has no committee before it.</summary>
+    /// <summary>
+    /// Returns the epoch change in the ledger's latest block, or null if there is none. Block 0 has no outgoing committee.
+    /// </summary>
     public static EpochTurn? At(LedgerMachine machine)
     {
         ArgumentNullException.ThrowIfNull(machine);

@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Commands;
 
 /// <summary>Attaches attributes to a blob that has none.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Attributes">The pairs.</param>
+/// <param name="Attributes">The attribute names and values.</param>
 [Command(26)]
 public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
 {
@@ -15,14 +15,14 @@ public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes A
 
 /// <summary>Replaces the attributes of a blob.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Attributes">The pairs.</param>
+/// <param name="Attributes">The attribute names and values.</param>
 [Command(27)]
 public sealed partial record ReplaceAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Replace(context, this);
 }
 
-/// <summary>Removes all attributes of a blob that has some.</summary>
+/// <summary>Removes all attributes of a blob. The blob must have attributes.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(28)]
 public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
@@ -30,28 +30,28 @@ public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => AttributeRules.Take(context, this);
 }
 
-/// <summary>Sets one attribute; an overwritten one moves to the end.</summary>
+/// <summary>Sets one attribute. An attribute that is overwritten moves to the end of the list.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Key">Name.</param>
-/// <param name="Value">Value.</param>
+/// <param name="Key">The attribute name.</param>
+/// <param name="Value">The attribute value.</param>
 [Command(29)]
 public sealed partial record SetAttribute(ObjectArgument Blob, string Key, string Value) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Set(context, this);
 }
 
-/// <summary>Removes one attribute that must be there.</summary>
+/// <summary>Removes one attribute, which must exist.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Key">Name.</param>
+/// <param name="Key">The attribute name.</param>
 [Command(30)]
 public sealed partial record RemoveAttribute(ObjectArgument Blob, string Key) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Remove(context, this);
 }
 
-/// <summary>Removes one attribute, if it is there.</summary>
+/// <summary>Removes one attribute if it exists.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Key">Name.</param>
+/// <param name="Key">The attribute name.</param>
 [Command(31)]
 public sealed partial record RemoveAttributeIfPresent(ObjectArgument Blob, string Key) : Command
 {

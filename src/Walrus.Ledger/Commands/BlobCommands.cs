@@ -6,13 +6,13 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Registers a blob in a reservation, which the new blob object consumes whole.</summary>
-/// <param name="Reservation">Space for the encoded blob, usable now.</param>
-/// <param name="BlobId">Id of the blob.</param>
-/// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded: 1.</param>
-/// <param name="Deletable">Whether the owner may delete it before it ends.</param>
+/// <summary>Registers a blob. The new blob object consumes the entire reservation.</summary>
+/// <param name="Reservation">A reservation that covers the current epoch and is large enough for the encoded blob.</param>
+/// <param name="BlobId">The id of the blob.</param>
+/// <param name="RootHash">The root of the Merkle tree over the sliver pairs.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type, which must be 1.</param>
+/// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
 [Command(20)]
 public sealed partial record RegisterBlob(
     ObjectArgument Reservation, BlobId BlobId, Bytes32 RootHash, ulong Size, byte EncodingType, bool Deletable) : Command
@@ -22,9 +22,9 @@ public sealed partial record RegisterBlob(
     internal override void Execute(TransactionContext context) => BlobRules.Register(context, this);
 }
 
-/// <summary>Certifies a blob of the sender: the point of availability.</summary>
+/// <summary>Certifies a blob that the sender owns. This is the blob's point of availability.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Certificate">Signed by the committee of the current epoch.</param>
+/// <param name="Certificate">A certificate from the committee of the current epoch.</param>
 [Command(21)]
 public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certificate) : Command
 {
@@ -33,18 +33,18 @@ public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certif
     internal override void Execute(TransactionContext context) => BlobRules.Certify(context, this);
 }
 
-/// <summary>Extends a certified blob by paying.</summary>
+/// <summary>Extends a certified blob at the sender's expense.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Epochs">Epochs to add.</param>
+/// <param name="Epochs">The number of epochs to add.</param>
 [Command(22)]
 public sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => BlobRules.Extend(context, this);
 }
 
-/// <summary>Extends a certified blob with a reservation of the same size that touches its own.</summary>
+/// <summary>Extends a certified blob with a reservation of the same size that starts when the blob's reservation ends.</summary>
 /// <param name="Blob">The blob object.</param>
-/// <param name="Reservation">Consumed.</param>
+/// <param name="Reservation">The reservation, which is consumed.</param>
 [Command(23)]
 public sealed partial record ExtendBlobWithReservation(ObjectArgument Blob, ObjectArgument Reservation) : Command
 {
@@ -59,7 +59,7 @@ public sealed partial record DeleteBlob(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => BlobRules.Delete(context, this);
 }
 
-/// <summary>Destroys a blob object with attributes and reservation; nodes keep the data until its end.</summary>
+/// <summary>Destroys a blob object with its attributes and reservation. Nodes keep the data until the object's end epoch.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(25)]
 public sealed partial record BurnBlob(ObjectArgument Blob) : Command
@@ -67,8 +67,8 @@ public sealed partial record BurnBlob(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => BlobRules.Burn(context, this);
 }
 
-/// <summary>Records forever that a blob id commits to slivers that are no codeword.</summary>
-/// <param name="Certificate">With the weight of one correct node at least.</param>
+/// <summary>Permanently records that a blob id commits to slivers that are not a valid encoding.</summary>
+/// <param name="Certificate">A certificate with enough weight to include at least one correct node.</param>
 [Command(60)]
 public sealed partial record InvalidateBlobId(Certificate Certificate) : Command
 {

@@ -6,21 +6,23 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>One step of a transaction. The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>One step of a transaction. The hierarchy is closed, and each kind of command has a fixed number and layout.</summary>
 public abstract partial record Command : IBcs<Command>
 {
     private protected Command() { }
 
-    /// <summary>The number in BCS.</summary>
+    /// <summary>The number that identifies the kind of command in BCS.</summary>
     public abstract CommandKind Kind { get; }
 
-    /// <summary>How many objects the command creates, when it succeeds.</summary>
+    /// <summary>The number of objects that the command creates when it succeeds.</summary>
     internal virtual ushort CreatedObjects => 0;
 
-    /// <summary>The feature without which the ledger treats the command as unknown.</summary>
+    /// <summary>The feature that the command requires. While the feature is inactive, the ledger treats the command as unknown.</summary>
     internal virtual Feature? RequiredFeature => null;
 
-    /// <summary>The certificate that the command rests on, and what it must certify; null when it rests on none.</summary>
+    /// <summary>
+    /// The command's certificate and the type of message that it must certify, or null if the command has no certificate.
+    /// </summary>
     internal virtual (Certificate Certificate, IntentType Type)? Evidence => null;
 
     /// <inheritdoc/>
@@ -31,7 +33,7 @@ public abstract partial record Command : IBcs<Command>
     }
 
     /// <inheritdoc/>
-    /// <exception cref="LedgerException">No command has the number.</exception>
+    /// <exception cref="LedgerException">The command number is unknown.</exception>
     public static Command Read(ref BcsReader reader)
     {
         int number = reader.Uleb();
@@ -40,6 +42,6 @@ public abstract partial record Command : IBcs<Command>
 
     private protected abstract void WriteFields(BcsWriter writer);
 
-    /// <summary>Does it, or throws the reason why not; the caller drops what was changed until then.</summary>
+    /// <summary>Executes the command. If it throws, the caller discards any changes that it has made.</summary>
     internal abstract void Execute(TransactionContext context);
 }

@@ -4,14 +4,14 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Chooses the next committee and capacity, once half of the epoch has passed.</summary>
+/// <summary>Selects the next committee and capacity. It is allowed once half of the epoch has passed.</summary>
 [Command(100)]
 public sealed partial record VotingEnd : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.EndVoting(context);
 }
 
-/// <summary>Begins the next epoch, once this one has run its time.</summary>
+/// <summary>Begins the next epoch. It is allowed once the duration of the current epoch has elapsed.</summary>
 [Command(101)]
 public sealed partial record InitiateEpochChange : Command
 {
@@ -19,7 +19,7 @@ public sealed partial record InitiateEpochChange : Command
 }
 
 /// <summary>Attests that a node holds all its shards of the current epoch.</summary>
-/// <param name="Node">The node; the sender is its account.</param>
+/// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Epoch">The current epoch.</param>
 [Command(102)]
 public sealed partial record EpochSyncDone(ObjectId Node, Epoch Epoch) : Command
@@ -27,7 +27,7 @@ public sealed partial record EpochSyncDone(ObjectId Node, Epoch Epoch) : Command
     internal override void Execute(TransactionContext context) => EpochRules.AttestSync(context, this);
 }
 
-/// <summary>Recomputes prices from the votes of the current committee, at once.</summary>
+/// <summary>Immediately recomputes the prices from the votes of the current committee.</summary>
 [Command(96)]
 public sealed partial record UpdatePrices : Command
 {
@@ -35,7 +35,7 @@ public sealed partial record UpdatePrices : Command
 }
 
 /// <summary>
-/// Ends a sync that takes too long, if at least one correct node surely holds its shards; raises the alarm in any case.
+/// Ends an overdue shard sync if enough members have synced to include at least one correct node. An alarm event is emitted either way.
 /// </summary>
 [Command(103)]
 public sealed partial record ForceSyncDone : Command

@@ -6,19 +6,19 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Publishes a node's new deny list, for others to measure.</summary>
-/// <param name="Node">The node; the sender acts for it.</param>
-/// <param name="Root">Root of the list.</param>
-/// <param name="Sequence">Number of the list, above that of the last certified one.</param>
+/// <summary>Announces a node's new deny list, so that other nodes can measure its size.</summary>
+/// <param name="Node">The node. The sender must be its account.</param>
+/// <param name="Root">The root hash of the list.</param>
+/// <param name="Sequence">The list's sequence number, which must be greater than that of the last certified list.</param>
 [Command(61)]
 public sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong Sequence) : Command
 {
     internal override void Execute(TransactionContext context) => DenyListRules.Announce(context, this);
 }
 
-/// <summary>Makes a node's deny list count.</summary>
-/// <param name="Node">The node; the sender acts for it.</param>
-/// <param name="Certificate">Signed by a quorum.</param>
+/// <summary>Certifies a node's deny list, which puts it into effect.</summary>
+/// <param name="Node">The node. The sender must be its account.</param>
+/// <param name="Certificate">A certificate signed by a quorum.</param>
 [Command(62)]
 public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certificate) : Command
 {
@@ -26,7 +26,7 @@ public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certific
 }
 
 /// <summary>Records that a denied blob is deleted network-wide.</summary>
-/// <param name="Certificate">With the weight of one correct node at least.</param>
+/// <param name="Certificate">A certificate with enough weight to include at least one correct node.</param>
 [Command(63)]
 public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 {
@@ -34,21 +34,21 @@ public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 }
 
 /// <summary>Announces a protocol version that a quorum has signed.</summary>
-/// <param name="Node">The node; the sender acts for it.</param>
-/// <param name="Certificate">Signed by a quorum.</param>
+/// <param name="Node">The node. The sender must be its account.</param>
+/// <param name="Certificate">A certificate signed by a quorum.</param>
 [Command(64)]
 public sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Certificate) : Command
 {
     internal override void Execute(TransactionContext context) => DenyListRules.UpdateProtocolVersion(context, this);
 }
 
-/// <summary>Attests a blob of the event stream; the quorum's last attestation certifies it.</summary>
-/// <param name="Node">The node; the sender acts for it.</param>
-/// <param name="BlobId">Id of the blob.</param>
-/// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded: 1.</param>
-/// <param name="EndingCheckpoint">Where in the stream it ends.</param>
+/// <summary>Attests an event blob. The attestation that completes a quorum certifies the blob.</summary>
+/// <param name="Node">The node. The sender must be its account.</param>
+/// <param name="BlobId">The id of the blob.</param>
+/// <param name="RootHash">The root of the Merkle tree over the sliver pairs.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type, which must be 1.</param>
+/// <param name="EndingCheckpoint">The checkpoint of the event stream at which the blob ends.</param>
 /// <param name="Epoch">The current epoch.</param>
 [Command(66)]
 public sealed partial record AttestEventBlob(

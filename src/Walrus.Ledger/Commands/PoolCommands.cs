@@ -4,9 +4,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Buys space and makes a storage pool of it.</summary>
-/// <param name="Capacity">Encoded bytes.</param>
-/// <param name="Epochs">Number of epochs, the current one included.</param>
+/// <summary>Buys space and creates a storage pool from it.</summary>
+/// <param name="Capacity">The capacity in encoded bytes.</param>
+/// <param name="Epochs">The number of epochs, including the current epoch.</param>
 [Command(40)]
 public sealed partial record CreatePool(ulong Capacity, uint Epochs) : Command
 {
@@ -15,8 +15,8 @@ public sealed partial record CreatePool(ulong Capacity, uint Epochs) : Command
     internal override void Execute(TransactionContext context) => StoragePoolRules.Create(context, this);
 }
 
-/// <summary>Makes a storage pool of a reservation.</summary>
-/// <param name="Reservation">Wrapped whole; usable now.</param>
+/// <summary>Creates a storage pool from a reservation.</summary>
+/// <param name="Reservation">The reservation, which must cover the current epoch. The pool takes all of it.</param>
 [Command(41)]
 public sealed partial record CreatePoolWithReservation(ObjectArgument Reservation) : Command
 {
@@ -25,16 +25,16 @@ public sealed partial record CreatePoolWithReservation(ObjectArgument Reservatio
     internal override void Execute(TransactionContext context) => StoragePoolRules.CreateWithReservation(context, this);
 }
 
-/// <summary>Extends a pool, and every blob in it, by paying.</summary>
+/// <summary>Extends a pool and every blob in it at the sender's expense.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
-/// <param name="Epochs">Epochs to add.</param>
+/// <param name="Epochs">The number of epochs to add.</param>
 [Command(46)]
 public sealed partial record ExtendPool(PoolArgument Pool, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => StoragePoolRules.Extend(context, this);
 }
 
-/// <summary>Adds capacity to a pool by paying, from now until it ends.</summary>
+/// <summary>Buys more capacity for a pool, from the current epoch until the pool expires.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="Bytes">Encoded bytes to add.</param>
 [Command(47)]
@@ -43,9 +43,9 @@ public sealed partial record IncreasePool(PoolArgument Pool, ulong Bytes) : Comm
     internal override void Execute(TransactionContext context) => StoragePoolRules.Increase(context, this);
 }
 
-/// <summary>Adds a reservation with the same end to a pool.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="Reservation">Consumed.</param>
+/// <summary>Adds a reservation to a pool. Both must have the same end epoch.</summary>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="Reservation">The reservation, which is consumed.</param>
 [Command(48)]
 public sealed partial record IncreasePoolWithReservation(ObjectArgument Pool, ObjectArgument Reservation) : Command
 {
@@ -53,7 +53,7 @@ public sealed partial record IncreasePoolWithReservation(ObjectArgument Pool, Ob
 }
 
 /// <summary>Takes unused capacity out of a pool as a reservation.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="Bytes">Encoded bytes to take out.</param>
 [Command(49)]
 public sealed partial record DecreasePool(ObjectArgument Pool, ulong Bytes) : Command
@@ -64,8 +64,8 @@ public sealed partial record DecreasePool(ObjectArgument Pool, ulong Bytes) : Co
 }
 
 /// <summary>Takes a part of the unused capacity out of a pool as a reservation.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="Percent">Of what is unused, rounded down.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="Percent">The percentage of the unused capacity to take out. The result is rounded down.</param>
 [Command(50)]
 public sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Percent) : Command
 {
@@ -75,7 +75,7 @@ public sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Per
 }
 
 /// <summary>Unwraps the reservation of an empty pool.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
 [Command(51)]
 public sealed partial record DestroyPool(ObjectArgument Pool) : Command
 {
@@ -83,7 +83,7 @@ public sealed partial record DestroyPool(ObjectArgument Pool) : Command
 }
 
 /// <summary>Turns a pool into a public bucket, with a capability for the sender.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
 [Command(58)]
 public sealed partial record CreateBucket(ObjectArgument Pool) : Command
 {

@@ -7,8 +7,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>Changes the attributes of a pooled blob.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId) : Command
 {
     private protected abstract Func<BlobAttributes?, BlobAttributes?> Change { get; }
@@ -17,9 +17,9 @@ public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId
 }
 
 /// <summary>Attaches attributes to a pooled blob that has none.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
-/// <param name="Attributes">The pairs.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
+/// <param name="Attributes">The attribute names and values.</param>
 [Command(52)]
 public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
     : PooledAttributeCommand(Pool, BlobId)
@@ -28,9 +28,9 @@ public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId Blo
 }
 
 /// <summary>Replaces the attributes of a pooled blob.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
-/// <param name="Attributes">The pairs.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
+/// <param name="Attributes">The attribute names and values.</param>
 [Command(53)]
 public sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
     : PooledAttributeCommand(Pool, BlobId)
@@ -38,9 +38,9 @@ public sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Replace(Attributes);
 }
 
-/// <summary>Removes all attributes of a pooled blob that has some.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <summary>Removes all attributes of a pooled blob. The blob must have attributes.</summary>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(54)]
 public sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId BlobId)
     : PooledAttributeCommand(Pool, BlobId)
@@ -49,8 +49,8 @@ public sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId Bl
 }
 
 /// <summary>Sets one attribute of a pooled blob.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Key">The name.</param>
 /// <param name="Value">The value.</param>
 [Command(55)]
@@ -60,9 +60,9 @@ public sealed partial record SetPooledAttribute(ObjectArgument Pool, BlobId Blob
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Set(Key, Value);
 }
 
-/// <summary>Removes an attribute that a pooled blob has.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <summary>Removes one attribute of a pooled blob. The attribute must exist.</summary>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Key">The name.</param>
 [Command(56)]
 public sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId BlobId, string Key)
@@ -71,9 +71,9 @@ public sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId B
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Remove(Key);
 }
 
-/// <summary>Removes an attribute, if a pooled blob has it.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <summary>Removes one attribute of a pooled blob if it exists.</summary>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Key">The name.</param>
 [Command(57)]
 public sealed partial record RemovePooledAttributeIfPresent(ObjectArgument Pool, BlobId BlobId, string Key)

@@ -8,11 +8,11 @@ namespace Walrus.Ledger.Commands;
 
 /// <summary>Registers a blob in a pool.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
-/// <param name="BlobId">Id of the blob.</param>
-/// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded: 1.</param>
-/// <param name="Deletable">Whether it may be deleted before the pool ends.</param>
+/// <param name="BlobId">The id of the blob.</param>
+/// <param name="RootHash">The root of the Merkle tree over the sliver pairs.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type, which must be 1.</param>
+/// <param name="Deletable">Whether the blob may be deleted before the pool expires.</param>
 [Command(42)]
 public sealed partial record RegisterPooledBlob(
     PoolArgument Pool, BlobId BlobId, Bytes32 RootHash, ulong Size, byte EncodingType, bool Deletable) : Command
@@ -22,10 +22,10 @@ public sealed partial record RegisterPooledBlob(
     internal override void Execute(TransactionContext context) => PooledBlobRules.Register(context, this);
 }
 
-/// <summary>Certifies a blob in a pool; in a bucket any account may.</summary>
+/// <summary>Certifies a blob in a pool. If the pool is a bucket, any account may do this.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
-/// <param name="BlobId">The blob inside.</param>
-/// <param name="Certificate">Signed by the committee of the current epoch.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
+/// <param name="Certificate">A certificate from the committee of the current epoch.</param>
 [Command(43)]
 public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId, Certificate Certificate) : Command
 {
@@ -34,16 +34,16 @@ public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId,
 
 /// <summary>Deletes a deletable blob from a pool, which frees its capacity.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(44)]
 public sealed partial record DeletePooledBlob(PoolArgument Pool, BlobId BlobId) : Command
 {
     internal override void Execute(TransactionContext context) => PooledBlobRules.Delete(context, this);
 }
 
-/// <summary>Takes a blob out of a pool that has ended.</summary>
-/// <param name="Pool">The pool; the sender owns it.</param>
-/// <param name="BlobId">The blob inside.</param>
+/// <summary>Removes a blob from a pool that has expired.</summary>
+/// <param name="Pool">The pool, which the sender must own.</param>
+/// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(45)]
 public sealed partial record BurnExpiredPooledBlob(ObjectArgument Pool, BlobId BlobId) : Command
 {

@@ -6,11 +6,11 @@ using Walrus.Ledger.Renewing;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// Extends a shared blob that is due, as far as its own funds reach. If that is not possible, it does nothing, and does not abort.
-/// It needs <see cref="Feature.AssuredRenewals"/>.
+/// Extends a shared blob that is due for renewal, as far as its own funds allow. If that is not possible, the command does nothing and does
+/// not abort the transaction. It requires <see cref="Feature.AssuredRenewals"/>.
 /// </summary>
 /// <param name="SharedBlob">The shared blob.</param>
-/// <param name="ExpectedEnd">The end that the blob must still have.</param>
+/// <param name="ExpectedEnd">The end epoch that the blob must currently have.</param>
 [Command(35)]
 public sealed partial record RenewSharedBlob(ObjectId SharedBlob, Epoch ExpectedEnd) : Command
 {
@@ -20,13 +20,13 @@ public sealed partial record RenewSharedBlob(ObjectId SharedBlob, Epoch Expected
 }
 
 /// <summary>
-/// Extends a blob at the sender's cost. If that is not possible, it does nothing, and does not abort.
-/// It needs <see cref="Feature.AssuredRenewals"/>.
+/// Extends a blob at the sender's expense. If that is not possible, the command does nothing and does not abort the transaction. It
+/// requires <see cref="Feature.AssuredRenewals"/>.
 /// </summary>
-/// <param name="Blob">A blob object of the sender, or any shared blob.</param>
-/// <param name="ExpectedEnd">The end that the blob must still have.</param>
-/// <param name="Epochs">Epochs to add.</param>
-/// <param name="MaxPrice">The highest storage price that the sender accepts, in FROST for a unit and an epoch.</param>
+/// <param name="Blob">A blob object that the sender owns, or any shared blob.</param>
+/// <param name="ExpectedEnd">The end epoch that the blob must currently have.</param>
+/// <param name="Epochs">The number of epochs to add.</param>
+/// <param name="MaxPrice">The highest storage price that the sender accepts, in FROST per unit and epoch.</param>
 [Command(36)]
 public sealed partial record RenewBlob(ObjectId Blob, Epoch ExpectedEnd, uint Epochs, ulong MaxPrice) : Command
 {

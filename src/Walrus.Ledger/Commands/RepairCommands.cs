@@ -6,11 +6,11 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// A member says that it is filling its shards. It earns nothing in this epoch, and neither a failed challenge nor a missing
-/// attestation costs it its seat. It needs <see cref="Feature.DeclaredRepairs"/>.
+/// Declares that a member is rebuilding its shards. The member earns nothing in this epoch, but does not lose its seat for a failed
+/// challenge or a missing attestation. The command requires <see cref="Feature.DeclaredRepairs"/>.
 /// </summary>
 /// <param name="Node">The member.</param>
-/// <param name="Epoch">The current epoch. A longer repair is declared again in each epoch.</param>
+/// <param name="Epoch">The current epoch. A longer repair must be declared again in each epoch.</param>
 [Command(124)]
 public sealed partial record DeclareRepair(ObjectId Node, Epoch Epoch) : Command
 {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Makes a blob public for good; creates the shared object that wraps it.</summary>
+/// <summary>Permanently shares a blob by wrapping it in a new shared object.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(32)]
 public sealed partial record ShareBlob(ObjectArgument Blob) : Command
@@ -16,7 +16,7 @@ public sealed partial record ShareBlob(ObjectArgument Blob) : Command
 
 /// <summary>Adds WAL that can only be spent on extending the shared blob.</summary>
 /// <param name="SharedBlob">The shared blob.</param>
-/// <param name="Amount">FROST.</param>
+/// <param name="Amount">The amount in FROST.</param>
 [Command(33)]
 public sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amount) : Command
 {
@@ -25,7 +25,7 @@ public sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amo
 
 /// <summary>Extends a shared blob from its own funds.</summary>
 /// <param name="SharedBlob">The shared blob.</param>
-/// <param name="Epochs">Epochs to add.</param>
+/// <param name="Epochs">The number of epochs to add.</param>
 [Command(34)]
 public sealed partial record ExtendSharedBlob(ObjectArgument SharedBlob, uint Epochs) : Command
 {

@@ -4,9 +4,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Votes for burning the commission of a node, in this epoch.</summary>
-/// <param name="Candidate">Whose commission.</param>
-/// <param name="Voter">The member that votes; the sender is its governance authority.</param>
+/// <summary>Votes to burn a node's commission. The vote is valid only in this epoch.</summary>
+/// <param name="Candidate">The node whose commission is to be burned.</param>
+/// <param name="Voter">The voting member. The sender must be its governance authority.</param>
 [Command(97)]
 public sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArgument Voter) : Command
 {
@@ -14,15 +14,15 @@ public sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArg
 }
 
 /// <summary>Burns the commission of a node, once a quorum voted for that in this epoch.</summary>
-/// <param name="Candidate">Whose commission.</param>
+/// <param name="Candidate">The node whose commission is to be burned.</param>
 [Command(98)]
 public sealed partial record ExecuteSlashing(ObjectArgument Candidate) : Command
 {
     internal override void Execute(TransactionContext context) => SlashingRules.Execute(context, this);
 }
 
-/// <summary>Removes votes of a past epoch, if there are any.</summary>
-/// <param name="Candidate">The node they were about.</param>
+/// <summary>Removes any slashing votes that are left from a past epoch.</summary>
+/// <param name="Candidate">The node that the votes were against.</param>
 [Command(99)]
 public sealed partial record CleanUpSlashing(ObjectArgument Candidate) : Command
 {

@@ -5,10 +5,10 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// Stakes WAL with a node; it counts from the next epoch, or the one after once the next committee is chosen.
+/// Stakes WAL with a node. The stake becomes active in the next epoch, or one epoch later if the next committee has already been selected.
 /// </summary>
 /// <param name="Node">The node.</param>
-/// <param name="Amount">FROST; at least one WAL.</param>
+/// <param name="Amount">The amount in FROST, which must be at least one WAL.</param>
 [Command(90)]
 public sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Command
 {
@@ -17,25 +17,27 @@ public sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Comma
     internal override void Execute(TransactionContext context) => StakeRules.Stake(context, this);
 }
 
-/// <summary>Announces that a stake leaves, as soon as its node can spare it.</summary>
-/// <param name="Stake">A stake of the sender.</param>
+/// <summary>Requests the withdrawal of a stake, which takes effect as soon as the node's committee no longer depends on it.</summary>
+/// <param name="Stake">A stake that the sender owns.</param>
 [Command(91)]
 public sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
 {
     internal override void Execute(TransactionContext context) => StakeRules.RequestWithdrawal(context, this);
 }
 
-/// <summary>Pays a stake and its rewards to the sender, once it has left or if it does not count yet.</summary>
-/// <param name="Stake">A stake of the sender.</param>
+/// <summary>
+/// Pays a stake and its rewards to the sender. The withdrawal must have taken effect, or the stake must not be active yet.
+/// </summary>
+/// <param name="Stake">A stake that the sender owns.</param>
 [Command(92)]
 public sealed partial record WithdrawStake(ObjectArgument Stake) : Command
 {
     internal override void Execute(TransactionContext context) => StakeRules.Withdraw(context, this);
 }
 
-/// <summary>Cuts a part off a stake.</summary>
-/// <param name="Stake">A stake of the sender.</param>
-/// <param name="Amount">FROST of the part; both parts are at least one WAL.</param>
+/// <summary>Splits a stake in two.</summary>
+/// <param name="Stake">A stake that the sender owns.</param>
+/// <param name="Amount">The amount of the new stake in FROST. Both parts must be at least one WAL.</param>
 [Command(93)]
 public sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Command
 {
@@ -44,9 +46,9 @@ public sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Co
     internal override void Execute(TransactionContext context) => StakeRules.Split(context, this);
 }
 
-/// <summary>Joins a stake with another of the same node, epochs and state.</summary>
-/// <param name="First">A stake of the sender, which remains.</param>
-/// <param name="Second">A stake of the sender, which is consumed.</param>
+/// <summary>Merges two stakes that have the same node, epochs and state.</summary>
+/// <param name="First">The stake that remains. The sender must own it.</param>
+/// <param name="Second">The stake that is consumed. The sender must own it.</param>
 [Command(94)]
 public sealed partial record JoinStake(ObjectArgument First, ObjectArgument Second) : Command
 {

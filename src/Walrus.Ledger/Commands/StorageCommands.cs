@@ -5,9 +5,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Buys space from now on; creates a reservation.</summary>
-/// <param name="Size">Encoded bytes in each epoch.</param>
-/// <param name="EpochsAhead">Number of epochs, the current one included.</param>
+/// <summary>Buys a reservation that starts in the current epoch.</summary>
+/// <param name="Size">The number of encoded bytes to reserve in each epoch.</param>
+/// <param name="EpochsAhead">The number of epochs, including the current epoch.</param>
 [Command(10)]
 public sealed partial record ReserveSpace(ulong Size, uint EpochsAhead) : Command
 {
@@ -16,10 +16,10 @@ public sealed partial record ReserveSpace(ulong Size, uint EpochsAhead) : Comman
     internal override void Execute(TransactionContext context) => ReservationRules.Reserve(context, this);
 }
 
-/// <summary>Buys space for a window that may lie ahead; creates a reservation.</summary>
-/// <param name="Size">Encoded bytes in each epoch.</param>
-/// <param name="Start">First epoch; one in the past counts as the current.</param>
-/// <param name="End">Epoch at which the reservation ends, itself not covered.</param>
+/// <summary>Buys a reservation for a period that may start in the future.</summary>
+/// <param name="Size">The number of encoded bytes to reserve in each epoch.</param>
+/// <param name="Start">The first epoch. An epoch in the past is treated as the current epoch.</param>
+/// <param name="End">The end epoch (exclusive).</param>
 [Command(11)]
 public sealed partial record ReserveSpaceFor(ulong Size, Epoch Start, Epoch End) : Command
 {
@@ -28,9 +28,9 @@ public sealed partial record ReserveSpaceFor(ulong Size, Epoch Start, Epoch End)
     internal override void Execute(TransactionContext context) => ReservationRules.ReserveFor(context, this);
 }
 
-/// <summary>Cuts a reservation in time: it keeps the earlier part, a new one covers the rest.</summary>
+/// <summary>Splits a reservation at an epoch. The original keeps the earlier part, and a new reservation covers the rest.</summary>
 /// <param name="Reservation">The reservation.</param>
-/// <param name="At">First epoch of the new one.</param>
+/// <param name="At">The first epoch of the new reservation.</param>
 [Command(12)]
 public sealed partial record SplitByEpoch(ObjectArgument Reservation, Epoch At) : Command
 {
@@ -39,9 +39,9 @@ public sealed partial record SplitByEpoch(ObjectArgument Reservation, Epoch At) 
     internal override void Execute(TransactionContext context) => ReservationRules.SplitByEpoch(context, this);
 }
 
-/// <summary>Cuts a reservation in size: it keeps the given bytes, a new one has the rest.</summary>
+/// <summary>Splits a reservation by size. The original keeps the given bytes, and a new reservation gets the rest.</summary>
 /// <param name="Reservation">The reservation.</param>
-/// <param name="Kept">Bytes that it keeps.</param>
+/// <param name="Kept">The number of bytes that the original keeps.</param>
 [Command(13)]
 public sealed partial record SplitBySize(ObjectArgument Reservation, ulong Kept) : Command
 {
@@ -51,33 +51,33 @@ public sealed partial record SplitBySize(ObjectArgument Reservation, ulong Kept)
 }
 
 /// <summary>Joins two reservations by amount if their starts are equal, otherwise by period.</summary>
-/// <param name="First">The one that remains.</param>
-/// <param name="Second">The one that is consumed.</param>
+/// <param name="First">The reservation that remains.</param>
+/// <param name="Second">The reservation that is consumed.</param>
 [Command(14)]
 public sealed partial record Fuse(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.Fuse(context, this);
 }
 
-/// <summary>Adds the bytes of a reservation of the same period.</summary>
-/// <param name="First">The one that remains.</param>
-/// <param name="Second">The one that is consumed.</param>
+/// <summary>Joins two reservations for the same period by adding their sizes.</summary>
+/// <param name="First">The reservation that remains.</param>
+/// <param name="Second">The reservation that is consumed.</param>
 [Command(15)]
 public sealed partial record FuseAmount(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.FuseAmount(context, this);
 }
 
-/// <summary>Appends a reservation of the same size that touches this one in time.</summary>
-/// <param name="First">The one that remains.</param>
-/// <param name="Second">The one that is consumed.</param>
+/// <summary>Joins two reservations that have the same size and adjacent periods.</summary>
+/// <param name="First">The reservation that remains.</param>
+/// <param name="Second">The reservation that is consumed.</param>
 [Command(16)]
 public sealed partial record FusePeriods(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.FusePeriods(context, this);
 }
 
-/// <summary>Destroys a reservation: no refund, and the capacity stays counted.</summary>
+/// <summary>Destroys a reservation. There is no refund, and its capacity still counts as used.</summary>
 /// <param name="Reservation">The reservation.</param>
 [Command(17)]
 public sealed partial record DestroyReservation(ObjectArgument Reservation) : Command

@@ -5,9 +5,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Adds FROST in equal parts to the buckets of the next epochs, the remainder to the first.</summary>
-/// <param name="Amount">FROST.</param>
-/// <param name="Epochs">Number of epochs, the current one included.</param>
+/// <summary>Divides FROST equally among the buckets of the next epochs. The remainder goes to the first bucket.</summary>
+/// <param name="Amount">The amount in FROST.</param>
+/// <param name="Epochs">The number of epochs, including the current epoch.</param>
 [Command(70)]
 public sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
 {
@@ -15,7 +15,7 @@ public sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
 }
 
 /// <summary>Adds FROST to the buckets of the next epochs.</summary>
-/// <param name="Amounts">FROST for each, from the current epoch on.</param>
+/// <param name="Amounts">The FROST for each epoch, starting with the current epoch.</param>
 [Command(71)]
 public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts) : Command
 {
@@ -23,22 +23,22 @@ public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts)
 }
 
 /// <summary>Gives FROST to the subsidy pool.</summary>
-/// <param name="Amount">FROST.</param>
+/// <param name="Amount">The amount in FROST.</param>
 [Command(72)]
 public sealed partial record FundSubsidyPool(ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.Fund(context, this);
 }
 
-/// <summary>Pays what the subsidy pool owes by now.</summary>
+/// <summary>Pays the subsidies that are due from the subsidy pool.</summary>
 [Command(73)]
 public sealed partial record ProcessSubsidies : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.Process(context);
 }
 
-/// <summary>Sets what the subsidy pool pays.</summary>
-/// <param name="Capability">That of the administrator; the sender owns it.</param>
+/// <summary>Sets the rates that the subsidy pool pays.</summary>
+/// <param name="Capability">The administrator's capability, which the sender must own.</param>
 /// <param name="Rates">The rates.</param>
 [Command(74)]
 public sealed partial record SetSubsidyRates(ObjectArgument Capability, SubsidyRates Rates) : Command

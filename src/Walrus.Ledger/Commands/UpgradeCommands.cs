@@ -6,8 +6,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>Votes for new code as a member of the committee.</summary>
-/// <param name="Node">The node; the sender holds its governance authority.</param>
-/// <param name="Digest">Digest of the code.</param>
+/// <param name="Node">The node. The sender must hold its governance authority.</param>
+/// <param name="Digest">The digest of the code.</param>
 [Command(110)]
 public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Command
 {
@@ -15,22 +15,22 @@ public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Comman
 }
 
 /// <summary>Accepts code that a quorum voted for in this epoch.</summary>
-/// <param name="Digest">Digest of the code.</param>
+/// <param name="Digest">The digest of the code.</param>
 [Command(111)]
 public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Authorize(context, this);
 }
 
-/// <summary>Records accepted code as published; its package id follows from digest and version.</summary>
-/// <param name="Digest">Digest of the code.</param>
+/// <summary>Records accepted code as published. Its package id is derived from the digest and version.</summary>
+/// <param name="Digest">The digest of the code.</param>
 [Command(112)]
 public sealed partial record CommitUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Commit(context, this);
 }
 
-/// <summary>Moves the state to the version of the committed code.</summary>
+/// <summary>Migrates the state to the version of the committed code.</summary>
 [Command(113)]
 public sealed partial record MigrateUpgrade : Command
 {
@@ -38,8 +38,8 @@ public sealed partial record MigrateUpgrade : Command
 }
 
 /// <summary>Accepts code without votes.</summary>
-/// <param name="Capability">That for emergencies; the sender owns it.</param>
-/// <param name="Digest">Digest of the code.</param>
+/// <param name="Capability">The emergency upgrade capability, which the sender must own.</param>
+/// <param name="Digest">The digest of the code.</param>
 [Command(114)]
 public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32 Digest) : Command
 {
@@ -47,15 +47,15 @@ public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32
 }
 
 /// <summary>Removes votes for code that can no longer be accepted.</summary>
-/// <param name="Digest">Digest of the code.</param>
+/// <param name="Digest">The digest of the code.</param>
 [Command(115)]
 public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.CleanUp(context, this);
 }
 
-/// <summary>Destroys a capability for good.</summary>
-/// <param name="Capability">The sender owns it.</param>
+/// <summary>Permanently destroys a capability.</summary>
+/// <param name="Capability">The capability, which the sender must own.</param>
 [Command(116)]
 public sealed partial record BurnCapability(ObjectArgument Capability) : Command
 {

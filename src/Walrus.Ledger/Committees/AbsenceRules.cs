@@ -7,10 +7,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Takes members that stay silent out of the selection, under <see cref="Feature.OpenNetwork"/> (control plane 4.9).</summary>
+/// <summary>Excludes members that stop attesting from selection, under <see cref="Feature.OpenNetwork"/> (control plane 4.9).</summary>
 internal static class AbsenceRules
 {
-    /// <summary>Closes the attendance of <paramref name="ended"/>'s epoch, in the first moment of the next.</summary>
+    /// <summary>Evaluates the attendance of the committee <paramref name="ended"/> at the start of the following epoch.</summary>
     public static void Turn(LedgerState state, Committee ended, Action<EventBody> emit)
     {
         if (!state.Markets.Governance.Value.Features.TryGetValue(Feature.OpenNetwork, out Epoch since))
@@ -21,7 +21,9 @@ internal static class AbsenceRules
             DropSilent(state, ended, emit);
     }
 
-    /// <summary>Makes an absent node a candidate again. The caller has checked that the node's own account asks for it.</summary>
+    /// <summary>
+    /// Makes an absent node a candidate again. The caller must have checked that the request came from the node's account.
+    /// </summary>
     public static void Return(LedgerState state, ObjectId node)
     {
         Attendance attendance = state.Attendance.Value;
@@ -31,7 +33,10 @@ internal static class AbsenceRules
         ActiveSetRules.Update(state, node);
     }
 
-    /// <summary>From now on each selection considers all stakes. That must not revive the nodes that challenges have dropped.</summary>
+    /// <summary>
+    /// Marks staked nodes outside the active set as absent when the feature is activated. Selection considers all stakes from then on,
+    /// which must not bring back the nodes that were dropped for failed challenges.
+    /// </summary>
     private static void KeepOutsidersOut(LedgerState state)
     {
         Epoch horizon = ActiveSetRules.Horizon(state);
@@ -47,7 +52,7 @@ internal static class AbsenceRules
     {
         Attendance before = state.Attendance.Value;
         ImmutableSortedSet<ObjectId> silent = FindSilent(state, ended);
-        // The settlement of the challenge has taken these out of the active set, and reported them.
+        // Challenge settlement has already removed the suspended nodes from the active set and reported them.
         ImmutableSortedSet<ObjectId> known = before.Absent.Union(state.Challenge.Value.Suspended);
         ImmutableSortedSet<ObjectId> dropped = silent.Intersect(before.Silent).Except(known);
         state.Attendance.Value = new Attendance(silent, known.Union(dropped));
@@ -58,7 +63,9 @@ internal static class AbsenceRules
         }
     }
 
-    /// <summary>An epoch that no quorum attested counts against nobody: the fault may have been the network's.</summary>
+    /// <summary>
+    /// Returns the members that did not attest. If no quorum attested, no member is blamed, because the network may have been at fault.
+    /// </summary>
     private static ImmutableSortedSet<ObjectId> FindSilent(LedgerState state, Committee ended)
     {
         CommitteeMember[] silent = [.. ended.Members.Where(member => state.Nodes.Find(member.Node)!.LastSyncDone < ended.Epoch)];

@@ -5,27 +5,27 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>A candidate for selection.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Stake">FROST that counts for it in the coming epoch.</param>
+/// <param name="Node">The node's id.</param>
+/// <param name="Stake">The node's stake for the coming epoch, in FROST.</param>
 public readonly record struct ActiveSetEntry(ObjectId Node, ulong Stake);
 
-/// <summary>The candidates for selection; their order breaks ties (control plane 3.7). Immutable.</summary>
+/// <summary>The immutable list of candidates for selection. Their order breaks ties (control plane 3.7).</summary>
 internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
 {
-    /// <summary>Most candidates.</summary>
+    /// <summary>The maximum number of candidates.</summary>
     public const int MaxSize = 150;
 
     public static readonly ActiveSet Empty = new([]);
 
-    /// <summary>Sum of all stakes, in FROST.</summary>
+    /// <summary>The sum of all stakes, in FROST.</summary>
     public ulong TotalStake => Entries.Aggregate(0UL, static (sum, entry) => sum + entry.Stake);
 
     /// <summary>Whether a node is a candidate.</summary>
     public bool Contains(ObjectId node) => IndexOf(node) >= 0;
 
     /// <summary>
-    /// With a node's stake of the coming epoch: updated in place, appended, replacing the lowest that has strictly less,
-    /// or not at all; removed when it has none or less than <paramref name="minStake"/>.
+    /// Returns a copy with a node's stake for the coming epoch. If the set is full, a new node replaces the lowest entry, but only if that
+    /// entry has strictly less stake. A node is removed if its stake is zero or less than <paramref name="minStake"/>.
     /// </summary>
     public ActiveSet With(ObjectId node, ulong stake, ulong minStake = 0, int maxSize = MaxSize)
     {
@@ -41,7 +41,7 @@ internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
         return Entries[lowest].Stake < stake ? new ActiveSet(Entries.SetItem(lowest, entry)) : this;
     }
 
-    /// <summary>FROST that counts for a node; 0 if it is not a candidate.</summary>
+    /// <summary>Returns a node's stake in FROST, or 0 if the node is not a candidate.</summary>
     public ulong StakeOf(ObjectId node) => Entries.FirstOrDefault(entry => entry.Node == node).Stake;
 
     public void Write(BcsWriter writer) => writer.Vector(Entries, static (w, entry) =>
@@ -53,7 +53,7 @@ internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
     public static ActiveSet Read(ref BcsReader reader) => new([.. reader.Vector(
         static (ref BcsReader r) => new ActiveSetEntry(ObjectId.Read(ref r), r.U64()), Bytes32.Length + sizeof(ulong))]);
 
-    // The last entry moves into the hole: the order is part of the state.
+    // The last entry fills the gap. This detail matters, because the order is part of the state.
     private ActiveSet WithoutIndex(int index)
     {
         ImmutableArray<ActiveSetEntry> entries = Entries.SetItem(index, Entries[^1]);

@@ -4,13 +4,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Keeps the candidates' stakes at what their pools will hold in the epoch to be chosen next (control plane 3.7).</summary>
+/// <summary>Keeps each candidate's stake equal to its pool's balance in the next epoch to be selected (control plane 3.7).</summary>
 internal static class ActiveSetRules
 {
     /// <summary>The first epoch whose committee is not chosen yet.</summary>
     public static Epoch Horizon(LedgerState state) => state.Now.Plus(state.Epochs.Value.Next is null ? 1u : 2u);
 
-    /// <summary>Takes up a node's stake after anything that may have changed it.</summary>
+    /// <summary>Refreshes a node's entry after an operation that may have changed its stake.</summary>
     public static void Update(LedgerState state, ObjectId node)
     {
         ulong stake = IsBarred(state, node) ? 0 : state.Pools.Find(node)!.BalanceAt(Horizon(state));
@@ -18,8 +18,9 @@ internal static class ActiveSetRules
     }
 
     /// <summary>
-    /// The candidates of a selection. Under <see cref="Feature.OpenNetwork"/> they are the largest stakes of all. The active set alone
-    /// forgets whom it has evicted, so a stake that was withdrawn at once could leave dust in the places of real nodes.
+    /// Returns the candidates for a selection. Under <see cref="Feature.OpenNetwork"/>, they are the largest stakes of all nodes. The
+    /// active set does not remember evicted nodes, so a stake that was withdrawn immediately could leave tiny stakes in place of real
+    /// nodes.
     /// </summary>
     public static ActiveSet Candidates(LedgerState state)
     {

@@ -2,22 +2,24 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Stake to number of shards: D'Hondt, with or without a cap (control plane 4.2).</summary>
+/// <summary>Converts stakes to shard counts with the D'Hondt method, with or without a cap (control plane 4.2).</summary>
 internal static class Apportionment
 {
     private const int NodesForFixedCap = 20;
 
-    /// <summary>Most shards one of <paramref name="nodes"/> candidates may get of <paramref name="shards"/>.</summary>
+    /// <summary>
+    /// Returns the maximum number of the <paramref name="shards"/> that one of <paramref name="nodes"/> candidates may get.
+    /// </summary>
     public static int Cap(int nodes, int shards) =>
         nodes >= NodesForFixedCap ? shards / 10 : (20 * shards + 10 * nodes - 1) / (10 * nodes);
 
-    /// <summary>Shards of each candidate, in the order of <paramref name="stakes"/>, which breaks ties.</summary>
-    /// <exception cref="LedgerException"><c>ENoStake</c>, or <c>EPopFromEmptyHeap</c> when the cap leaves shards over.</exception>
+    /// <summary>Returns each candidate's shard count, in the order of <paramref name="stakes"/>. That order also breaks ties.</summary>
+    /// <exception cref="LedgerException"><c>ENoStake</c>, or <c>EPopFromEmptyHeap</c> if the cap leaves shards unassigned.</exception>
     public static int[] Apportion(IReadOnlyList<ulong> stakes, int shards) => Apportion(stakes, shards, isCapped: true);
 
     /// <summary>
-    /// Shards of each candidate under <see cref="Networks.Feature.OpenNetwork"/>. A tie goes to the larger stake before the earlier
-    /// position, so that the parts of a stake never win a tie that the whole would lose.
+    /// Returns each candidate's shard count under <see cref="Networks.Feature.OpenNetwork"/>. Ties are broken by the larger stake and then
+    /// by the earlier position, so that splitting a stake never wins a tie that the whole stake would lose.
     /// </summary>
     /// <exception cref="LedgerException"><c>ENoStake</c>.</exception>
     public static int[] ApportionWithoutCap(IReadOnlyList<ulong> stakes, int shards)
@@ -62,12 +64,14 @@ internal static class Apportionment
         }
     }
 
-    /// <summary>A candidate's claim to its next shard: the quotient stake / divisor; the larger, then the earlier, comes first.</summary>
+    /// <summary>
+    /// A candidate's claim to its next shard, which is stake / divisor. Larger claims come first, and ties go to the earlier position.
+    /// </summary>
     private readonly record struct Claim(ulong Stake, int Divisor, int Position) : IComparable<Claim>
     {
         public int CompareTo(Claim other)
         {
-            // Quotients as cross products, exactly.
+            // Cross-multiply to compare the quotients exactly.
             int order = ((UInt128)other.Stake * (UInt128)Divisor).CompareTo((UInt128)Stake * (UInt128)other.Divisor);
             return order != 0 ? order : Position.CompareTo(other.Position);
         }

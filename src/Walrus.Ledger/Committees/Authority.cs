@@ -15,16 +15,16 @@ public readonly record struct Authority : IBcs<Authority>
         _isObject = isObject;
     }
 
-    /// <summary>The account; null if it is an object.</summary>
+    /// <summary>The account, or null if the authority is an object.</summary>
     public Address? Account => _isObject ? null : new Address(_id);
 
-    /// <summary>The object whose owner may; null if it is an account.</summary>
+    /// <summary>The object whose owner is authorized, or null if the authority is an account.</summary>
     public ObjectId? Object => _isObject ? new ObjectId(_id) : null;
 
-    /// <summary>The account itself.</summary>
+    /// <summary>Creates an authority for an account.</summary>
     public static Authority Of(Address account) => new(account.Bytes, isObject: false);
 
-    /// <summary>The owner of the object.</summary>
+    /// <summary>Creates an authority for the owner of an object.</summary>
     public static Authority Of(ObjectId item) => new(item.Bytes, isObject: true);
 
     /// <inheritdoc/>

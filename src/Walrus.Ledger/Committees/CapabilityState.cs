@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>A node's latest attestations, kept so that it cannot repeat them.</summary>
-/// <param name="DenyListRoot">Root of its certified deny list; zero at first.</param>
-/// <param name="DenyListSequence">Number of that list; zero at first.</param>
-/// <param name="DenyListSize">Encoded bytes of the blobs in it.</param>
-/// <param name="Attested">The event blob it attested last, if any.</param>
+/// <param name="DenyListRoot">The root hash of the node's certified deny list, initially zero.</param>
+/// <param name="DenyListSequence">The sequence number of the deny list, initially zero.</param>
+/// <param name="DenyListSize">The total encoded size of the blobs in the deny list.</param>
+/// <param name="Attested">The node's latest attestation of an event blob, if any.</param>
 public sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequence, ulong DenyListSize, EventBlobAttestation? Attested)
 {
     internal static readonly CapabilityState Initial = new(default, 0, 0, null);
@@ -32,6 +32,6 @@ public sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequenc
 }
 
 /// <summary>A node's attestation of an event blob.</summary>
-/// <param name="Checkpoint">Where the blob ends.</param>
-/// <param name="Epoch">When it attested.</param>
+/// <param name="Checkpoint">The checkpoint at which the blob ends.</param>
+/// <param name="Epoch">The epoch of the attestation.</param>
 public readonly record struct EventBlobAttestation(ulong Checkpoint, Epoch Epoch);

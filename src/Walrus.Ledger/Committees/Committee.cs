@@ -8,7 +8,9 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>The nodes that hold the shards in one epoch, in certificate order: by ascending id. Immutable.</summary>
+/// <summary>
+/// The immutable set of nodes that hold the shards in one epoch. Members are in certificate order, which is by ascending id.
+/// </summary>
 public sealed class Committee
 {
     private readonly ImmutableArray<CommitteeMember> _members;
@@ -26,29 +28,29 @@ public sealed class Committee
             epoch, _members.Select(static member => new CertifyingMember(member.Key, (ushort)member.Weight))));
     }
 
-    /// <summary>The epoch it serves in.</summary>
+    /// <summary>The epoch in which the committee serves.</summary>
     public Epoch Epoch { get; }
 
-    /// <summary>Members; the position is a member's bit in certificates.</summary>
+    /// <summary>The members. A member's index is the position of its bit in certificates.</summary>
     public IReadOnlyList<CommitteeMember> Members => _members;
 
-    /// <summary>Number of shards of all members: n, or 0 before the first committee.</summary>
+    /// <summary>The total number of shards of all members, which is n, or 0 before the first committee.</summary>
     public int Weight { get; }
 
-    /// <summary>Hash of ids, keys and weights that block headers carry.</summary>
+    /// <summary>The hash of the members' ids, keys and weights, which is stored in block headers.</summary>
     public Bytes32 Hash { get; }
 
-    /// <summary>The committee as certificates are checked against it.</summary>
-    /// <exception cref="ArgumentException">It has no members: nothing is certified in epoch 0.</exception>
+    /// <summary>The committee in the form that is used to verify certificates.</summary>
+    /// <exception cref="ArgumentException">The committee has no members, as in epoch 0, where nothing can be certified.</exception>
     public CertifyingCommittee Certifying => _certifying.Value;
 
     /// <summary>The member with this id, or null.</summary>
     public CommitteeMember? Find(ObjectId node) => _indices.TryGetValue(node, out int index) ? _members[index] : null;
 
-    /// <summary>Position of a member in certificates.</summary>
+    /// <summary>Returns a member's position in certificates.</summary>
     internal ushort IndexOf(ObjectId member) => (ushort)_indices[member];
 
-    /// <summary>Members that are not in <paramref name="other"/>, by id.</summary>
+    /// <summary>Returns the ids of the members that are not in <paramref name="other"/>.</summary>
     public IEnumerable<ObjectId> Except(Committee other) =>
         _members.Select(static member => member.Node).Where(node => other.Find(node) is null);
 

@@ -4,12 +4,12 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node of a committee.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Key">The BLS key it signs with in the committee's epoch.</param>
-/// <param name="Shards">Its shards, in the order that decides which leave next.</param>
+/// <summary>A member of a committee.</summary>
+/// <param name="Node">The node's id.</param>
+/// <param name="Key">The node's BLS signing key in the committee's epoch.</param>
+/// <param name="Shards">The node's shards. Their order determines which shards the node gives up first.</param>
 public sealed record CommitteeMember(ObjectId Node, BlsPublicKey Key, ImmutableArray<ShardIndex> Shards)
 {
-    /// <summary>Number of shards.</summary>
+    /// <summary>The number of shards that the member holds.</summary>
     public int Weight => Shards.Length;
 }

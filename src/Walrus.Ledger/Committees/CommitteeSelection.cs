@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Chooses committees and what they vote, from the state (control plane 2.7, 2.8, 4.2, 4.3).</summary>
+/// <summary>Selects committees and computes their voted prices and capacity (control plane 2.7, 2.8, 4.2, 4.3).</summary>
 internal static class CommitteeSelection
 {
     /// <summary>The committee of the next epoch, as it would be chosen now.</summary>
@@ -34,7 +34,7 @@ internal static class CommitteeSelection
             next.Select(assignment => new CommitteeMember(assignment.Node, KeyOf(Node(state, assignment.Node)), assignment.Shards)));
     }
 
-    /// <summary>As <see cref="Next"/>, but the current committee if the stakes select none.</summary>
+    /// <summary>Like <see cref="Next"/>, but returns the current committee if no committee can be selected from the stakes.</summary>
     public static Committee Forecast(LedgerState state)
     {
         try
@@ -47,13 +47,13 @@ internal static class CommitteeSelection
         }
     }
 
-    /// <summary>Capacity that <paramref name="committee"/> votes for, in encoded bytes.</summary>
+    /// <summary>Returns the capacity that <paramref name="committee"/> votes for, in encoded bytes.</summary>
     public static ulong VotedCapacity(LedgerState state, Committee committee) => WeightedVotes.Capacity(
         committee.Members.Select(member => new WeightedVote(
             WeightedVotes.WholeSystem(Node(state, member.Node).Votes.NodeCapacity, member.Weight, state.Rules.Shards), member.Weight)),
         state.Rules.Shards);
 
-    /// <summary>Prices that <paramref name="committee"/> votes for.</summary>
+    /// <summary>Returns the prices that <paramref name="committee"/> votes for.</summary>
     public static LedgerPrices VotedPrices(LedgerState state, Committee committee)
     {
         return new LedgerPrices(
@@ -65,28 +65,28 @@ internal static class CommitteeSelection
             committee.Members.Select(member => new WeightedVote(of(Node(state, member.Node).Votes), member.Weight)), state.Rules.Shards);
     }
 
-    // Frozen here: what a node announces later is for a later committee.
+    // The key is fixed at selection. A key that the node announces afterwards applies to a later committee.
     private static BlsPublicKey KeyOf(StorageNode node) => node.NextBlsKey ?? node.BlsKey;
 
     private static StorageNode Node(LedgerState state, ObjectId id) =>
         state.Nodes.Find(id) ?? throw new InvalidOperationException($"The committee names node {id}, which the ledger does not know.");
 }
 
-/// <summary>A value and the shards behind it.</summary>
+/// <summary>A value and the number of shards that vote for it.</summary>
 internal readonly record struct WeightedVote(ulong Value, int Weight);
 
 /// <summary>Weighted percentiles by which committees vote on prices and capacity (control plane 2.7, 2.8).</summary>
 internal static class WeightedVotes
 {
-    /// <summary>The smallest vote such that those for it or less form a quorum; 2^64 - 1 without votes.</summary>
+    /// <summary>Returns the lowest price such that a quorum voted for that price or less, or 2^64 - 1 if there are no votes.</summary>
     public static ulong Price(IEnumerable<WeightedVote> votes, int shards) =>
         FirstWithQuorum(votes.OrderBy(static vote => vote.Value), shards) ?? ulong.MaxValue;
 
-    /// <summary>The largest vote such that those for it or more form a quorum; 0 without votes.</summary>
+    /// <summary>Returns the highest capacity such that a quorum voted for that capacity or more, or 0 if there are no votes.</summary>
     public static ulong Capacity(IEnumerable<WeightedVote> votes, int shards) =>
         FirstWithQuorum(votes.OrderByDescending(static vote => vote.Value), shards) ?? 0;
 
-    /// <summary>The capacity that the whole network could have, if every node were as large per shard as this one, in bytes.</summary>
+    /// <summary>Returns the network's capacity in bytes if every node had the same capacity per shard as this node.</summary>
     public static ulong WholeSystem(ulong nodeCapacity, int weight, int shards) =>
         (ulong)UInt128.Min((UInt128)nodeCapacity * (UInt128)shards / (UInt128)weight, ulong.MaxValue);
 

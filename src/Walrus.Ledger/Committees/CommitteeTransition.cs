@@ -4,19 +4,19 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Shards that a node is to hold.</summary>
+/// <summary>The number of shards that a node should hold.</summary>
 internal readonly record struct ShardTarget(ObjectId Node, int Count);
 
 /// <summary>A node and the shards it is assigned, in order.</summary>
 internal readonly record struct ShardAssignment(ObjectId Node, ImmutableArray<ShardIndex> Shards);
 
-/// <summary>Which shards move, so that as few as possible do (control plane 4.3).</summary>
+/// <summary>Reassigns shards between committees while moving as few as possible (control plane 4.3).</summary>
 internal static class CommitteeTransition
 {
-    /// <summary>The next assignment, ordered by id.</summary>
-    /// <param name="current">The present assignment, ordered by id; empty before the first committee.</param>
-    /// <param name="targets">Members and their counts, all above zero, in active-set order.</param>
-    /// <exception cref="LedgerException"><c>EInvalidShardAssignment</c>: the counts are not as many as there are shards.</exception>
+    /// <summary>Computes the next assignment, ordered by node id.</summary>
+    /// <param name="current">The current assignment, ordered by node id. It is empty before the first committee.</param>
+    /// <param name="targets">The members and their shard counts, in active-set order. All counts must be positive.</param>
+    /// <exception cref="LedgerException"><c>EInvalidShardAssignment</c> if the counts do not add up to the number of shards.</exception>
     public static IReadOnlyList<ShardAssignment> Next(IReadOnlyList<ShardAssignment> current, IReadOnlyList<ShardTarget> targets) =>
         current.Count == 0 ? Deal(targets) : Move(current, targets);
 
@@ -51,7 +51,7 @@ internal static class CommitteeTransition
                 growing.Add(member.Node);
         }
 
-        // Newcomers in active-set order come before members that grow, by id.
+        // New members get shards first, in active-set order. Members that grow follow, ordered by id.
         IEnumerable<ObjectId> newcomers = targets.Select(static target => target.Node).Where(node => !next.ContainsKey(node)).ToList();
         foreach (ObjectId node in newcomers.Concat(growing))
             Take(next, node, wanted[node], free);
@@ -59,7 +59,8 @@ internal static class CommitteeTransition
     }
 
     /// <summary>
-    /// The shards that a member keeps; the rest is pushed onto the stack: all from the front, or the surplus from the back.
+    /// Returns the shards that a member keeps, and pushes the others onto the stack. A leaving member releases all shards from the front of
+    /// its list, and a shrinking member releases its surplus from the back.
     /// </summary>
     private static List<ShardIndex> Release(ImmutableArray<ShardIndex> shards, int wanted, Stack<ShardIndex> free)
     {

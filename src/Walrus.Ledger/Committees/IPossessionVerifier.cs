@@ -5,7 +5,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Decides whether nodes have the keys they register. Deterministic: every replica must come to the same answer.</summary>
+/// <summary>Verifies that nodes possess the keys that they register. It must be deterministic, so that all replicas agree.</summary>
 public interface IPossessionVerifier
 {
     /// <summary>
@@ -14,10 +14,10 @@ public interface IPossessionVerifier
     bool IsProven(ProofOfPossession claim, Epoch epoch, ReadOnlySpan<byte> proof);
 }
 
-/// <summary>Checks the signatures.</summary>
+/// <summary>Verifies BLS proofs of possession.</summary>
 public sealed class BlsPossessionVerifier : IPossessionVerifier
 {
-    // Every machine that is built from a genesis checks the same proofs, at one pairing a node.
+    // Every ledger that is created from the same genesis verifies the same proofs, which costs one pairing per node.
     private static readonly LruCache<(ProofOfPossession Claim, Epoch Epoch), byte[]> Proven = new(capacity: 1024);
 
     /// <inheritdoc/>

@@ -3,28 +3,28 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node's name, address and description; changes at once.</summary>
-/// <param name="Name">Its operator's name for it, unique on the ledger.</param>
-/// <param name="Url">Where it is reached, beginning with <c>http://</c> or <c>https://</c>.</param>
-/// <param name="NetworkKey">The public key of its transport.</param>
-/// <param name="Metadata">What it tells people.</param>
+/// <summary>A node's name, address and description. Changes take effect immediately.</summary>
+/// <param name="Name">The name that the operator chose. It must be unique on the ledger.</param>
+/// <param name="Url">The node's address, which must begin with <c>http://</c> or <c>https://</c>.</param>
+/// <param name="NetworkKey">The public key that secures the node's connections.</param>
+/// <param name="Metadata">The node's public description.</param>
 [BcsRecord]
 public sealed partial record NodeProfile(
     string Name, string Url, ReadOnlyMemory<byte> NetworkKey, NodeMetadata Metadata) : IBcs<NodeProfile>
 {
-    /// <summary>Most bytes of a name.</summary>
+    /// <summary>The maximum length of a name, in bytes.</summary>
     public const int MaxNameLength = 100;
 
-    /// <summary>Most bytes of a URL.</summary>
+    /// <summary>The maximum length of a URL, in bytes.</summary>
     public const int MaxUrlLength = 259;
 
-    /// <summary>Most bytes of a network key.</summary>
+    /// <summary>The maximum length of a network key, in bytes.</summary>
     public const int MaxNetworkKeyLength = 128;
 
-    /// <summary>Most bytes of all metadata.</summary>
+    /// <summary>The maximum size of the serialized metadata, in bytes.</summary>
     public const int MaxMetadataLength = 16 * 1024;
 
-    /// <summary>Whether every field keeps to its bounds.</summary>
+    /// <summary>Whether every field is within its limits.</summary>
     internal bool IsWithinBounds =>
         Encoding.UTF8.GetByteCount(Name) is > 0 and <= MaxNameLength
         && Url.Length <= MaxUrlLength

@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Nodes that register and change what is known of them (control plane 3.1).</summary>
+/// <summary>The rules for registering nodes and updating their records (control plane 3.1).</summary>
 internal static class NodeRules
 {
     public static void Register(TransactionContext context, RegisterNode command)
@@ -83,11 +83,11 @@ internal static class NodeRules
         context.Emit(new ActiveSetUpdated(context.Now, node.Id, context.State.ActiveSet.Value.StakeOf(node.Id)));
     }
 
-    /// <summary>The node an argument means.</summary>
+    /// <summary>Resolves an argument to a node.</summary>
     public static StorageNode Find(TransactionContext context, ObjectArgument argument) =>
         context.State.Nodes.Find(argument.Resolve(context.Digest)) ?? throw new LedgerException(Reason.EObjectNotFound);
 
-    /// <summary>The node an argument means, for which the sender must be the one to act.</summary>
+    /// <summary>Resolves an argument to a node, and checks that the sender is the node's account.</summary>
     public static StorageNode Owned(TransactionContext context, ObjectArgument argument)
     {
         StorageNode node = Find(context, argument);
@@ -95,18 +95,18 @@ internal static class NodeRules
         return node;
     }
 
-    /// <summary>Refuses unless the sender is the authority, or owns the object that is.</summary>
+    /// <summary>Throws unless the sender is the authority's account or owns the authority's object.</summary>
     public static void RequireHeld(TransactionContext context, Authority authority)
     {
         Address? holder = authority.Object is { } item ? context.State.Objects.Find(item)?.Owner : authority.Account;
         LedgerException.Require(holder == context.Sender, Reason.ENotAuthorized);
     }
 
-    /// <summary>The node as a member of the current committee.</summary>
+    /// <summary>Returns the node's entry in the current committee, and throws if the node is not a member.</summary>
     public static CommitteeMember RequireMember(TransactionContext context, ObjectId node) =>
         context.State.Epochs.Value.Current.Find(node) ?? throw new LedgerException(Reason.ENotCommitteeMember);
 
-    /// <summary>The node as a voting member, for which the sender must hold the governance authority.</summary>
+    /// <summary>Returns the node's entry in the current committee, and checks that the sender holds its governance authority.</summary>
     public static CommitteeMember RequireVoter(TransactionContext context, ObjectId node)
     {
         StorageNode voter = Find(context, node);
@@ -120,7 +120,7 @@ internal static class NodeRules
         LedgerException.Require(
             context.IsProven(new ProofOfPossession(context.Sender, key), proof.Span), Reason.EInvalidProofOfPossession);
 
-    // Names tell where a node is placed, so that no two nodes may have the same.
+    // A node's name determines where it is hosted, so names must be unique.
     private static void RequireProfile(LedgerState state, NodeProfile profile, ObjectId? self)
     {
         LedgerException.Require(profile.IsWithinBounds, Reason.EInvalidNodeProfile);

@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Lets a member keep its shards while it fills them (control plane 4.10).</summary>
+/// <summary>Lets a member keep its shards while it rebuilds their data (control plane 4.10).</summary>
 internal static class RepairRules
 {
     public static void Declare(TransactionContext context, DeclareRepair command)
@@ -35,7 +35,7 @@ internal static class RepairRules
         if (AfterDeclaration(state, state.Nodes.Find(id)!.Repair) is null)
             return Reason.ERepairTooSoon;
 
-        // A newcomer must leave room for the repairs that are under way, or it could take their place early in an epoch.
+        // A new repair must leave room for the repairs in progress. Otherwise it could displace them early in an epoch.
         bool isNewcomer = !IsUnderWay(state, id);
         int taken = committee.Members
             .Where(other => IsDeclared(state, other.Node, state.Now) || (isNewcomer && IsUnderWay(state, other.Node)))
@@ -46,14 +46,18 @@ internal static class RepairRules
     /// <summary>Whether a node's latest declaration is for this epoch.</summary>
     public static bool IsDeclared(LedgerState state, ObjectId node, Epoch epoch) => state.Nodes.Find(node)!.Repair?.Last == epoch;
 
-    /// <summary>Whether a node declared in the previous epoch, has time left, and has not attested the current one.</summary>
+    /// <summary>
+    /// Whether a node declared a repair in the previous epoch, may still continue it, and has not attested in this epoch.
+    /// </summary>
     private static bool IsUnderWay(LedgerState state, ObjectId id) =>
         state.Nodes.Find(id) is { Repair: { } repair } node
         && repair.Last.Plus(1) == state.Now
         && state.Now < repair.Until
         && node.LastSyncDone < state.Now;
 
-    /// <summary>Null if the last repair's time is up, and it is too early for another.</summary>
+    /// <summary>
+    /// Returns the repair after a new declaration, or null if the last repair has expired and it is too early for another.
+    /// </summary>
     private static DeclaredRepair? AfterDeclaration(LedgerState state, DeclaredRepair? last)
     {
         Epoch now = state.Now;
@@ -64,15 +68,15 @@ internal static class RepairRules
 }
 
 /// <summary>A node's latest repair.</summary>
-/// <param name="Since">The first epoch in which it was declared.</param>
-/// <param name="Last">The last such epoch so far.</param>
-/// <param name="Until">The first epoch in which it cannot be continued.</param>
+/// <param name="Since">The first epoch in which the repair was declared.</param>
+/// <param name="Last">The latest epoch in which the repair was declared.</param>
+/// <param name="Until">The first epoch in which the repair can no longer be continued.</param>
 internal sealed record DeclaredRepair(Epoch Since, Epoch Last, Epoch Until)
 {
     // A node without its data loses its shards within this many epochs.
     private const uint MinPauseEpochs = 3;
 
-    /// <summary>The first epoch in which a new repair may begin. The pause is twice as long as this repair was.</summary>
+    /// <summary>The first epoch in which a new repair may begin. The waiting period is at least twice as long as this repair.</summary>
     public Epoch NextAllowed => Last.Plus(1 + Math.Max(MinPauseEpochs, 2 * Epochs));
 
     private uint Epochs => Last.Value - Since.Value + 1;

@@ -3,17 +3,17 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Tells operators where shards that follow stake without a cap put their network at risk.</summary>
+/// <summary>Warns operators when assigning shards by stake, without a cap, puts their network at risk.</summary>
 internal static class ShardWarnings
 {
-    // With fewer, rounding can give a third of the shards to less than three tenths of the stake (control plane 4.2).
+    // With fewer shards per node, rounding can give a third of the shards to less than 30% of the stake (control plane 4.2).
     private const int LeastShardsPerNode = 9;
 
-    // In a smaller committee, some node always has a third.
+    // In a smaller committee, some node always holds at least a third of the shards.
     private const int LeastTolerantCommittee = 4;
     private const int NamedNodes = 4;
 
-    /// <summary>The warning for a new network; null if it needs none.</summary>
+    /// <summary>Returns the warning for a new network, or null if there is none.</summary>
     public static string? Of(Genesis genesis) =>
         GenesisMarks.FeaturesOf(genesis).Contains(Feature.OpenNetwork) ? FindRounding(genesis.Shards, genesis.Nodes.Length) : null;
 

@@ -6,41 +6,43 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>The ledger's record of a storage node, apart from its stake.</summary>
-/// <param name="Id">Its id, which is its pool's.</param>
-/// <param name="Account">The account that registered it and acts for it: what the protocol calls its capability.</param>
-/// <param name="Profile">What it is called and where it is reached.</param>
-/// <param name="BlsKey">The key it signs with; that of a committee may be an older one.</param>
-/// <param name="Votes">Its standing votes.</param>
+/// <param name="Id">The node's id, which is also the id of its staking pool.</param>
+/// <param name="Account">The account that registered the node and acts for it. The protocol calls this the node's capability.</param>
+/// <param name="Profile">The node's name, address and description.</param>
+/// <param name="BlsKey">The node's signing key. A committee may still use an older key.</param>
+/// <param name="Votes">The node's current votes.</param>
 public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profile, BlsPublicKey BlsKey, NodeVotes Votes)
 {
-    /// <summary>Its operator's name for it.</summary>
+    /// <summary>The name that the operator chose for the node.</summary>
     public string Name => Profile.Name;
 
-    /// <summary>Where it is reached.</summary>
+    /// <summary>The node's address.</summary>
     public string Url => Profile.Url;
 
-    /// <summary>The public key of its transport.</summary>
+    /// <summary>The public key that secures the node's connections.</summary>
     public ReadOnlyMemory<byte> NetworkKey => Profile.NetworkKey;
 
-    /// <summary>The key it will sign with from the next committee on that is chosen with it, if it announced one.</summary>
+    /// <summary>
+    /// The new signing key that the node has announced, if any. It is used starting with the next committee that is selected.
+    /// </summary>
     public BlsPublicKey? NextBlsKey { get; init; }
 
-    /// <summary>The authority that collects its commission.</summary>
+    /// <summary>The authority that collects the node's commission.</summary>
     public Authority CommissionReceiver { get; init; } = Authority.Of(Account);
 
-    /// <summary>The authority that votes for it on upgrades and slashing.</summary>
+    /// <summary>The authority that votes on upgrades and slashing on behalf of the node.</summary>
     public Authority GovernanceAuthority { get; init; } = Authority.Of(Account);
 
-    /// <summary>Whether it takes no new stake.</summary>
+    /// <summary>Whether the node has stopped accepting new stake.</summary>
     public bool IsRetired { get; init; }
 
-    /// <summary>Last epoch for which it attested that it holds its shards.</summary>
+    /// <summary>The last epoch for which the node attested that it holds its shards.</summary>
     public Epoch LastSyncDone { get; init; }
 
-    /// <summary>Encoded bytes it refuses to store.</summary>
+    /// <summary>The total encoded size of the blobs that the node refuses to store.</summary>
     public ulong DenyListSize { get; init; }
 
-    /// <summary>Its latest repair, which may be long over.</summary>
+    /// <summary>The node's latest repair, which may have ended long ago.</summary>
     internal DeclaredRepair? Repair { get; init; }
 
     internal void Write(BcsWriter writer)

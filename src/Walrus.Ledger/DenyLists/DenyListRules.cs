@@ -10,7 +10,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.DenyLists;
 
-/// <summary>Blobs that nodes refuse to store or that the network drops (control plane 1.10); certified versions (6.1).</summary>
+/// <summary>
+/// The rules for blobs that nodes refuse to store or the network deletes (control plane 1.10), and for certified protocol versions (6.1).
+/// </summary>
 internal static class DenyListRules
 {
     public static void Announce(TransactionContext context, AnnounceDenyList command)
@@ -31,7 +33,7 @@ internal static class DenyListRules
         LedgerException.Require(list.Sequence > said.DenyListSequence, Reason.EIncorrectDenyListSequence);
         context.State.Markets.Capabilities.Set(
             node.Id, said with { DenyListRoot = list.Root, DenyListSequence = list.Sequence, DenyListSize = list.Size });
-        // Rewards are divided by what is recorded for the node.
+        // The reward calculation reads the deny list size from the node's record.
         context.State.Nodes.Set(node.Id, node with { DenyListSize = list.Size });
         context.Emit(new DenyListUpdate(context.Now, list.Root, list.Sequence, node.Id));
     }

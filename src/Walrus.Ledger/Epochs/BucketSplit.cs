@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>A member's part in the epoch that ends.</summary>
+/// <summary>The inputs to a member's reward for the ending epoch.</summary>
 internal readonly record struct RewardShare(ObjectId Node, int Weight, ulong DenyListSize)
 {
-    /// <summary>The weight of its reward: its shards times the bytes it does not deny.</summary>
+    /// <summary>Returns the weight of the member's reward, which is its shard count times the bytes that it does not deny.</summary>
     public BigInteger Value(ulong usedCapacity) => new BigInteger(usedCapacity - Math.Min(DenyListSize, usedCapacity)) * Weight;
 }
 
@@ -16,17 +16,17 @@ internal sealed record BucketSplit(ulong Burned, ImmutableArray<ulong> Rewards, 
 {
     private const uint BurnPercent = 3;
 
-    /// <summary>The part of a bucket that is destroyed.</summary>
+    /// <summary>Returns the part of a bucket that is burned.</summary>
     public static ulong BurnOf(ulong bucket) => (ulong)((UInt128)bucket * BurnPercent / 100);
 
-    /// <summary>Burns, then divides the rest in the order of <paramref name="members"/>.</summary>
+    /// <summary>Deducts the burn and divides the rest among <paramref name="members"/>, in their order.</summary>
     public static BucketSplit Of(ulong bucket, ulong usedCapacity, IReadOnlyList<RewardShare> members)
     {
         ulong burned = BurnOf(bucket);
         return Divide(bucket - burned, usedCapacity, members) with { Burned = burned };
     }
 
-    /// <summary>Divides what is left of a bucket.</summary>
+    /// <summary>Divides the part of a bucket that remains after the burn.</summary>
     public static BucketSplit Divide(ulong rest, ulong usedCapacity, IReadOnlyList<RewardShare> members)
     {
         BigInteger total = TotalValue(usedCapacity, members);
@@ -34,7 +34,7 @@ internal sealed record BucketSplit(ulong Burned, ImmutableArray<ulong> Rewards, 
         return new BucketSplit(0, rewards, rewards.Aggregate(rest, static (left, reward) => left - reward));
     }
 
-    /// <summary>T, the value of all members together; at least 1.</summary>
+    /// <summary>Returns the sum of all members' values (T), but at least 1.</summary>
     public static BigInteger TotalValue(ulong usedCapacity, IEnumerable<RewardShare> members) =>
         BigInteger.Max(members.Aggregate(BigInteger.Zero, (sum, member) => sum + member.Value(usedCapacity)), BigInteger.One);
 }

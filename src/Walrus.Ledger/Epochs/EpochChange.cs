@@ -14,7 +14,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>Choosing the next committee, and the change into its epoch (control plane 4.4, 4.5).</summary>
+/// <summary>Selects the next committee and performs the epoch change (control plane 4.4, 4.5).</summary>
 internal static class EpochChange
 {
     public static void EndVoting(LedgerState state, ulong nowMs, Action<EventBody> emit)
@@ -64,15 +64,15 @@ internal static class EpochChange
         RenewalState.BeginEpoch(state, epochs.VotedCapacity);
     }
 
-    /// <summary>Earliest voting end, in milliseconds.</summary>
+    /// <summary>Returns the earliest time at which voting may end, in milliseconds.</summary>
     public static ulong VotingEndMs(EpochState epochs, ulong durationMs) =>
         epochs.Current.Epoch.Value == 0 ? epochs.FirstEpochStartMs : Later(epochs.Phase.DoneMs, durationMs / 2);
 
-    /// <summary>Earliest change into the next epoch, in milliseconds.</summary>
+    /// <summary>Returns the earliest time at which the next epoch may begin, in milliseconds.</summary>
     public static ulong ChangeMs(EpochState epochs, ulong durationMs) =>
         epochs.Current.Epoch.Value == 0 ? epochs.FirstEpochStartMs : Later(epochs.Phase.DoneMs, durationMs);
 
-    /// <summary>When a sync that has not ended may be forced, in milliseconds (control plane 4.4).</summary>
+    /// <summary>Returns the time at which an unfinished sync may be forced to end, in milliseconds (control plane 4.4).</summary>
     public static ulong SyncTimeoutMs(LedgerState state)
     {
         ulong epochMs = state.Rules.EpochDurationMs;
@@ -80,7 +80,9 @@ internal static class EpochChange
         return Later(state.Epochs.Value.SyncStartMs, Math.Max(epochMs, (ulong)UInt128.Min(bound, ulong.MaxValue)));
     }
 
-    /// <summary>Capacity of an epoch, in encoded bytes: what is sold is never invalidated (control plane 2.8).</summary>
+    /// <summary>
+    /// Returns an epoch's capacity in encoded bytes, which is never less than the space already sold (control plane 2.8).
+    /// </summary>
     public static ulong TotalCapacity(ulong voted, ulong used) => Math.Max(voted, used);
 
     /// <summary>Recomputes prices from the votes of the current committee (control plane 2.7).</summary>
@@ -93,7 +95,7 @@ internal static class EpochChange
         emit(new ReadPriceUpdated(current.Epoch, prices.Read));
     }
 
-    /// <summary>Burns and divides the bucket of the epoch that ends, and opens the next (control plane 2.6, 7.1).</summary>
+    /// <summary>Burns part of the ending epoch's bucket, divides the rest, and opens the next bucket (control plane 2.6, 7.1).</summary>
     private static EpochRewardsPaid CloseBucket(
         LedgerState state, EpochState epochs, ChallengeVerdict? verdict, out ChallengeSettled? settled)
     {
@@ -127,7 +129,7 @@ internal static class EpochChange
             ChallengeVerdict.CountPaid(state, verdict, i)))];
     }
 
-    // A clock that stands at the end of time reaches no deadline, rather than overflow.
+    // Saturate instead of overflowing, so that the deadline is never reached.
     private static ulong Later(ulong timeMs, ulong durationMs) =>
         timeMs > ulong.MaxValue - durationMs ? ulong.MaxValue : timeMs + durationMs;
 

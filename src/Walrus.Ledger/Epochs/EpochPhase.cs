@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>The phase of an epoch; the names are those of the interfaces.</summary>
+/// <summary>The phase of an epoch. The names match the interface specification.</summary>
 public enum EpochPhaseKind : byte
 {
     /// <summary>Shards are being moved.</summary>
@@ -11,14 +11,16 @@ public enum EpochPhaseKind : byte
     /// <summary>A quorum holds its shards.</summary>
     ChangeDone = 1,
 
-    /// <summary>The next committee is chosen.</summary>
+    /// <summary>The next committee has been selected.</summary>
     NextSelected = 2,
 }
 
-/// <summary>The phase of an epoch, with what it waits for.</summary>
+/// <summary>The phase of an epoch and the data that determines when the phase ends.</summary>
 /// <param name="Kind">The phase.</param>
-/// <param name="SyncedWeight">Shards of the members that attested so far; counts in <see cref="EpochPhaseKind.ChangeSync"/> only.</param>
-/// <param name="DoneMs">When the quorum was reached, in milliseconds; counts in the other phases only.</param>
+/// <param name="SyncedWeight">
+/// The total weight of the members that have attested. It is used only in <see cref="EpochPhaseKind.ChangeSync"/>.
+/// </param>
+/// <param name="DoneMs">The time when the quorum was reached, in milliseconds. It is used only in the other phases.</param>
 public sealed record EpochPhase(EpochPhaseKind Kind, int SyncedWeight, ulong DoneMs)
 {
     internal static EpochPhase Sync(int weight) => new(EpochPhaseKind.ChangeSync, weight, 0);

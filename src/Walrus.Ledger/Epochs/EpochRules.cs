@@ -9,7 +9,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>The commands that drive an epoch (control plane 4.4).</summary>
+/// <summary>The commands that advance an epoch through its phases (control plane 4.4).</summary>
 internal static class EpochRules
 {
     public static void EndVoting(TransactionContext context)

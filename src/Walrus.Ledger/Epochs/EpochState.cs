@@ -3,14 +3,14 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>Committees and the phase of the current epoch (control plane 4.1).</summary>
+/// <summary>The committees and the phase of the current epoch (control plane 4.1).</summary>
 /// <param name="Phase">The epoch's phase.</param>
-/// <param name="Previous">Committee of the epoch before, if there was one.</param>
-/// <param name="Current">Committee of this epoch, which gives the epoch its number.</param>
-/// <param name="Next">Committee of the coming epoch, once it is chosen.</param>
-/// <param name="VotedCapacity">Capacity of the coming epoch, once it is chosen, in encoded bytes.</param>
-/// <param name="FirstEpochStartMs">Earliest end of epoch 0, in milliseconds.</param>
-/// <param name="SyncStartMs">When this epoch began, in milliseconds.</param>
+/// <param name="Previous">The committee of the previous epoch, if there was one.</param>
+/// <param name="Current">The committee of the current epoch, which also holds the epoch number.</param>
+/// <param name="Next">The committee of the next epoch, once it has been selected.</param>
+/// <param name="VotedCapacity">The capacity of the next epoch in encoded bytes, once it has been selected.</param>
+/// <param name="FirstEpochStartMs">The earliest end of epoch 0, in milliseconds.</param>
+/// <param name="SyncStartMs">The time when the current epoch began, in milliseconds.</param>
 internal sealed record EpochState(
     EpochPhase Phase, Committee? Previous, Committee Current, Committee? Next, ulong VotedCapacity, ulong FirstEpochStartMs,
     ulong SyncStartMs)

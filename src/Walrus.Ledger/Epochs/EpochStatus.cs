@@ -2,12 +2,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>The status of the current epoch. Times are network time in milliseconds since 1970.</summary>
+/// <summary>The status of the current epoch. Times are network time in Unix milliseconds, and are null until a quorum has synced.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Phase">Its phase.</param>
-/// <param name="StartMs">When the sync quorum was reached; null before.</param>
-/// <param name="VotingEndMs">Earliest voting end; null before the sync quorum.</param>
-/// <param name="EndMs">Earliest change into the next epoch; null before the sync quorum.</param>
+/// <param name="Phase">The epoch's phase.</param>
+/// <param name="StartMs">The time when a quorum had synced.</param>
+/// <param name="VotingEndMs">The earliest time at which voting may end.</param>
+/// <param name="EndMs">The earliest time at which the next epoch may begin.</param>
 public sealed record EpochStatus(Epoch Epoch, EpochPhase Phase, ulong? StartMs, ulong? VotingEndMs, ulong? EndMs)
 {
     internal static EpochStatus Of(EpochState epochs, ulong durationMs)

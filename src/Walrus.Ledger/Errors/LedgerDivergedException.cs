@@ -2,13 +2,15 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Errors;
 
-/// <summary>A block does not follow from this ledger's state: another history, another program, or a damaged copy.</summary>
+/// <summary>
+/// Thrown when a block does not match this ledger's state. The cause is a different history, a different program or a corrupt copy.
+/// </summary>
 public sealed class LedgerDivergedException : ProtocolException
 {
-    /// <summary>At a height, with the first thing that differs.</summary>
+    /// <summary>Creates the exception from the block's height and a description of the first difference.</summary>
     public LedgerDivergedException(ulong height, string difference)
         : base($"The block at height {height} does not follow from the ledger's state: {difference}.") => Height = height;
 
-    /// <summary>Height of the block that was refused.</summary>
+    /// <summary>The height of the rejected block.</summary>
     public ulong Height { get; }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Ledger.Errors;
 
 /// <summary>The names of the reasons for which the ledger refuses or aborts a transaction.</summary>
-#pragma warning disable CS1591 // The names are the specification's own; each is explained where the rule stands.
+#pragma warning disable CS1591 // The names come from the specification, which explains each one with its rule.
 public static class Reason
 {
     // The transaction itself (ledger format).

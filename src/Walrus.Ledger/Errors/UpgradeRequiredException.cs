@@ -3,12 +3,12 @@ using Walrus.Ledger.Releases;
 namespace Walrus.Ledger.Errors;
 
 /// <summary>
-/// This release cannot execute a block, because the network has moved on to a later one (control plane 8.5). Neither the block nor its
-/// source is at fault, so this is no <see cref="Core.ProtocolException"/>.
+/// Thrown when this release cannot execute a block because the network has moved to a later release (control plane 8.5). Neither the block
+/// nor its source is at fault, so this is not a <see cref="Core.ProtocolException"/>.
 /// </summary>
-/// <param name="height">The block.</param>
-/// <param name="agreed">The earliest release that a member has stated.</param>
-/// <param name="cause">What this release does not know, as a clause.</param>
+/// <param name="height">The block's height.</param>
+/// <param name="agreed">The oldest release that any member has reported.</param>
+/// <param name="cause">A clause for the message that describes what this release does not support.</param>
 internal sealed class UpgradeRequiredException(ulong height, Release agreed, string cause)
     : NotSupportedException($"Release {Release.Current} cannot execute block {height}: {cause}. Upgrade to {Name(agreed)}.")
 {

@@ -12,12 +12,12 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.EventBlobs;
 
-/// <summary>How the event stream's own blobs are certified, by attestations of nodes (control plane 6.4).</summary>
+/// <summary>The rules by which node attestations certify the blobs that store the event stream (control plane 6.4).</summary>
 internal static class EventBlobRules
 {
     public static void Attest(TransactionContext context, AttestEventBlob command)
     {
-        // The id is used up in any case, so that those of later objects do not depend on who else attested.
+        // Always consume an id, so that the ids of later objects do not depend on which other nodes have attested.
         ObjectId id = context.NewObjectId();
         StorageNode node = NodeRules.Owned(context, command.Node);
         CommitteeMember member = NodeRules.RequireMember(context, node.Id);
@@ -36,7 +36,7 @@ internal static class EventBlobRules
             context.State.Markets.EventBlobs.Value = blobs with { Candidates = blobs.Candidates.SetItem(candidate, weight) };
     }
 
-    // One attestation of a node may be open at a time; one of an older epoch does not count.
+    // A node may have only one pending attestation. Attestations from earlier epochs are ignored.
     private static void RememberAttestation(TransactionContext context, ObjectId node, AttestEventBlob command)
     {
         MarketState markets = context.State.Markets;
@@ -54,7 +54,7 @@ internal static class EventBlobRules
     {
         LedgerState state = context.State;
         Epoch end = context.Now.Plus(context.Rules.MaxEpochsAhead);
-        // Free, and exempt from the capacity limit: the network must be able to tell its own history.
+        // Event blobs are free and exempt from the capacity limit, because the network must always be able to store its own history.
         state.System.Value = state.System.Value with { Ring = state.System.Value.Ring.Add(context.Now, end, encodedSize, 0) };
         LiveSpace.Add(state, end, encodedSize);
         context.Emit(new StorageReserved(context.Now, id, context.Now, end, encodedSize, Cost: 0));
@@ -63,7 +63,7 @@ internal static class EventBlobRules
         EventPlace certified = context.Emit(new BlobCertified(
             context.Now, command.BlobId, end, Deletable: false, id, IsExtension: false));
         BlobInfo info = BlobRegistry.Get(state, command.BlobId);
-        // Like a burned blob, it has no object that knows its size.
+        // As with a burned blob, there is no object that stores the size.
         if (state.IsActive(Feature.SizedChallenges))
             info = info with { BurnedSize = command.Size };
         BlobRegistry.Put(state, info.Registered(id, context.Now, end, deletable: false, registered).Certified(id, context.Now, certified));

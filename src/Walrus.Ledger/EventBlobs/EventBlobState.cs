@@ -5,9 +5,9 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.EventBlobs;
 
-/// <summary>An event blob, and where in the stream it ends.</summary>
+/// <summary>An event blob and its end position in the event stream.</summary>
 /// <param name="BlobId">The blob.</param>
-/// <param name="Checkpoint">Where it ends.</param>
+/// <param name="Checkpoint">The checkpoint at which the blob ends.</param>
 public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComparable<EventBlob>
 {
     /// <inheritdoc/>
@@ -22,28 +22,28 @@ public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComp
 
     internal static EventBlob Read(ref BcsReader reader) => new(BlobId.Read(ref reader), reader.U64());
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand.</summary>
     public static bool operator <(EventBlob left, EventBlob right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand.</summary>
     public static bool operator >(EventBlob left, EventBlob right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand or is equal to it.</summary>
     public static bool operator <=(EventBlob left, EventBlob right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand or is equal to it.</summary>
     public static bool operator >=(EventBlob left, EventBlob right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>How far the event stream is stored in the network itself. Immutable.</summary>
-/// <param name="Latest">The event blob certified last.</param>
-/// <param name="Candidates">Shards behind each blob that is attested but not certified, in this epoch.</param>
-/// <param name="UnpaidBytes">Encoded bytes that event blobs took in this epoch, which may exceed the capacity.</param>
+/// <summary>An immutable record of how much of the event stream has been stored on the network.</summary>
+/// <param name="Latest">The most recently certified event blob.</param>
+/// <param name="Candidates">The attesting weight of each blob that has been attested in this epoch but is not certified yet.</param>
+/// <param name="UnpaidBytes">The encoded bytes that event blobs used in this epoch. They may exceed the network's capacity.</param>
 public sealed record EventBlobState(EventBlob? Latest, ImmutableSortedDictionary<EventBlob, int> Candidates, ulong UnpaidBytes)
 {
     internal static readonly EventBlobState Initial = new(null, ImmutableSortedDictionary<EventBlob, int>.Empty, 0);
 
-    /// <summary>At an epoch change every candidate is dropped; what is certified stays.</summary>
+    /// <summary>Returns the state for a new epoch, which keeps the latest certified blob and drops all candidates.</summary>
     internal EventBlobState InNewEpoch() => Initial with { Latest = Latest };
 
     internal void Write(BcsWriter writer)

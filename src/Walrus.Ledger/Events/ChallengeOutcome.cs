@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>Why a shard is not proven.</summary>
+/// <summary>The reason why a shard is not proven.</summary>
 public enum UnprovenReason : byte
 {
-    /// <summary>Its node did not commit to answers for it.</summary>
+    /// <summary>The shard's node did not commit to answers for the shard.</summary>
     NotCommitted = 0,
 
     /// <summary>More than f shards dispute the answers.</summary>
@@ -16,7 +16,7 @@ public enum UnprovenReason : byte
 
 /// <summary>A shard that is not proven.</summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="Reason">Why.</param>
+/// <param name="Reason">The reason why the shard is not proven.</param>
 public readonly record struct UnprovenShard(ShardIndex Shard, UnprovenReason Reason) : IBcs<UnprovenShard>
 {
     /// <inheritdoc/>
@@ -37,10 +37,12 @@ public readonly record struct UnprovenShard(ShardIndex Shard, UnprovenReason Rea
 
 /// <summary>A member's result in a storage challenge, and its penalty.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Proven">How many of its shards are proven.</param>
-/// <param name="Unproven">The others, ascending.</param>
-/// <param name="Forfeited">FROST that they would have earned; burned, and counted in <see cref="EpochRewardsPaid.Burned"/>.</param>
-/// <param name="Penalty">FROST that it paid beyond, out of its commission and its stakers' rewards; burned.</param>
+/// <param name="Proven">The number of the node's shards that are proven.</param>
+/// <param name="Unproven">The node's unproven shards, in ascending order.</param>
+/// <param name="Forfeited">
+/// The FROST that the unproven shards would have earned. It is burned and included in <see cref="EpochRewardsPaid.Burned"/>.
+/// </param>
+/// <param name="Penalty">The additional FROST that was taken from the node's commission and its stakers' rewards, and burned.</param>
 [BcsRecord]
 public sealed partial record ChallengeOutcome(
     ObjectId Node, ushort Proven, ImmutableArray<UnprovenShard> Unproven, ulong Forfeited, ulong Penalty)

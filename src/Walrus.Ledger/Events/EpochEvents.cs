@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Events;
 
 /// <summary>The next committee and capacity were chosen.</summary>
-/// <param name="NextEpoch">The epoch they are for.</param>
+/// <param name="NextEpoch">The epoch to which the committee and capacity apply.</param>
 [Event(9)]
 public sealed partial record EpochParametersSelected(Epoch NextEpoch) : EventBody;
 
@@ -14,42 +14,42 @@ public sealed partial record EpochParametersSelected(Epoch NextEpoch) : EventBod
 public sealed partial record EpochChangeStart(Epoch Epoch) : EventBody;
 
 /// <summary>Prices were recomputed.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="StoragePrice">FROST per unit and epoch.</param>
-/// <param name="WritePrice">FROST per unit written.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="StoragePrice">The storage price in FROST per unit and epoch.</param>
+/// <param name="WritePrice">The write price in FROST per unit.</param>
 [Event(11)]
 public sealed partial record PricesUpdated(Epoch Epoch, ulong StoragePrice, ulong WritePrice) : EventBody;
 
 /// <summary>A node attested that it holds its shards.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="Shards">The shards.</param>
 [Event(12)]
 public sealed partial record ShardsReceived(Epoch Epoch, ImmutableArray<ShardIndex> Shards) : EventBody;
 
-/// <summary>A quorum holds its shards; the clock of the epoch starts.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
+/// <summary>A quorum has synced its shards. The epoch's duration is measured from this event.</summary>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
 [Event(13)]
 public sealed partial record EpochChangeDone(Epoch Epoch) : EventBody;
 
 /// <summary>The price of reading was recomputed.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="ReadPrice">FROST per unit read.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="ReadPrice">The read price in FROST per unit.</param>
 [Event(64)]
 public sealed partial record ReadPriceUpdated(Epoch Epoch, ulong ReadPrice) : EventBody;
 
-/// <summary>The bucket of an epoch was burned in part and paid out.</summary>
+/// <summary>Part of an epoch's bucket was burned, and the rest was paid out.</summary>
 /// <param name="Epoch">The epoch that ended.</param>
-/// <param name="Bucket">FROST collected for it.</param>
-/// <param name="Burned">FROST destroyed, with what unproven shards would have earned (<see cref="ChallengeSettled"/>).</param>
-/// <param name="Rewards">What each member got, in certificate order.</param>
-/// <param name="Carried">FROST left for the new epoch.</param>
+/// <param name="Bucket">The FROST collected for the epoch.</param>
+/// <param name="Burned">The FROST burned, including the rewards forfeited for unproven shards (<see cref="ChallengeSettled"/>).</param>
+/// <param name="Rewards">The reward of each member, in certificate order.</param>
+/// <param name="Carried">The FROST carried over to the new epoch.</param>
 [Event(65)]
 public sealed partial record EpochRewardsPaid(
     Epoch Epoch, ulong Bucket, ulong Burned, ImmutableArray<NodeReward> Rewards, ulong Carried) : EventBody;
 
-/// <summary>The sync of an epoch takes too long: an alarm for operators.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="SyncedWeight">Shards of the members that attested so far.</param>
-/// <param name="Forced">Whether the sync was ended; then readers ask the former owner of a shard until its owner attests.</param>
+/// <summary>An epoch's shard sync is overdue. This event is an alarm for operators.</summary>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="SyncedWeight">The total weight of the members that have attested so far.</param>
+/// <param name="Forced">Whether the sync was forced to end. If so, readers use a shard's former owner until its new owner attests.</param>
 [Event(97)]
 public sealed partial record EpochSyncOverdue(Epoch Epoch, ushort SyncedWeight, bool Forced) : EventBody;

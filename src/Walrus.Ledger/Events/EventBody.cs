@@ -2,12 +2,12 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>The body of an event. The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>The body of an event. The hierarchy is closed, and each kind of event has a fixed number and layout.</summary>
 public abstract partial record EventBody : IBcs<EventBody>
 {
     private protected EventBody() { }
 
-    /// <summary>The number in BCS.</summary>
+    /// <summary>The number that identifies the kind of event in BCS.</summary>
     public abstract EventKind Kind { get; }
 
     /// <inheritdoc/>

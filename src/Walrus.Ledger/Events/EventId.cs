@@ -3,13 +3,11 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>How the Walrus interfaces name an event.</summary>
-/// <param name="TransactionDigest">The transaction that emitted it.</param>
-/// <param name="EventIndex">Its index among that transaction's events.</param>
+/// <summary>The identifier of an event in the Walrus interfaces.</summary>
+/// <param name="TransactionDigest">The transaction that emitted the event.</param>
+/// <param name="EventIndex">The event's index within the transaction.</param>
 [BcsRecord]
 public readonly partial record struct EventId(TransactionDigest TransactionDigest, uint EventIndex) : IBcs<EventId>;
 
-/// <summary>The position of an event: by transaction, and in the whole stream.</summary>
-/// <param name="Id">Transaction and index.</param>
-/// <param name="Position">Position in the stream, from 0.</param>
+/// <summary>An event's id and its zero-based position in the event stream.</summary>
 internal readonly record struct EventPlace(EventId Id, ulong Position);

@@ -2,29 +2,29 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>A storage pool was made.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
+/// <summary>A storage pool was created.</summary>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="StoragePoolId">The pool.</param>
-/// <param name="ReservedEncodedCapacityBytes">Encoded bytes that fit in it.</param>
-/// <param name="StartEpoch">First epoch.</param>
-/// <param name="EndEpoch">When it ends.</param>
+/// <param name="ReservedEncodedCapacityBytes">The capacity in encoded bytes.</param>
+/// <param name="StartEpoch">The first epoch.</param>
+/// <param name="EndEpoch">The end epoch.</param>
 [Event(4)]
 public sealed partial record StoragePoolCreated(
     Epoch Epoch, ObjectId StoragePoolId, ulong ReservedEncodedCapacityBytes, Epoch StartEpoch, Epoch EndEpoch) : EventBody;
 
-/// <summary>A storage pool was extended, and with it every blob in it.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
+/// <summary>A storage pool was extended, which extends every blob in it.</summary>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="StoragePoolId">The pool.</param>
-/// <param name="NewEndEpoch">When it ends now.</param>
+/// <param name="NewEndEpoch">The new end epoch.</param>
 [Event(5)]
 public sealed partial record StoragePoolExtended(Epoch Epoch, ObjectId StoragePoolId, Epoch NewEndEpoch) : EventBody;
 
 /// <summary>A blob was registered in a pool.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="BlobId">Id of the blob.</param>
-/// <param name="UnencodedSize">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded.</param>
-/// <param name="Deletable">Whether it may be deleted before the pool ends.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="BlobId">The id of the blob.</param>
+/// <param name="UnencodedSize">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type.</param>
+/// <param name="Deletable">Whether the blob may be deleted before the pool expires.</param>
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(6)]
@@ -33,9 +33,9 @@ public sealed partial record PooledBlobRegistered(
     : EventBody;
 
 /// <summary>A blob in a pool was certified.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="BlobId">Id of the blob.</param>
-/// <param name="Deletable">Whether it may be deleted before the pool ends.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="BlobId">The id of the blob.</param>
+/// <param name="Deletable">Whether the blob may be deleted before the pool expires.</param>
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(7)]
@@ -43,8 +43,8 @@ public sealed partial record PooledBlobCertified(
     Epoch Epoch, BlobId BlobId, bool Deletable, ObjectId ObjectId, ObjectId StoragePoolId) : EventBody;
 
 /// <summary>A blob was deleted from a pool.</summary>
-/// <param name="Epoch">The epoch it happened in.</param>
-/// <param name="BlobId">Id of the blob.</param>
+/// <param name="Epoch">The epoch in which the event occurred.</param>
+/// <param name="BlobId">The id of the blob.</param>
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="WasCertified">Whether it was certified.</param>
 /// <param name="StoragePoolId">The pool.</param>

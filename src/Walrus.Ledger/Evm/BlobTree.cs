@@ -4,15 +4,15 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Evm;
 
-/// <summary>The Keccak tree by whose root contracts name a set of blobs (contracts 1).</summary>
+/// <summary>A Keccak Merkle tree whose root identifies a set of blobs to contracts (contracts 1).</summary>
 internal sealed class BlobTree
 {
-    /// <summary>The most blobs that nodes sign for at once. A collection of that many packs has over 150 GB.</summary>
+    /// <summary>The maximum number of blobs that nodes sign for at once. A collection with that many packs exceeds 150 GB.</summary>
     public const int MaxBlobs = 10_000;
 
     private readonly List<Bytes32[]> _levels;
 
-    /// <exception cref="ArgumentException">There is no blob.</exception>
+    /// <exception cref="ArgumentException">The list of blobs is empty.</exception>
     public BlobTree(IEnumerable<BlobId> blobs)
     {
         Blobs = [.. blobs.Distinct().Order()];
@@ -23,14 +23,14 @@ internal sealed class BlobTree
             _levels.Add([.. _levels[^1].Chunk(2).Select(ParentOf)]);
     }
 
-    /// <summary>The distinct ids, ascending.</summary>
+    /// <summary>The distinct blob ids, in ascending order.</summary>
     public ImmutableArray<BlobId> Blobs { get; }
 
     public Bytes32 Root => _levels[^1][0];
 
     public bool Contains(BlobId blob) => Blobs.BinarySearch(blob) >= 0;
 
-    /// <summary>The siblings of a blob's leaf, from the bottom.</summary>
+    /// <summary>Returns the sibling hashes on the path from a blob's leaf to the root.</summary>
     /// <exception cref="ArgumentException">The blob is not in the tree.</exception>
     public ImmutableArray<Bytes32> PathOf(BlobId blob)
     {

@@ -11,19 +11,18 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Ledger.Evm;
 
 /// <summary>
-/// Committees and certificates as the light client on Ethereum reads them (contracts 2). The EVM cannot decompress a point cheaply, and
-/// pays for every byte. So points are whole, and a certificate names only the members who did not sign.
+/// Encodes committees and certificates for the light client on Ethereum (contracts 2). On the EVM, decompressing a point is expensive and
+/// every byte costs gas. Points are therefore uncompressed, and a certificate lists only the members that did not sign.
 /// </summary>
 internal static class EvmFormat
 {
     public static byte[] Members(CommitteeRoster roster) =>
         [.. roster.Members.SelectMany(static member => (byte[])[.. member.Node.Bytes.ToArray(), .. Seat(member)])];
 
-    /// <summary>The one word that the contract stores for a committee.</summary>
+    /// <summary>Returns the single word that the contract stores for a committee.</summary>
     public static Bytes32 Commitment(CommitteeRoster roster) => Keccak256.Hash(Committee(roster, BuildTree(roster)));
 
-    /// <param name="checkpoint">The checkpoint.</param>
-    /// <param name="roster">The committee that signed it.</param>
+    /// <summary>Encodes a checkpoint that the committee in <paramref name="roster"/> signed.</summary>
     public static byte[] Checkpoint(Checkpoint checkpoint, CommitteeRoster roster) =>
         [.. BcsFormat.ToBytes(checkpoint.Header), .. Signers(checkpoint.Certificate, roster)];
 
@@ -44,7 +43,7 @@ internal static class EvmFormat
 
     public static byte[] Words(IEnumerable<Bytes32> words) => [.. words.SelectMany(static word => word.ToArray())];
 
-    /// <summary>Bytes as Ethereum's tools write them.</summary>
+    /// <summary>Formats bytes as 0x-prefixed hexadecimal, as Ethereum tools do.</summary>
     public static string ToHex(ReadOnlySpan<byte> bytes) => $"0x{Convert.ToHexStringLower(bytes)}";
 
     private static byte[] Committee(CommitteeRoster roster, List<Bytes32[]> tree)

@@ -7,13 +7,15 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Ledger.Evm;
 
-/// <summary>Shows a contract the size of a blob, or some of its bytes, given only its id (contracts 4).</summary>
+/// <summary>Builds proofs of a blob's size or contents for a contract that knows only the blob id (contracts 4).</summary>
 internal static class ReadProof
 {
-    /// <summary>The most bytes in one proof. Their calldata alone costs about as much as five storage proofs.</summary>
+    /// <summary>The maximum number of bytes in one proof. Their calldata alone costs about as much as five storage proofs.</summary>
     public const int MaxLength = 32 << 10;
 
-    /// <summary>The most symbols in one proof. Each needs two paths, and a small blob's symbols have only two bytes.</summary>
+    /// <summary>
+    /// The maximum number of symbols in one proof. Each needs two paths, and a small blob's symbols are only two bytes long.
+    /// </summary>
     public const int MaxSymbols = 128;
 
     public static byte[] OfSize(VerifiedBlobMetadata blob)
@@ -25,7 +27,7 @@ internal static class ReadProof
         return writer.ToArray();
     }
 
-    /// <summary>The part of a proof for some symbols of one row. Null if the row does not match the metadata.</summary>
+    /// <summary>Builds the part of a proof for some symbols of one row. Returns null if the row does not match the metadata.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="row">The row's index.</param>
     /// <param name="bytes">The blob's bytes in that row; the last row may be short.</param>

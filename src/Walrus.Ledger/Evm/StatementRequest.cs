@@ -4,11 +4,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Evm;
 
-/// <summary>Asks a node to sign that some blobs are permanent (contracts 1).</summary>
-/// <param name="MinHeight">A block at which this is true. A node that has not reached it waits for a moment.</param>
-/// <param name="Epoch">The present epoch.</param>
-/// <param name="TimeMs">The present time.</param>
-/// <param name="End">The epoch until which they last.</param>
+/// <summary>A request for a node to sign a statement that some blobs are permanent (contracts 1).</summary>
+/// <param name="MinHeight">A block height at which the statement is true. A node that has not reached it waits briefly.</param>
+/// <param name="Epoch">The current epoch.</param>
+/// <param name="TimeMs">The current time.</param>
+/// <param name="End">The epoch until which the blobs are stored.</param>
 /// <param name="Blobs">The blobs.</param>
 internal sealed record StatementRequest(ulong MinHeight, Epoch Epoch, ulong TimeMs, Epoch End, ImmutableArray<BlobId> Blobs)
     : IBcs<StatementRequest>

@@ -13,7 +13,8 @@ internal sealed record StorageProof(StorageStatement Statement, Certificate Cert
     public byte[] ToBytes() => [.. Certificate.Message.Span, .. EvmFormat.Signers(Certificate, Committee)];
 
     /// <summary>
-    /// Until when the blobs are stored at least, in Unix seconds. The present epoch may end at any moment, so it does not count.
+    /// Returns the time until which the blobs are guaranteed to be stored, in Unix seconds. The current epoch is not counted, because it
+    /// may end at any moment.
     /// </summary>
     public ulong SafeDate(ulong epochDurationMs) =>
         Statement.TimeMs / 1000 + (Statement.End.Value - Epoch.Value - 1) * epochDurationMs / 1000;

@@ -13,7 +13,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>A block in the making, on its own layer of the state: nothing shows below until it is committed.</summary>
+/// <summary>A block under construction. It has its own layer of the state, so its changes are invisible until they are committed.</summary>
 internal sealed class BlockDraft
 {
     private readonly NetworkId _network;
@@ -25,13 +25,13 @@ internal sealed class BlockDraft
     private readonly List<SignedTransaction> _transactions;
     private readonly List<TransactionEffects> _effects;
 
-    /// <summary>The block after <paramref name="parent"/>.</summary>
+    /// <summary>Starts the block that follows <paramref name="parent"/>.</summary>
     /// <param name="layer">An empty layer on the parent's state.</param>
     /// <param name="network">The network.</param>
-    /// <param name="parent">The block before; null for block 0.</param>
+    /// <param name="parent">The previous block, or null for block 0.</param>
     /// <param name="timestampMs">The block's time.</param>
-    /// <param name="verifiers">What decides on signatures of nodes.</param>
-    /// <param name="capacity">How many transactions may come.</param>
+    /// <param name="verifiers">The verifiers of node signatures.</param>
+    /// <param name="capacity">The expected number of transactions.</param>
     public BlockDraft(LedgerState layer, NetworkId network, LedgerHead? parent, ulong timestampMs, LedgerVerifiers verifiers, int capacity)
     {
         _network = network;
@@ -58,10 +58,10 @@ internal sealed class BlockDraft
 
     public IReadOnlyList<TransactionEffects> Effects => _effects;
 
-    /// <summary>Units that paying transactions have used.</summary>
+    /// <summary>The work units that paying transactions have used.</summary>
     public ulong PaidUnits => _fees?.PaidUnits ?? 0;
 
-    /// <summary>Runs a transaction, unless it is refused or was run in this block.</summary>
+    /// <summary>Runs a transaction, unless it is refused or has already run in this block.</summary>
     public TransactionOutcome Add(SignedTransaction signed)
     {
         if (_effectsByDigest.TryGetValue(signed.Digest, out TransactionEffects? before))
@@ -123,7 +123,7 @@ internal sealed class BlockDraft
         return events.MoveToImmutable();
     }
 
-    // In the block that changes the epoch the next committee is the one that just became the current.
+    // In the block that changes the epoch, the next committee has already become the current committee.
     private Bytes32? NextCommitteeHash() => State.Epochs.Value.Current.Epoch > _signingCommittee.Epoch
         ? State.Epochs.Value.Current.Hash
         : State.Epochs.Value.Next?.Hash;

@@ -2,8 +2,8 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>A question that executing a transaction will put to the certificate verifier.</summary>
+/// <summary>A certificate verification that executing a transaction will require.</summary>
 /// <param name="Certificate">The certificate.</param>
 /// <param name="Committee">The committee that must have signed.</param>
-/// <param name="Type">What it must certify.</param>
+/// <param name="Type">The type of message that the certificate must certify.</param>
 public readonly record struct CertificateCheck(Certificate Certificate, CertifyingCommittee Committee, IntentType Type);

@@ -5,8 +5,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Execution;
 
 /// <summary>
-/// Effects of many transactions as bytes, one behind the other, found by digest. Append-only: a caller that took a
-/// <see cref="View"/> can keep reading it on another thread.
+/// Stores the serialized effects of many transactions contiguously, indexed by digest. The archive is append-only, so a <see cref="View"/>
+/// can be read on another thread while entries are added.
 /// </summary>
 internal sealed class EffectsArchive
 {
@@ -17,13 +17,13 @@ internal sealed class EffectsArchive
     private readonly List<byte[]> _chunks = [];
     private readonly BcsWriter _writer = new(4096);
 
-    // Many small dictionaries grow one at a time, where a single large one would stop everything to move all it has.
+    // Many small dictionaries resize one at a time, which avoids the long pause of resizing a single large dictionary.
     private readonly Dictionary<TransactionDigest, Place>[] _shards = new Dictionary<TransactionDigest, Place>[ShardCount];
     private int _filled;
 
     private readonly record struct Place(int Chunk, int Offset);
 
-    /// <summary>How many it holds.</summary>
+    /// <summary>The number of entries.</summary>
     public int Count { get; private set; }
 
     public void Add(TransactionEffects effects)
@@ -33,7 +33,7 @@ internal sealed class EffectsArchive
         Add(effects.Digest, _writer.Written.Span);
     }
 
-    /// <summary>Adds effects in their canonical bytes.</summary>
+    /// <summary>Adds effects that are already serialized in their canonical form.</summary>
     public void Add(TransactionDigest digest, ReadOnlySpan<byte> bytes)
     {
         int needed = sizeof(int) + bytes.Length;
@@ -53,7 +53,7 @@ internal sealed class EffectsArchive
         Count++;
     }
 
-    /// <summary>The canonical bytes of a transaction's effects, or none.</summary>
+    /// <summary>Returns the canonical bytes of a transaction's effects, or an empty span if they are not found.</summary>
     public ReadOnlySpan<byte> Find(TransactionDigest digest) =>
         _shards[ShardOf(digest)] is { } shard && shard.TryGetValue(digest, out Place place)
             ? Bytes(_chunks[place.Chunk], place.Offset)
@@ -73,7 +73,7 @@ internal sealed class EffectsArchive
         int offset = 0;
         for (int i = 0; i < count; i++)
         {
-            // No entry is empty: a length of zero, or no room for one, says that the chunk ends.
+            // Entries are never empty, so a length of zero, or no room for a length, marks the end of the chunk.
             if (chunks[chunk].Length - offset < sizeof(int) || Length(chunks[chunk], offset) == 0)
                 (chunk, offset) = (chunk + 1, 0);
             int length = Length(chunks[chunk], offset);

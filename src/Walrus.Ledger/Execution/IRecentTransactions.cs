@@ -4,17 +4,17 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>Effects of the transactions that have not expired, so that one sent twice gets the same response (ledger format 2).</summary>
+/// <summary>Stores the effects of unexpired transactions, so that a resent transaction gets the same response (ledger format 2).</summary>
 internal interface IRecentTransactions
 {
-    /// <summary>The canonical bytes of a transaction's effects, or none.</summary>
+    /// <summary>Returns the canonical bytes of a transaction's effects, or an empty span if they are not found.</summary>
     ReadOnlySpan<byte> Find(TransactionDigest digest);
 
     void Add(Epoch expiry, TransactionEffects effects);
 
-    /// <summary>Forgets what cannot be executed in <paramref name="now"/> or later.</summary>
+    /// <summary>Removes the transactions that expired before <paramref name="now"/>.</summary>
     void DropExpired(Epoch now);
 
-    /// <summary>Everything, by expiry and then in the order of execution.</summary>
+    /// <summary>Returns all effects, ordered by expiry and then by execution order.</summary>
     IReadOnlyList<RememberedEffects> List();
 }

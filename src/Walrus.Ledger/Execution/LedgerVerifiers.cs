@@ -3,5 +3,5 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>The verifiers of node signatures; the rules themselves know no curves.</summary>
+/// <summary>The verifiers of node signatures. They keep elliptic curve code out of the ledger rules.</summary>
 internal sealed record LedgerVerifiers(ICertificateVerifier Certificates, IPossessionVerifier Possession);

@@ -2,10 +2,10 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>A question about a single signature that executing a transaction will put to the certificate verifier.</summary>
+/// <summary>A verification of a single signature that executing a transaction will require.</summary>
 /// <param name="Committee">The committee.</param>
-/// <param name="Member">Position of the member that must have signed.</param>
-/// <param name="Message">What it must have signed.</param>
-/// <param name="Signature">Its signature.</param>
+/// <param name="Member">The position of the member that must have signed.</param>
+/// <param name="Message">The message that the member must have signed.</param>
+/// <param name="Signature">The member's signature.</param>
 public readonly record struct NonceCheck(
     CertifyingCommittee Committee, ushort Member, ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Signature);

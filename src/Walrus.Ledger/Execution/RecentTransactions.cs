@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Execution;
 /// <summary>Keeps recent effects in memory.</summary>
 internal sealed class RecentTransactions : IRecentTransactions
 {
-    // A transaction expires with this epoch or the next: there are two archives, three while epochs change.
+    // A transaction expires in this epoch or the next, so there are two archives, or three during an epoch change.
     private readonly SortedList<Epoch, EffectsArchive> _byExpiry = [];
 
     public IReadOnlyList<RememberedEffects> List() =>

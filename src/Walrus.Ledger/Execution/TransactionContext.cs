@@ -13,8 +13,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Execution;
 
 /// <summary>
-/// The inputs and results of one transaction's commands. All changes go to one layer of the state. One object serves one
-/// transaction after the other.
+/// The inputs and results of one transaction's commands. All changes go to one layer of the state. An instance is reused for consecutive
+/// transactions.
 /// </summary>
 internal sealed class TransactionContext
 {
@@ -43,10 +43,10 @@ internal sealed class TransactionContext
 
     public int CommandCount => Transaction.Commands.Length;
 
-    /// <summary>The block's time, in milliseconds: the only "now" that rules know.</summary>
+    /// <summary>The block's timestamp in milliseconds. Rules must not use any other clock.</summary>
     public ulong TimestampMs { get; }
 
-    /// <summary>The time of the block before.</summary>
+    /// <summary>The timestamp of the previous block.</summary>
     public ulong PreviousTimestampMs { get; init; }
 
     /// <summary>The fee for each blob that the transaction renews; null unless it is a batch in the renewal lane.</summary>
@@ -58,17 +58,17 @@ internal sealed class TransactionContext
 
     public List<EventBody> Events => _events;
 
-    /// <summary>Position that the next event will have.</summary>
+    /// <summary>The position that the next event will have.</summary>
     public ulong NextEventPosition => _firstEventPosition + (ulong)_events.Count;
 
-    /// <summary>Objects put or removed, in the order of their first mention.</summary>
+    /// <summary>The objects that were written or removed, in the order in which they were first touched.</summary>
     public List<ObjectId> Touched => _touched;
 
     public TransactionCost Cost => new(_costs[(int)CostKind.Storage], _costs[(int)CostKind.Write], _costs[(int)CostKind.Other]);
 
     private Transaction Transaction => _transaction ?? throw new InvalidOperationException("No transaction has started.");
 
-    /// <summary>Forgets the transaction before, whose changes are kept or undone, and begins with another.</summary>
+    /// <summary>Resets the context for a new transaction. The previous transaction's changes must have been kept or undone.</summary>
     public void Begin(Transaction transaction, ulong? renewalFee = null)
     {
         _transaction = transaction;
@@ -80,7 +80,7 @@ internal sealed class TransactionContext
         Array.Clear(_costs);
     }
 
-    /// <summary>The object an argument means, which must be of the kind and belong to the sender.</summary>
+    /// <summary>Resolves an argument to an object, which must have the given type and belong to the sender.</summary>
     public T Owned<T>(ObjectArgument argument) where T : LedgerObject
     {
         LedgerObject item = Find(argument);
@@ -88,7 +88,7 @@ internal sealed class TransactionContext
         return item as T ?? throw new LedgerException(Reason.EWrongObjectKind);
     }
 
-    /// <summary>The shared object an argument means, which must be of the kind.</summary>
+    /// <summary>Resolves an argument to a shared object, which must have the given type.</summary>
     public T Shared<T>(ObjectArgument argument) where T : LedgerObject =>
         Find(argument) as T ?? throw new LedgerException(Reason.EWrongObjectKind);
 
@@ -109,10 +109,10 @@ internal sealed class TransactionContext
         State.Objects.Remove(id);
     }
 
-    /// <summary>Counts something as put or removed, for the effects.</summary>
+    /// <summary>Records that an object was written or removed, so that it appears in the effects.</summary>
     public void Touch(ObjectId id)
     {
-        // Few enough that looking at each is quicker than a set: a transaction has 64 commands at most.
+        // A linear search is faster than a set here, because a transaction has at most 64 commands.
         if (!_touched.Contains(id))
             _touched.Add(id);
     }
@@ -146,7 +146,7 @@ internal sealed class TransactionContext
         return new EventPlace(new EventId(Digest, index), _firstEventPosition + index);
     }
 
-    /// <summary>For rules that do not need the place.</summary>
+    /// <summary>Emits an event without returning its position.</summary>
     public void Record(EventBody body) => Emit(body);
 
     private LedgerObject Find(ObjectArgument argument) =>

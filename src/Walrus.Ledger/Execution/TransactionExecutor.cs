@@ -11,13 +11,13 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>Runs transactions on a block's layer of the state: each wholly, or not at all but for its nonce.</summary>
+/// <summary>Runs transactions atomically on a block's layer of the state. An aborted transaction only consumes its nonce.</summary>
 internal sealed class TransactionExecutor
 {
     private readonly LedgerState _block;
     private readonly ulong _height;
 
-    // One layer serves all transactions: it is empty again after each.
+    // One layer is reused for all transactions, and is empty again after each one.
     private readonly LedgerState _layer;
     private readonly TransactionContext _context;
     private readonly List<ObjectId> _created = [];
@@ -32,7 +32,7 @@ internal sealed class TransactionExecutor
         _context = new TransactionContext(_layer, timestampMs, verifiers) { PreviousTimestampMs = previousTimestampMs };
     }
 
-    /// <summary>The state with the changes of the transaction that was tried, until they are kept or undone.</summary>
+    /// <summary>The state that includes the pending transaction's changes, until they are kept or undone.</summary>
     public LedgerState Pending => _layer;
 
     public TransactionEffects Run(Transaction transaction, uint transactionIndex, ulong? renewalFee = null)
@@ -55,7 +55,7 @@ internal sealed class TransactionExecutor
         return TransactionStatus.Ok;
     }
 
-    /// <summary>Leaves no trace of the transaction that was tried.</summary>
+    /// <summary>Discards all changes of the pending transaction.</summary>
     public void Undo() => _layer.Clear();
 
     public TransactionEffects Abort(Transaction transaction, TransactionStatus status)

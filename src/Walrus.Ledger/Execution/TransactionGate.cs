@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>Whether a transaction may enter a block at all (ledger format 2). What it refuses leaves no trace.</summary>
+/// <summary>Decides whether a transaction may be included in a block (ledger format 2). A refused transaction has no effect.</summary>
 internal static class TransactionGate
 {
     /// <summary>The reason to refuse a signed transaction, or null.</summary>
@@ -20,7 +20,10 @@ internal static class TransactionGate
         return (state.Accounts.Find(transaction.Sender)?.Nonce ?? 0) == transaction.Nonce ? null : Reason.EWrongNonce;
     }
 
-    /// <summary>The reason to refuse it, signature and nonce aside, or null. Where fees are charged, they decide on the balance.</summary>
+    /// <summary>
+    /// Returns the reason to refuse a transaction, or null, without checking its signature and nonce. If fees are charged, the fee rules
+    /// check the balance instead.
+    /// </summary>
     public static string? RefuseUnsigned(LedgerState state, NetworkId network, Transaction transaction, bool needsBalance = true)
     {
         if (transaction.Bytes.Length > TransactionLimits.MaxBytes || transaction.Commands.Length > TransactionLimits.MaxCommands)
@@ -38,7 +41,7 @@ internal static class TransactionGate
         return !needsBalance || state.Accounts.Find(transaction.Sender) is { Balance: > 0 } ? null : Reason.EInsufficientBalance;
     }
 
-    /// <summary>Whether a command needs a feature that is off. Earlier releases could not decode a block with it.</summary>
+    /// <summary>Whether a command requires an inactive feature. Earlier releases could not decode a block that contained it.</summary>
     public static bool HasUnknownCommand(LedgerState state, Transaction transaction)
     {
         foreach (Command command in transaction.Commands)

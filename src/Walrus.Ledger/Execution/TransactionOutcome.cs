@@ -5,24 +5,24 @@ namespace Walrus.Ledger.Execution;
 /// <summary>The outcome of a submitted transaction.</summary>
 public enum OutcomeKind
 {
-    /// <summary>It is in the block, whether or not it took effect.</summary>
+    /// <summary>The transaction is in the block, whether it succeeded or aborted.</summary>
     Included,
 
-    /// <summary>It was in a block before; the effects are those of then.</summary>
+    /// <summary>The transaction was already included, and its original effects are returned.</summary>
     Repeated,
 
-    /// <summary>It is in no block and left no trace.</summary>
+    /// <summary>The transaction was not included in a block and had no effect.</summary>
     Refused,
 }
 
 /// <summary>The outcome of a submitted transaction.</summary>
 /// <param name="Digest">The transaction.</param>
-/// <param name="Kind">What became of it.</param>
-/// <param name="Effects">What it did; null when it was refused.</param>
-/// <param name="RefusalReason">Reason name when it was refused.</param>
+/// <param name="Kind">The kind of outcome.</param>
+/// <param name="Effects">The transaction's effects, or null if it was refused.</param>
+/// <param name="RefusalReason">The name of the reason, if the transaction was refused.</param>
 public sealed record TransactionOutcome(TransactionDigest Digest, OutcomeKind Kind, TransactionEffects? Effects, string? RefusalReason)
 {
-    /// <summary>The reason with which a duty that was left out would have aborted, if it was tried.</summary>
+    /// <summary>The abort reason of a duty that was executed, failed, and was therefore left out of the block.</summary>
     internal string? Cause { get; init; }
 
     internal static TransactionOutcome Included(TransactionEffects effects) => new(effects.Digest, OutcomeKind.Included, effects, null);

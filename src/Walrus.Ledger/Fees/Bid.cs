@@ -1,15 +1,15 @@
 namespace Walrus.Ledger.Fees;
 
-/// <summary>What a transaction would use and pay in the next block.</summary>
-/// <param name="Lane">The room that it may take.</param>
-/// <param name="Units">How much of that room it needs.</param>
-/// <param name="MaxFee">The most that it would pay, in FROST: its highest fee, or the payer's balance if that is less.</param>
-/// <param name="Fee">What it has to pay, in FROST.</param>
+/// <summary>The resources that a transaction would use in the next block, and the fee that it would pay.</summary>
+/// <param name="Lane">The part of the block's budget that the transaction uses.</param>
+/// <param name="Units">The work units that the transaction needs.</param>
+/// <param name="MaxFee">The transaction's maximum fee in FROST, limited to the payer's balance.</param>
+/// <param name="Fee">The required fee in FROST.</param>
 internal readonly record struct Bid(Lane Lane, ulong Units, ulong MaxFee, ulong Fee)
 {
-    /// <summary>Bytes that it may add to the state.</summary>
+    /// <summary>The number of bytes that the transaction may add to the state.</summary>
     public ulong StateBytes { get; init; }
 
-    /// <summary>Whether it has to wait until the price falls.</summary>
+    /// <summary>Whether the transaction has to wait until the price falls.</summary>
     public bool IsUnderpriced => Fee > MaxFee;
 }

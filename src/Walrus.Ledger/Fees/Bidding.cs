@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>Finds the lane and the fee of a transaction. It reads the state, and checks no signature.</summary>
+/// <summary>Determines the lane and fee of a transaction. It only reads the state, and does not check signatures.</summary>
 internal static class Bidding
 {
     public static Bid Of(LedgerState state, Tariff tariff, Transaction transaction)
@@ -26,12 +26,12 @@ internal static class Bidding
         return new Bid(Lane.Paid, units, maxFee, tariff.Fee(units, bytes)) { StateBytes = bytes };
     }
 
-    /// <summary>Why not even an empty block at the floor price would take the transaction; null if it would.</summary>
+    /// <summary>Returns the reason why even an empty block at the floor price would refuse the transaction, or null.</summary>
     public static string? FindRefusal(LedgerState state, Tariff tariff, Transaction transaction, Bid bid)
     {
         if (bid.Lane == Lane.Duty)
             return null;
-        // Their work has no price, and a later command could abort it again and again.
+        // The work of these commands is not priced, and a later command could abort the transaction to have that work repeated.
         if (transaction.Commands.Any(static command => command is VotingEnd or InitiateEpochChange))
             return Reason.EDutyFailed;
         ulong balance = BalanceOf(state, transaction);

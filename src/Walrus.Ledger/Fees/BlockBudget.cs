@@ -1,9 +1,9 @@
 namespace Walrus.Ledger.Fees;
 
-/// <summary>The most that one block may hold (fees 3). A lane never takes room from another.</summary>
+/// <summary>The limits of one block (fees 3). A lane never uses the budget of another lane.</summary>
 internal static class BlockBudget
 {
-    /// <summary>Enough for the answers of 150 members for 1000 shards, which may all have to enter one block.</summary>
+    /// <summary>Enough for the answers of 150 members for 1000 shards, which may all have to fit in one block.</summary>
     public const ulong DutyUnits = 100_000;
 
     public const ulong RenewalUnits = 50_000;
@@ -11,10 +11,13 @@ internal static class BlockBudget
     /// <summary>Enough for the longest transaction, or for one with 64 certificates.</summary>
     public const ulong PaidUnits = 250_000;
 
-    /// <summary>A block has one price, so this bounds how far a block can raise the price of state without paying the higher one.</summary>
+    /// <summary>
+    /// Limits the state growth per block. A block has a single price, so this bounds how far it can raise the price of state without paying
+    /// the higher price.
+    /// </summary>
     public const ulong StateBytes = 512 * 1024;
 
-    /// <summary>What a block's header and seal add to the journal.</summary>
+    /// <summary>The number of bytes that a block's header and seal add to the journal.</summary>
     public const ulong OverheadBytes = 512;
 
     public static ulong Of(Lane lane) => lane switch

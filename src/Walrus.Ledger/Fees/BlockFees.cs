@@ -10,8 +10,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Runs the transactions of one block within its budget, and burns their fees. A candidate that is left out changes nothing that an
-/// included one depends on, so whoever executes only the included ones comes to the same block.
+/// Runs the transactions of one block within its budget and burns their fees. A transaction that is left out does not affect the included
+/// transactions, so a replica that executes only those produces the same block.
 /// </summary>
 internal sealed class BlockFees(LedgerState block, TransactionExecutor executor, ulong previousMs, ulong nowMs)
 {
@@ -25,7 +25,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
 
     public ulong PaidUnits { get; private set; }
 
-    /// <summary>Runs a transaction that has passed the gate, or leaves it out.</summary>
+    /// <summary>Runs a transaction that has passed the <c>TransactionGate</c>, or leaves it out of the block.</summary>
     public TransactionOutcome Run(Transaction transaction, uint index)
     {
         Bid bid = Bidding.Of(block, _tariff, transaction);
@@ -39,7 +39,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         };
     }
 
-    /// <summary>Sets the excesses, and with them the prices of the next block.</summary>
+    /// <summary>Updates the excess usage, which determines the prices of the next block.</summary>
     public void Close()
     {
         block.Fees.Excess.Value = new Excesses(
@@ -48,7 +48,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
             _tariff.Renewals.ExcessAfter(previousMs, nowMs, WithOverhead(_renewalBytes)));
     }
 
-    // Otherwise a sender with one small transaction in each block would fill the journal with headers.
+    // Without this overhead, a sender could cheaply fill the journal with headers by sending one small transaction per block.
     private static ulong WithOverhead(ulong used) => used == 0 ? 0 : used + BlockBudget.OverheadBytes;
 
     private static TransactionEffects WithFee(TransactionEffects effects, ulong fee) =>
@@ -65,7 +65,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         if (bid.IsUnderpriced)
             return Reason.EFeeTooLow;
 
-        // A reserved lane takes transactions until it is full, so that none is too large for it.
+        // A reserved lane accepts transactions until it is full, so that no transaction is too large for it.
         bool fits = bid.Lane switch
         {
             Lane.Duty => _dutyUnits < BlockBudget.DutyUnits,
@@ -75,7 +75,9 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return fits ? null : Reason.EBlockFull;
     }
 
-    /// <summary>A sender whose duty fails gets no second try in this block, so a wrong signature costs the proposer one pairing.</summary>
+    /// <summary>
+    /// Runs a duty. A sender whose duty fails gets no second try in this block, so invalid signatures cost the proposer only one pairing.
+    /// </summary>
     private TransactionOutcome RunDuty(Transaction transaction, Bid bid, uint index)
     {
         if (Duties.IsCommonStep(block, transaction) && !Duties.IsDue(block, transaction, nowMs))
@@ -94,7 +96,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return TransactionOutcome.Included(executor.Keep(index));
     }
 
-    /// <summary>The copies of a blob cost a renewal neither a fee nor room: strangers may have made them.</summary>
+    /// <summary>Runs a renewal. Other copies of the blob do not add to its fee or units, because anyone can create such copies.</summary>
     private TransactionEffects RunRenewal(Transaction transaction, Bid bid, uint index)
     {
         _renewalUnits += bid.Units;
@@ -127,7 +129,10 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return WithFee(executor.Abort(transaction, TransactionStatus.Abort(Reason.EFeeTooLow, last)), bid.Fee);
     }
 
-    /// <summary>Only execution shows which blobs a transaction changes. Returns null if the sender does not cover their copies.</summary>
+    /// <summary>
+    /// Charges for the copies of the changed blobs, which are known only after execution. Returns null if the sender's balance or maximum
+    /// fee does not cover the charge.
+    /// </summary>
     private ulong? ChargeForCopies(Transaction transaction, Bid bid)
     {
         Dictionary<BlobId, ulong> copies = FindUncountedCopies();
@@ -144,7 +149,9 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return surcharge;
     }
 
-    /// <summary>The units for the copies of each blob that the pending transaction is the first in this block to change.</summary>
+    /// <summary>
+    /// Returns the work units for the copies of each blob that the pending transaction changes and that has not been counted in this block.
+    /// </summary>
     private Dictionary<BlobId, ulong> FindUncountedCopies()
     {
         Dictionary<BlobId, ulong> found = [];

@@ -8,10 +8,12 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>Which transactions are duties (fees 4). Each can succeed only a few times in an epoch, so none needs a price.</summary>
+/// <summary>
+/// Identifies the transactions that are duties (fees 4). Duties are free, because each can succeed only a few times per epoch.
+/// </summary>
 internal static class Duties
 {
-    /// <summary>Whether it is one step that the sender may take for a member of the committee.</summary>
+    /// <summary>Whether the transaction is a single step that the sender is authorized to take for a committee member.</summary>
     public static bool IsMembers(LedgerState state, Transaction transaction) => transaction.Commands switch
     {
         [EpochSyncDone done] => Runs(state, transaction.Sender, done.Node),
@@ -25,7 +27,9 @@ internal static class Duties
         _ => false,
     };
 
-    /// <summary>Whether it is a step that any account may take for the whole network. Operators send these from their gateways.</summary>
+    /// <summary>
+    /// Whether the transaction is a network-wide step that any account may take. Operators send these from their gateways.
+    /// </summary>
     public static bool IsCommonStep(LedgerState state, Transaction transaction) => transaction.Commands switch
     {
         [VotingEnd] or [InitiateEpochChange] or [ProcessSubsidies, InitiateEpochChange] or [OpenChallenge] => true,
@@ -33,7 +37,7 @@ internal static class Duties
         _ => false,
     };
 
-    /// <summary>Whether the network waits for this common step at the given time.</summary>
+    /// <summary>Whether this network-wide step is due at the given time.</summary>
     public static bool IsDue(LedgerState state, Transaction step, ulong nowMs)
     {
         EpochState epochs = state.Epochs.Value;
@@ -56,7 +60,9 @@ internal static class Duties
         return opening == new OpenChallenge(state.Now, round.Number, default) && ShardWeights.IsQuorum(revealed, state.Rules.Shards);
     }
 
-    /// <summary>With too few shards in sync, forcing ends nothing and can be repeated.</summary>
+    /// <summary>
+    /// Whether too few shards have synced for a forced sync to end the phase. The command could then be repeated indefinitely.
+    /// </summary>
     private static bool OnlyRaisesAlarm(LedgerState state) =>
         state.Epochs.Value.Phase is { Kind: EpochPhaseKind.ChangeSync } phase
         && !ShardWeights.HasOneCorrect(phase.SyncedWeight, state.Rules.Shards);

@@ -4,7 +4,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>How far use is ahead of each target.</summary>
+/// <summary>The amount by which the usage of each resource exceeds its target.</summary>
 internal sealed record Excesses(ulong Units, ulong StateBytes, ulong RenewalBytes)
 {
     public static Excesses Read(ref BcsReader reader) => new(reader.U64(), reader.U64(), reader.U64());
@@ -17,8 +17,8 @@ internal sealed record Excesses(ulong Units, ulong StateBytes, ulong RenewalByte
     }
 }
 
-/// <summary>A blob or pool has had its renewal.</summary>
-/// <param name="Until">Its end before that renewal. It may have another from this epoch on.</param>
+/// <summary>Records that a blob or pool has used the renewal lane.</summary>
+/// <param name="Until">The end epoch before that renewal. The lane may be used again from this epoch on.</param>
 internal sealed record RenewalMark(Epoch Until)
 {
     public static RenewalMark Read(ref BcsReader reader) => new(new Epoch(reader.U32()));
@@ -26,12 +26,14 @@ internal sealed record RenewalMark(Epoch Until)
     public void Write(BcsWriter writer) => writer.U32(Until.Value);
 }
 
-/// <summary>The part of the state that fees keep. It is in snapshots and hashes only while fees are charged.</summary>
+/// <summary>The fee-related part of the state. It is included in snapshots and hashes only while fees are charged.</summary>
 internal sealed class FeeState(FeeState? parent = null) : ILayer
 {
     public Cell<Excesses> Excess { get; } = parent is null ? new(new Excesses(0, 0, 0)) : new(parent.Excess);
 
-    /// <summary>By the id of the blob object, shared blob or pool. Past marks mean nothing, and linger until they are swept.</summary>
+    /// <summary>
+    /// The renewal marks, by the id of the blob object, shared blob or pool. Expired marks are ignored until they are swept.
+    /// </summary>
     public Table<ObjectId, RenewalMark> Renewed { get; } = new(parent?.Renewed);
 
     public void Commit()
@@ -46,7 +48,7 @@ internal sealed class FeeState(FeeState? parent = null) : ILayer
         Renewed.Clear();
     }
 
-    /// <summary>Appends value by value, and says after each how many bytes there are.</summary>
+    /// <summary>Writes the values one at a time, and yields the writer's length after each one.</summary>
     public IEnumerable<int> Write(BcsWriter writer, Epoch now)
     {
         Excess.Value.Write(writer);
@@ -59,7 +61,7 @@ internal sealed class FeeState(FeeState? parent = null) : ILayer
         }
     }
 
-    /// <summary>Fills the bottom layer with what was written.</summary>
+    /// <summary>Reads the serialized values into the bottom layer.</summary>
     public void Read(ValueSource source)
     {
         Excess.Value = source.Next(Excesses.Read);

@@ -3,12 +3,12 @@ namespace Walrus.Ledger.Fees;
 /// <summary>The part of a block's budget that a transaction uses (fees 3).</summary>
 internal enum Lane
 {
-    /// <summary>A step of an epoch, of a challenge or of a vote. It is free, and enters a block only if it succeeds.</summary>
+    /// <summary>A step of an epoch, a challenge or a vote. It is free, and is included in a block only if it succeeds.</summary>
     Duty,
 
-    /// <summary>An extension in the last quarter of a life, or a batch of renewals. It pays the floor price.</summary>
+    /// <summary>An extension in the last quarter of a blob's or pool's lifetime, or a batch of renewals. It pays the floor price.</summary>
     Renewal,
 
-    /// <summary>Everything else. It pays the block's price.</summary>
+    /// <summary>Any other transaction. It pays the block's price.</summary>
     Paid,
 }

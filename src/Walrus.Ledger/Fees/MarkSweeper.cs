@@ -6,8 +6,8 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Removes past renewal marks, a few with each block, because millions may end with one epoch. Rules, hashes and snapshots ignore them,
-/// so replicas need not agree on how far they have swept.
+/// Removes expired renewal marks a few at a time, because millions may expire in the same epoch. Rules, hashes and snapshots ignore expired
+/// marks, so replicas do not need to agree on how far they have swept.
 /// </summary>
 internal sealed class MarkSweeper(StoreSession? session)
 {
@@ -18,12 +18,12 @@ internal sealed class MarkSweeper(StoreSession? session)
 
     public void Add(ObjectId id, RenewalMark mark) => _marks.Move(id, before: null, mark.Until);
 
-    /// <summary>Adds removals to a block's layer before it is committed, and takes up the block's own marks.</summary>
+    /// <summary>Adds removals to a block's layer before it is committed, and indexes the marks that the block added.</summary>
     public void Sweep(LedgerState head, LedgerState block)
     {
         Table<ObjectId, RenewalMark> marks = block.Fees.Renewed;
 
-        // It removes more than the block adds, and so cannot fall behind.
+        // Remove more marks than the block adds, so that the sweep cannot fall behind.
         foreach ((Epoch until, ObjectId id) in _marks.List(_swept, head.Now).Take(MarksPerBlock + marks.ChangedKeys.Count))
         {
             if (marks.Find(id)?.Until == until)

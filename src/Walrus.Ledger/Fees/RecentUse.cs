@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Fees;
 
-/// <summary>The paid units of the last blocks, for people to look at. No rule depends on it.</summary>
+/// <summary>Tracks the paid units of the latest blocks for display. No rule depends on these values.</summary>
 internal sealed class RecentUse
 {
     private const int Blocks = 32;

@@ -6,10 +6,14 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>Which transactions of <see cref="RenewBlob"/> and <see cref="RenewSharedBlob"/> use the renewal lane (renewals 2).</summary>
+/// <summary>
+/// Decides which batches of <see cref="RenewBlob"/> and <see cref="RenewSharedBlob"/> may use the renewal lane (renewals 2).
+/// </summary>
 internal static class RenewalBatches
 {
-    /// <summary>What each renewed blob pays for, whatever else is in its batch: a transaction of its own, rounded up.</summary>
+    /// <summary>
+    /// The units charged for each renewed blob, regardless of the batch. This is the cost of a separate transaction, rounded up.
+    /// </summary>
     public const ulong UnitsPerBlob = 400;
 
     // Skipped commands are free, so without a limit they could fill the lane.
@@ -18,10 +22,10 @@ internal static class RenewalBatches
     public static bool IsBatch(Transaction transaction) =>
         !transaction.Commands.IsEmpty && transaction.Commands.All(static command => command is RenewBlob or RenewSharedBlob);
 
-    /// <summary>The fees of all renewals in a batch; null if it cannot use the lane.</summary>
+    /// <summary>Returns the total fee of the renewals in a batch, or null if the batch cannot use the lane.</summary>
     public static ulong? FindFee(LedgerState state, Tariff tariff, Transaction transaction)
     {
-        // If one command could enable another, the count below would not be what happens.
+        // The targets must be distinct. If one command could enable another, the count below would not match the execution.
         if (!IsBatch(transaction) || transaction.Commands.DistinctBy(TargetOf).Count() < transaction.Commands.Length)
             return null;
         RenewalTerms terms = new(transaction.Sender, Bidding.BalanceOf(state, transaction), tariff.RenewalFee);

@@ -11,20 +11,22 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Which transactions are renewals (fees 5). One that would abort is none, so that a mistake does not use up the renewal, and a
-/// stranger cannot repeat it at the floor price.
+/// Identifies the transactions that are renewals (fees 5). A transaction that would abort is not a renewal, so that a mistake does not use
+/// up the renewal and an attacker cannot repeat it at the floor price.
 /// </summary>
 internal static class Renewals
 {
     private const uint Quarters = 4;
 
-    /// <summary>What one command extends.</summary>
+    /// <summary>The extension that one command requests.</summary>
     private readonly record struct Extension(ObjectId Id, Epoch Start, Occupancy Space, uint Epochs)
     {
         public StorageReservation Storage => Space.Storage;
     }
 
-    /// <summary>The FROST that the payer has left for a fee after a renewal's storage; null if the transaction is no renewal.</summary>
+    /// <summary>
+    /// Returns the FROST that the payer has left for a fee after paying for the storage, or null if the transaction is not a renewal.
+    /// </summary>
     public static ulong? FindSpareFunds(LedgerState state, Transaction transaction)
     {
         if (transaction.Commands.IsEmpty)
@@ -53,7 +55,7 @@ internal static class Renewals
     public static SharedBlob? FindSharedPayer(LedgerState state, Transaction renewal) =>
         renewal.Commands is [ExtendSharedBlob shared] ? state.Objects.Find(shared.SharedBlob.Resolve(renewal.Digest)) as SharedBlob : null;
 
-    /// <summary>Whether something that lives from <paramref name="start"/> to <paramref name="end"/> may be renewed now.</summary>
+    /// <summary>Whether an object with a lifetime from <paramref name="start"/> to <paramref name="end"/> may be renewed now.</summary>
     public static bool IsDue(LedgerState state, ObjectId id, Epoch start, Epoch end)
     {
         if (state.Now >= end || state.Now < state.Fees.Renewed.Find(id)?.Until)
@@ -62,7 +64,7 @@ internal static class Renewals
         return end.Value - state.Now.Value <= lastQuarter;
     }
 
-    /// <summary>Uses up the renewal of everything that the transaction is about to extend.</summary>
+    /// <summary>Marks every object that the transaction is about to extend as renewed.</summary>
     public static void Mark(LedgerState state, Transaction renewal)
     {
         foreach (Command command in renewal.Commands)
@@ -80,7 +82,7 @@ internal static class Renewals
                 new Extension(blob.Id, blob.RegisteredEpoch, Occupancy.OfCertified(state, blob), own.Epochs),
             ExtendSharedBlob any when FindSharedPayer(state, transaction) is { Blob.CertifiedEpoch: not null } shared =>
                 new Extension(shared.Id, shared.Blob.RegisteredEpoch, Occupancy.OfCertified(state, shared.Blob), any.Epochs),
-            // Bidding is free, so it does not go through a pool to count what is certified.
+            // Computing a bid is not charged for, so avoid scanning the pool to count its certified blobs.
             ExtendPool own when WorkUnits.FindPool(state, transaction.Digest, own.Pool) is { } pool && Controls(own.Pool, pool) =>
                 new Extension(pool.Id, pool.Storage.Start, new Occupancy(pool.Storage, LiveBytes: 0), own.Epochs),
             _ => null,
@@ -96,7 +98,7 @@ internal static class Renewals
             : pool.Owner == transaction.Sender;
     }
 
-    /// <summary>Whether each new epoch is for sale, and has room beside the bytes of the extensions before this one.</summary>
+    /// <summary>Whether each added epoch can be bought and still has room after the transaction's earlier extensions.</summary>
     private static bool CanBeSold(LedgerState state, Extension extension, UInt128 pendingBytes) =>
         extension.Epochs > 0 && extension.Epochs <= SpaceMarket.EpochsForSale(state, extension.Space, pendingBytes);
 

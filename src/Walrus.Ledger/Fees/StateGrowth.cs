@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>The bytes of memory that a transaction may add to the state (fees 1). What it frees does not count.</summary>
+/// <summary>Estimates the bytes of memory that a transaction may add to the state (fees 1). Freed memory is not credited.</summary>
 internal static class StateGrowth
 {
     private const ulong Entry = 128;
@@ -24,7 +24,7 @@ internal static class StateGrowth
         return bytes;
     }
 
-    /// <summary>The whole map of attributes that a command brings; null if it brings none.</summary>
+    /// <summary>Returns the complete attribute map that a command contains, or null if it contains none.</summary>
     public static BlobAttributes? AttributesOf(Command command) => command switch
     {
         AddAttributes add => add.Attributes,

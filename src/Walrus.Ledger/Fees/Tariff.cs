@@ -3,13 +3,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Fees;
 
-/// <summary>The prices of one block, which follow from the state before it (fees 2). Prices are FROST for a million.</summary>
+/// <summary>The prices of one block, computed from the state before it (fees 2). Prices are in FROST per million units or bytes.</summary>
 internal sealed class Tariff
 {
-    /// <summary>A unit costs less than one FROST, so prices are for this many.</summary>
+    /// <summary>The quantity that a price refers to. A single unit costs less than one FROST.</summary>
     public const ulong PricedQuantity = 1_000_000;
 
-    // Parts of a day's target. Each allowance holds about 3000 small stores.
+    // These are divisors of the daily target. Each allowance covers storing about 3000 small blobs.
     private const ulong UnitAllowanceParts = 200;
     private const ulong StateAllowanceParts = 64;
     private const ulong UnitDoublingParts = 4096;
@@ -37,17 +37,20 @@ internal sealed class Tariff
 
     public Load State { get; }
 
-    /// <summary>Bytes of renewals. They have no price of their own: beyond the allowance, extensions are ordinary transactions.</summary>
+    /// <summary>
+    /// The journal bytes used by renewals. They have no separate price. Beyond the allowance, extensions are treated as ordinary
+    /// transactions.
+    /// </summary>
     public Load Renewals { get; }
 
     public bool TakesRenewals => Renewals.Excess < Renewals.Allowance;
 
     public ulong Floor { get; }
 
-    /// <summary>What each blob in a batch of renewals pays, in FROST.</summary>
+    /// <summary>The fee for each blob in a batch of renewals, in FROST.</summary>
     public ulong RenewalFee => FloorFee(RenewalBatches.UnitsPerBlob, stateBytes: 0);
 
-    /// <summary>The highest fee of a transaction that names none, in FROST.</summary>
+    /// <summary>The maximum fee of a transaction that does not specify one, in FROST.</summary>
     public ulong DefaultMaxFee { get; }
 
     public ulong UnitPrice { get; }

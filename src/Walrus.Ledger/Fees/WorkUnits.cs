@@ -10,8 +10,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// The units of a transaction (fees 1). A unit is one byte of journal, or about two microseconds of one core. Counting takes a few
-/// lookups for each command, and executes nothing.
+/// Counts the work units of a transaction (fees 1). A unit is one journal byte, or about two microseconds on one core. Counting takes a few
+/// lookups per command and does not execute the transaction.
 /// </summary>
 internal static class WorkUnits
 {
@@ -45,16 +45,18 @@ internal static class WorkUnits
         return units;
     }
 
-    /// <summary>What a transaction adds to the journal.</summary>
+    /// <summary>Returns the number of bytes that a transaction adds to the journal.</summary>
     public static ulong BytesOf(Transaction transaction) => (ulong)transaction.Bytes.Length + SignedTransaction.SignatureOverhead;
 
-    /// <summary>A block that changes a blob's entry in the availability map goes through all copies of the blob, once.</summary>
+    /// <summary>
+    /// Returns the units for visiting all copies of a blob, which a block does once if it changes the blob's entry in the availability map.
+    /// </summary>
     public static ulong OfCopies(BlobInfo? blob) =>
         blob is null || blob.Objects.Count + blob.Pooled.Count <= CoveredCopies
             ? 0
             : (ulong)blob.Objects.Count / CopiesPerUnit + PerPooledCopy * (ulong)blob.Pooled.Count;
 
-    /// <summary>The pool that an argument means, whoever owns it.</summary>
+    /// <summary>Resolves an argument to a pool without checking its owner.</summary>
     public static StoragePool? FindPool(LedgerState state, TransactionDigest digest, PoolArgument argument)
     {
         LedgerObject? target = state.Objects.Find(argument.Target.Resolve(digest));
@@ -85,13 +87,13 @@ internal static class WorkUnits
         _ => 0,
     };
 
-    /// <summary>Each vote on the clock counts all votes before it.</summary>
+    /// <summary>Returns the units for a tally. Each vote on the clock offset recounts all earlier votes.</summary>
     private static ulong OfTally(LedgerState state, ObjectId id) =>
         state.Markets.Proposals.Find(id) is { } proposal && ProposalRules.ClockOffsetOf(proposal) is not null
             ? (ulong)(proposal.HolderVotes.Count + proposal.NodeVotes.Count + state.Markets.Governance.Value.Electorate.Count)
             : 0;
 
-    /// <summary>How many attributes a command that changes one of them has to copy; null for other commands.</summary>
+    /// <summary>Returns the number of attributes that a command must copy to change one of them, or null for other commands.</summary>
     private static ulong? CountAttributes(LedgerState state, TransactionDigest digest, Command command)
     {
         return command switch

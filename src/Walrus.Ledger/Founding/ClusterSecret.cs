@@ -4,12 +4,12 @@ using System.Text;
 namespace Walrus.Client.Founding;
 
 /// <summary>
-/// The one secret that all hosts of a cluster share. Every key of the cluster derives from it with HKDF-SHA256, so changing the salt or a
-/// purpose would lock existing clusters out of their data.
+/// The secret that all hosts of a cluster share. Every key of the cluster is derived from it with HKDF-SHA256, so changing the salt or a
+/// purpose string would lock existing clusters out of their data.
 /// </summary>
 internal sealed class ClusterSecret
 {
-    /// <summary>The environment variable that holds it.</summary>
+    /// <summary>The environment variable that contains the secret.</summary>
     public const string Variable = "Walrus__ClusterSecret";
 
     /// <summary>The form of a valid secret, for error messages.</summary>
@@ -37,14 +37,14 @@ internal sealed class ClusterSecret
 
     /// <summary>Derives a key. The same purpose gives the same bytes on every host, and reveals nothing about other purposes.</summary>
     /// <param name="purpose">A path such as <c>key/protocol/node-3</c>.</param>
-    /// <param name="length">Bytes wanted.</param>
+    /// <param name="length">The length of the key in bytes.</param>
     public byte[] Derive(string purpose, int length = 32) =>
         HKDF.Expand(HashAlgorithmName.SHA256, _key, length, Encoding.UTF8.GetBytes(purpose));
 
     /// <summary>Hides the secret from logs.</summary>
     public override string ToString() => "cluster secret";
 
-    /// <summary>Whether the text is a shorter one, typed again and again.</summary>
+    /// <summary>Whether the text is a repetition of a shorter string.</summary>
     private static bool Repeats(string text) =>
         Enumerable.Range(1, Math.Min(text.Length / 2, MinBase64Length - 1))
             .Any(period => text.StartsWith(text[period..], StringComparison.Ordinal));

@@ -9,10 +9,10 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Client.Founding;
 
 /// <summary>
-/// The secret keys of one process, each in a file of its own that only its owner may read, apart from the slivers.
-/// <see cref="Account"/> and <see cref="Protocol"/> make a missing key, from the system's randomness or from the seed of a development
-/// network. Use them while a network is founded or a node joins it. A network that exists knows its members by their keys:
-/// <see cref="ExistingAccount"/> and <see cref="ExistingProtocol"/> never make one.
+/// The secret keys of one process. Each key is stored in its own owner-readable file, separately from the slivers. <see cref="Account"/>
+/// and <see cref="Protocol"/> create a missing key, either randomly or from the seed of a development network. Use them when founding or
+/// joining a network. An existing network identifies its members by their keys, so <see cref="ExistingAccount"/> and
+/// <see cref="ExistingProtocol"/> never create a new key.
 /// </summary>
 public sealed class KeyRing
 {
@@ -28,10 +28,12 @@ public sealed class KeyRing
     private readonly IReadOnlyDictionary<string, string>? _imported;
     private readonly Dictionary<(string Name, string Purpose), byte[]> _drawn = [];
 
-    /// <summary>A ring in <paramref name="folder"/>; null keeps keys for the life of the process only.</summary>
+    /// <summary>Creates a key ring in <paramref name="folder"/>. If the folder is null, keys are kept only in memory.</summary>
     public KeyRing(string? folder, ulong? seed) => (_folder, _seed) = (folder, seed);
 
-    /// <summary>A ring without files: every key derives from the cluster's secret, except those of an older network.</summary>
+    /// <summary>
+    /// Creates a key ring without files. Every key is derived from the cluster secret, except keys imported from an older network.
+    /// </summary>
     /// <param name="secret">The cluster's secret.</param>
     /// <param name="imported">The content of that network's key files, by file name.</param>
     internal KeyRing(ClusterSecret secret, IReadOnlyDictionary<string, string>? imported) => (_secret, _imported) = (secret, imported);
@@ -39,10 +41,10 @@ public sealed class KeyRing
     /// <summary>Whether missing keys are derived, so that they are the same at every start.</summary>
     internal bool Derives => _seed is not null || _secret is not null;
 
-    /// <summary>The file of an account's key, or null when keys are not kept.</summary>
+    /// <summary>Returns the path of an account's key file, or null if keys are not persisted.</summary>
     public string? AccountFile(string name) => FileOf(name, AccountPurpose);
 
-    /// <summary>The account of this name; its key is made when there is none.</summary>
+    /// <summary>Returns the named account, and creates its key if it does not exist.</summary>
     /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
     public Ed25519Account Account(string name)
     {
@@ -52,9 +54,9 @@ public sealed class KeyRing
         return TryKeep(AccountFile(name), AccountKeyFile.Format(seed)) ? Ed25519Account.FromSeed(seed) : Account(name);
     }
 
-    /// <summary>The account of this name, whose key was made before.</summary>
+    /// <summary>Returns the named account, whose key must already exist.</summary>
     /// <param name="name">The account.</param>
-    /// <param name="isKnown">Whether the network knows this address; asked about a key that can be derived from the seed.</param>
+    /// <param name="isKnown">Checks whether the network knows an address. It is called for a key that can be derived from the seed.</param>
     /// <exception cref="KeyMissingException">There is no key.</exception>
     /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
     public Ed25519Account ExistingAccount(string name, Func<Address, bool> isKnown)
@@ -67,7 +69,9 @@ public sealed class KeyRing
         throw Missing(name, AccountPurpose);
     }
 
-    /// <summary>Whether a key file or the cluster's secret gives this address under this name. It changes nothing.</summary>
+    /// <summary>
+    /// Checks, without side effects, whether the named key has this address. The key may come from a file or the cluster secret.
+    /// </summary>
     internal bool HasAccount(string name, Address address)
     {
         try
@@ -78,12 +82,14 @@ public sealed class KeyRing
         }
         catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            // The process that signs with this key reports what is wrong with it.
+            // The process that signs with this key will report the error.
             return false;
         }
     }
 
-    /// <summary>The BLS key with which the storage node of this name signs protocol messages; it is made when there is none.</summary>
+    /// <summary>
+    /// Returns the BLS key with which the named storage node signs protocol messages, and creates it if it does not exist.
+    /// </summary>
     /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>
     public BlsSecretKey Protocol(string node)
     {
@@ -93,9 +99,9 @@ public sealed class KeyRing
         return TryKeep(FileOf(node, ProtocolPurpose), key.ToKeyText()) ? key : Protocol(node);
     }
 
-    /// <summary>The protocol key of a node, made before.</summary>
+    /// <summary>Returns a node's protocol key, which must already exist.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="isKnown">Whether the network knows this key; asked about a key that can be derived from the seed.</param>
+    /// <param name="isKnown">Checks whether the network knows a key. It is called for a key that can be derived from the seed.</param>
     /// <exception cref="KeyMissingException">There is no key.</exception>
     /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>
     public BlsSecretKey ExistingProtocol(string node, Func<BlsPublicKey, bool> isKnown)
@@ -108,18 +114,18 @@ public sealed class KeyRing
         throw Missing(node, ProtocolPurpose);
     }
 
-    /// <summary>The second, third or later protocol key of a node; null if it has not been made.</summary>
+    /// <summary>Returns the second or a later protocol key of a node, or null if that key does not exist.</summary>
     /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>
     internal BlsSecretKey? FindRotated(string node, int number) => ReadProtocol(RotatedName(node, number));
 
-    /// <summary>The protocol keys that a node has got after its first, oldest first.</summary>
+    /// <summary>Enumerates the protocol keys that a node has created by rotation, oldest first.</summary>
     internal IEnumerable<BlsSecretKey> ListRotated(string node)
     {
         for (int number = 2; FindRotated(node, number) is { } key; number++)
             yield return key;
     }
 
-    /// <summary>Makes a node's next protocol key.</summary>
+    /// <summary>Creates a node's next protocol key.</summary>
     internal (BlsSecretKey Key, string? File) Rotate(string node)
     {
         string name = RotatedName(node, ListRotated(node).Count() + 2);
@@ -150,10 +156,10 @@ public sealed class KeyRing
         }
     }
 
-    /// <summary>The file of the secret behind S3's buckets, or null when keys are not kept.</summary>
+    /// <summary>The path of the file with the secret for S3 buckets, or null if keys are not persisted.</summary>
     public string? BucketsFile => _folder is null ? null : Path.Combine(_folder, $"{BucketsName}.key");
 
-    /// <summary>The secret behind S3's buckets, which is also the seed of their account; it is made when there is none.</summary>
+    /// <summary>Returns the secret for S3 buckets, which is also the seed of their account, and creates it if it does not exist.</summary>
     /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
     public byte[] Buckets()
     {
@@ -242,8 +248,8 @@ public sealed class KeyRing
     }
 }
 
-/// <summary>A network needs a key that is not there, and no new one can take its place.</summary>
-/// <param name="file">Where the key should be; null when keys are not kept.</param>
+/// <summary>Thrown when a key that the network requires is missing and cannot be replaced by a new key.</summary>
+/// <param name="file">The expected path of the key file, or null if keys are not persisted.</param>
 /// <param name="owner">The node or account.</param>
 public sealed class KeyMissingException(string? file, string owner) : Exception(file is null
     ? $"The key of {owner} is not kept: name the folder of the network's key files with --keys."

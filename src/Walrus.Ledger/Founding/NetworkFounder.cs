@@ -7,16 +7,16 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Client.Founding;
 
-/// <summary>Makes the genesis of a network whose keys are all on one ring.</summary>
+/// <summary>Creates the genesis of a network whose keys are all in one key ring.</summary>
 public static class NetworkFounder
 {
-    /// <summary>Name of the account that pays for what the first gateway stores, and for the steps of epochs that it takes.</summary>
+    /// <summary>The name of the account that pays for the first gateway's blobs and for its epoch transactions.</summary>
     public const string GatewayAccount = "gateway";
 
-    /// <summary>Name of the account that testers are paid from.</summary>
+    /// <summary>The name of the account that funds testers.</summary>
     public const string DevelopmentAccount = "development";
 
-    /// <summary>Name of the account that holds what is neither staked nor given to others.</summary>
+    /// <summary>The name of the account that holds the WAL that is neither staked nor assigned to other accounts.</summary>
     internal const string TreasuryAccount = "treasury";
 
     // Pays for about 600 terabyte-years at the default price, and is a thirtieth of one shard's stake in a network of 1000 shards.
@@ -24,16 +24,16 @@ public static class NetworkFounder
     private const ulong GatewayBalance = 1_000_000_000_000_000_000;
     private const ulong SkewOfOneProcessMs = 10;
 
-    // Shorter epochs are for tests. Their rounds last seconds, so the speed of a shared hard disk would leave hardly any sample.
+    // Shorter epochs are for tests. Their rounds last only seconds, so assuming a shared hard disk would leave almost no sample.
     private static readonly TimeSpan MinEpochOnHardDisks = TimeSpan.FromHours(1);
 
-    /// <summary>Name of storage node <paramref name="index"/> where its operator gave it none.</summary>
+    /// <summary>Returns the default name of storage node <paramref name="index"/>.</summary>
     public static string NodeName(int index) => $"node-{index}";
 
-    /// <summary>Name of the account of gateway <paramref name="index"/>.</summary>
+    /// <summary>Returns the account name of gateway <paramref name="index"/>.</summary>
     public static string GatewayName(int index) => index == 0 ? GatewayAccount : $"{GatewayAccount}-{index}";
 
-    /// <summary>The genesis, with keys that <paramref name="keys"/> holds or makes.</summary>
+    /// <summary>Creates the genesis from the keys in <paramref name="keys"/>, and creates any keys that are missing.</summary>
     /// <exception cref="ArgumentException">The URL of a node does not begin with <c>http://</c> or <c>https://</c>.</exception>
     public static Genesis Found(NetworkPlan plan, KeyRing keys)
     {
@@ -41,7 +41,7 @@ public static class NetworkFounder
         ArgumentNullException.ThrowIfNull(keys);
         RequireWebAddresses(plan.NodeUrls);
 
-        // All processes with the role s3 need the same one.
+        // All processes with the s3 role must use the same key.
         using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
         List<GenesisAccount> funded =
             [.. Enumerable.Range(0, plan.Gateways)

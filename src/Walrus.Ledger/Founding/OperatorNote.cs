@@ -4,18 +4,20 @@ using Walrus.Core.Files;
 
 namespace Walrus.Ledger.Founding;
 
-/// <summary>What <c>walrus operator init</c> was told, kept beside the keys so that the server and the command need not ask.</summary>
+/// <summary>
+/// The options of <c>walrus operator init</c>, saved next to the keys so that the server and later commands can reuse them.
+/// </summary>
 /// <param name="Name">The node's name.</param>
-/// <param name="Url">Its URL.</param>
-/// <param name="Capacity">The encoded bytes that it offers.</param>
+/// <param name="Url">The node's URL.</param>
+/// <param name="Capacity">The node's capacity in encoded bytes.</param>
 internal sealed record OperatorNote(string Name, Uri Url, ulong Capacity)
 {
     public const string Extension = ".operator";
 
     public static bool Exists(string keysFolder) => FindFile(keysFolder) is not null;
 
-    /// <summary>The note in a key folder; null unless there is exactly one.</summary>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <summary>Reads the operator file in a key folder. Returns null unless there is exactly one such file.</summary>
+    /// <exception cref="InvalidDataException">The file is corrupt.</exception>
     public static OperatorNote? Find(string? keysFolder)
     {
         if (FindFile(keysFolder) is not { } path)

@@ -9,7 +9,7 @@ namespace Walrus.Client.Founding;
 /// <param name="Secret">The cluster's secret.</param>
 /// <param name="Genesis">The network.</param>
 /// <param name="ImportedKeys">
-/// The key files of a network that is older than the secret, by file name; null if the secret founded it.
+/// The key files of a network that predates the secret, by file name. Null if the network was founded with the secret.
 /// </param>
 internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IReadOnlyDictionary<string, string>? ImportedKeys)
 {
@@ -20,7 +20,7 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
     /// <summary>Every key of the cluster.</summary>
     public KeyRing Keys => new(Secret, ImportedKeys);
 
-    /// <summary>The nodes of the genesis, and all that have an imported account.</summary>
+    /// <summary>The names of the genesis nodes and of all imported accounts.</summary>
     public IEnumerable<string> KnownNames => Genesis.Nodes.Select(static node => node.Name).Union(ImportedAccounts);
 
     private IEnumerable<string> ImportedAccounts => (ImportedKeys?.Keys ?? [])
@@ -30,7 +30,7 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
     /// <summary>The key files in a folder, which need not exist.</summary>
     public static string[] FindKeyFiles(string? folder) => Directory.Exists(folder) ? Directory.GetFiles(folder, "*.key") : [];
 
-    /// <summary>Returns null if the bytes were sealed with another secret, or changed.</summary>
+    /// <summary>Decrypts the data. Returns null if it was encrypted with a different secret or has been modified.</summary>
     public static SealedFounding? TryOpen(ClusterSecret secret, ReadOnlySpan<byte> box)
     {
         if (box.Length < NonceBytes + TagBytes)
@@ -54,7 +54,7 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
         return new SealedFounding(secret, genesis, keys);
     }
 
-    /// <summary>Nonce, tag and ciphertext.</summary>
+    /// <summary>Encrypts this instance, and returns the nonce, tag and ciphertext.</summary>
     public byte[] Seal()
     {
         using MemoryStream plain = new();
@@ -97,7 +97,7 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
         return this with { ImportedKeys = keys };
     }
 
-    /// <summary>Parses a key file, and compares it with the genesis where that names its owner.</summary>
+    /// <summary>Parses a key file, and checks it against the genesis if the genesis contains its owner.</summary>
     private bool Belongs(string file, KeyRing ring)
     {
         string stem = Path.GetFileNameWithoutExtension(file), owner = Path.GetFileNameWithoutExtension(stem);

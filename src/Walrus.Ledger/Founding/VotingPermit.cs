@@ -12,7 +12,7 @@ internal static class VotingPermit
 
     public static string PathOf(string keysFolder, string node) => Path.Combine(keysFolder, $"{node}.may-vote");
 
-    /// <summary>Writes the permit of a new key. Copies of the folder keep it, so it holds only while the node has never run.</summary>
+    /// <summary>Writes the permit for a new key. Copies of the folder include it, so it is valid only if the node has never run.</summary>
     public static void WriteForNewKey(string keysFolder, string node) => Replace(PathOf(keysFolder, node), FirstStart);
 
     public static void Write(string keysFolder, string node) =>

@@ -7,10 +7,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>The last step of an epoch change: votes are counted, and what is due takes effect (control plane 8.4).</summary>
+/// <summary>The last step of an epoch change, which counts votes and applies the changes that are due (control plane 8.4).</summary>
 internal static class GovernanceEpoch
 {
-    /// <summary>Closes the votes of <paramref name="ended"/>'s epoch, in the first moment of the next.</summary>
+    /// <summary>Closes the votes of the committee <paramref name="ended"/> at the start of the following epoch.</summary>
     public static void Turn(LedgerState state, Committee ended, Action<EventBody> emit)
     {
         foreach ((ObjectId id, Proposal proposal) in state.Markets.Proposals.Sorted())

@@ -6,19 +6,19 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>A change that was adopted and waits for its epoch.</summary>
-/// <param name="Effect">The epoch whose beginning it takes effect with.</param>
+/// <summary>A change that has been adopted but has not taken effect yet.</summary>
+/// <param name="Effect">The epoch at whose start the change takes effect.</param>
 /// <param name="Proposal">The proposal.</param>
-/// <param name="Change">What it changes.</param>
+/// <param name="Change">The adopted change.</param>
 public sealed record ScheduledChange(Epoch Effect, ObjectId Proposal, GovernedChange Change);
 
 /// <summary>The decisions and open votes of governance (control plane 8). Immutable.</summary>
-/// <param name="Parameters">Governed parameters that differ from their defaults.</param>
-/// <param name="Features">Features that are switched on, with the epoch since when.</param>
-/// <param name="Code">Which code the network has agreed on.</param>
-/// <param name="Upgrades">Open proposals for new code, by digest.</param>
-/// <param name="Scheduled">Adopted changes that wait, in the order of their adoption.</param>
-/// <param name="Electorate">Principal that was active at each node when the epoch began, in FROST.</param>
+/// <param name="Parameters">The governed parameters that differ from their defaults.</param>
+/// <param name="Features">The active features, each with its activation epoch.</param>
+/// <param name="Code">The code version that the network has agreed on.</param>
+/// <param name="Upgrades">The open proposals for new code, by digest.</param>
+/// <param name="Scheduled">The adopted changes that have not taken effect yet, in the order of adoption.</param>
+/// <param name="Electorate">The principal that was active at each node when the epoch began, in FROST.</param>
 internal sealed record GovernanceState(
     ImmutableSortedDictionary<GovernedParameter, ulong> Parameters,
     ImmutableSortedDictionary<Feature, Epoch> Features,
@@ -37,13 +37,13 @@ internal sealed record GovernanceState(
         [],
         ImmutableSortedDictionary<ObjectId, ulong>.Empty);
 
-    /// <summary>Every feature makes a version.</summary>
+    /// <summary>The protocol version, which each activated feature increments.</summary>
     public ulong ProtocolVersion => FirstProtocolVersion + (ulong)Features.Count;
 
     public ulong Parameter(GovernedParameter parameter) =>
         Parameters.TryGetValue(parameter, out ulong value) ? value : GovernedParameters.Of(parameter).Default;
 
-    /// <summary>Sets a parameter. The clock's offset never falls, even by a proposal that took effect late.</summary>
+    /// <summary>Sets a parameter. The clock offset never decreases, even if an older proposal takes effect late.</summary>
     public GovernanceState With(GovernedParameter parameter, ulong value) => this with
     {
         Parameters = Parameters.SetItem(

@@ -3,14 +3,14 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>The change that a proposal asks for. The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>The change that a proposal requests. The hierarchy is closed, and each kind of change has a fixed number and layout.</summary>
 public abstract record GovernedChange : IBcs<GovernedChange>
 {
     private protected GovernedChange() { }
 
-    /// <summary>A governed parameter takes a value.</summary>
-    /// <param name="Parameter">Which one.</param>
-    /// <param name="Value">Its value, within the bounds.</param>
+    /// <summary>Sets the value of a governed parameter.</summary>
+    /// <param name="Parameter">The parameter.</param>
+    /// <param name="Value">The new value, which must be within the parameter's bounds.</param>
     public sealed record SetParameter(GovernedParameter Parameter, ulong Value) : GovernedChange
     {
         private protected override void WriteFields(BcsWriter writer)
@@ -21,8 +21,8 @@ public abstract record GovernedChange : IBcs<GovernedChange>
         }
     }
 
-    /// <summary>A feature begins, and with it the next protocol version.</summary>
-    /// <param name="Feature">Which one.</param>
+    /// <summary>Activates a feature, which increments the protocol version.</summary>
+    /// <param name="Feature">The feature.</param>
     public sealed record Activate(Feature Feature) : GovernedChange
     {
         private protected override void WriteFields(BcsWriter writer)

@@ -5,13 +5,17 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Makes nodes propose a change and vote for it: for a development server, which has the accounts of all nodes.</summary>
+/// <summary>
+/// Proposes a change and votes for it on behalf of several nodes. It is meant for development servers, which hold all nodes' keys.
+/// </summary>
 public static class JointVote
 {
-    /// <summary>Proposes a change in the name of the first node; all of them vote for it. It takes effect two epochs later.</summary>
+    /// <summary>Proposes a change on behalf of the first node, and has all nodes vote for it. It takes effect two epochs later.</summary>
     /// <param name="nodes">Members of the current committee.</param>
-    /// <param name="change">What to change: <c>SetParameter(ChallengeRounds, 3)</c> enables storage challenges on an older network.</param>
-    /// <param name="submit">Sends a command in the name of a node's account, and waits until it has succeeded.</param>
+    /// <param name="change">
+    /// The change. For example, <c>SetParameter(ChallengeRounds, 3)</c> enables storage challenges on an older network.
+    /// </param>
+    /// <param name="submit">Sends a command from a node's account, and waits until it has succeeded.</param>
     public static async Task AdoptAsync(
         IReadOnlyList<ObjectId> nodes, GovernedChange change, Func<ObjectId, Command, Task<TransactionEffects>> submit)
     {

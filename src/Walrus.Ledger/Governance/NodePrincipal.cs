@@ -6,19 +6,19 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Principal staked with one node, by the epochs it counts from and to. Immutable.</summary>
-/// <param name="From">FROST by the epoch it becomes active.</param>
-/// <param name="Until">FROST by the epoch it leaves.</param>
+/// <summary>An immutable record of the principal staked with one node, by activation and withdrawal epoch.</summary>
+/// <param name="From">The FROST that becomes active in each epoch.</param>
+/// <param name="Until">The FROST that is withdrawn in each epoch.</param>
 internal sealed record NodePrincipal(EpochAmounts From, EpochAmounts Until)
 {
     private static readonly NodePrincipal None = new(EpochAmounts.None, EpochAmounts.None);
 
     public bool IsEmpty => From.IsEmpty;
 
-    /// <summary>FROST that is active in <paramref name="epoch"/>.</summary>
+    /// <summary>Returns the FROST that is active in <paramref name="epoch"/>.</summary>
     public ulong ActiveAt(Epoch epoch) => From.SumUpTo(epoch) - Until.SumUpTo(epoch);
 
-    /// <summary>Follows a stake position that is made, changed or taken away.</summary>
+    /// <summary>Updates the totals after a stake position is created, changed or removed.</summary>
     public static void Follow(LedgerState state, LedgerObject? before, LedgerObject? after)
     {
         if (before is StakedWal former)

@@ -5,14 +5,14 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>A change that is voted on in one epoch, by nodes and by holders. Immutable.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>An immutable record of a proposed change, on which nodes and stake holders vote during one epoch.</summary>
+/// <param name="Id">The proposal's id.</param>
 /// <param name="Proposer">The node that proposed it.</param>
-/// <param name="Epoch">The epoch in which votes count.</param>
-/// <param name="Change">What it would change.</param>
-/// <param name="Earliest">First epoch for which it is asked.</param>
-/// <param name="NodeVotes">Who is for it and who against, by node.</param>
-/// <param name="HolderVotes">Who is for it and who against, by stake position.</param>
+/// <param name="Epoch">The epoch in which votes are accepted.</param>
+/// <param name="Change">The proposed change.</param>
+/// <param name="Earliest">The earliest epoch in which the change may take effect.</param>
+/// <param name="NodeVotes">The vote of each node. True means in favor.</param>
+/// <param name="HolderVotes">The vote of each stake position. True means in favor.</param>
 public sealed record Proposal(
     ObjectId Id,
     ObjectId Proposer,

@@ -11,10 +11,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Proposing changes, and voting on them within one epoch (control plane 8.4).</summary>
+/// <summary>The rules for proposing changes and voting on them within one epoch (control plane 8.4).</summary>
 internal static class ProposalRules
 {
-    /// <summary>Proposals that one node may have open.</summary>
+    /// <summary>The maximum number of open proposals per node.</summary>
     public const int MaxOpenPerNode = 8;
 
     public static void Propose(TransactionContext context, ProposeChange command)
@@ -53,11 +53,14 @@ internal static class ProposalRules
     public static bool IsActive(StakedWal position, Epoch epoch) =>
         position.ActivationEpoch <= epoch && (position.WithdrawEpoch is not { } leaves || leaves > epoch);
 
-    /// <summary>The clock's offset that a proposal asks for; null if it asks for something else.</summary>
+    /// <summary>Returns the clock offset that a proposal requests, or null for any other kind of proposal.</summary>
     public static ulong? ClockOffsetOf(Proposal proposal) =>
         proposal.Change is GovernedChange.SetParameter { Parameter: GovernedParameter.ClockOffsetMillis } set ? set.Value : null;
 
-    /// <summary>A vote on the clock cannot wait for the epoch's end: no epoch ends while the ledger is ahead of the clocks.</summary>
+    /// <summary>
+    /// Applies a clock offset as soon as its proposal passes. It cannot wait for the end of the epoch, because no epoch ends while ledger
+    /// time is ahead of the nodes' clocks.
+    /// </summary>
     private static void MoveClockIfPassed(TransactionContext context, ObjectId id)
     {
         (LedgerState state, Proposal proposal) = (context.State, Find(context, id));

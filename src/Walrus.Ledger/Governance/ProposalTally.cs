@@ -9,18 +9,18 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Governance;
 
 /// <summary>
-/// Both counts of a proposal. Nodes count by their shards. Holders count by the principal that was active when the epoch
-/// began: a position's own vote, and for what did not vote itself the vote of its node.
+/// The two vote counts of a proposal. Nodes are weighted by their shards. Holders are weighted by the principal that was active when the
+/// epoch began. A position that did not vote is counted with its node's vote.
 /// </summary>
-/// <param name="NodesFor">Shards of the nodes in favour.</param>
-/// <param name="NodesAgainst">Shards of the nodes against.</param>
-/// <param name="HoldersFor">FROST in favour.</param>
-/// <param name="HoldersAgainst">FROST against.</param>
-/// <param name="ActivePrincipal">FROST that was active when the epoch began.</param>
+/// <param name="NodesFor">The shards of the nodes that voted in favor.</param>
+/// <param name="NodesAgainst">The shards of the nodes that voted against.</param>
+/// <param name="HoldersFor">The principal in favor, in FROST.</param>
+/// <param name="HoldersAgainst">The principal against, in FROST.</param>
+/// <param name="ActivePrincipal">The total principal that was active when the epoch began, in FROST.</param>
 public sealed record ProposalTally(int NodesFor, int NodesAgainst, ulong HoldersFor, ulong HoldersAgainst, ulong ActivePrincipal)
     : IBcs<ProposalTally>
 {
-    /// <summary>Whether the nodes reach a quorum and the holders more than half.</summary>
+    /// <summary>Whether a quorum of nodes and more than half of the principal voted in favor.</summary>
     public bool Passes(int shards) => ShardWeights.IsQuorum(NodesFor, shards) && (UInt128)HoldersFor * 2 > ActivePrincipal;
 
     /// <inheritdoc/>
@@ -43,7 +43,7 @@ public sealed record ProposalTally(int NodesFor, int NodesAgainst, ulong Holders
         ProposalTally tally = new(0, 0, 0, 0, electorate.Values.Aggregate(0UL, static (sum, principal) => sum + principal));
         foreach ((ObjectId id, bool support) in proposal.HolderVotes)
         {
-            // A position that was taken out since has no vote left; one that was divided votes with what remains.
+            // A position that has since been withdrawn loses its vote. A position that has been split votes with its remaining principal.
             if (state.Objects.Find(id) is not StakedWal position || !ProposalRules.IsActive(position, proposal.Epoch))
                 continue;
             own[position.Node] = own.GetValueOrDefault(position.Node) + position.Principal;

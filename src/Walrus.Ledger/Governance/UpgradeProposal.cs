@@ -4,11 +4,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Votes for one digest of new code. Immutable.</summary>
-/// <param name="Epoch">The epoch in which they count.</param>
-/// <param name="Version">The version that the code would be.</param>
-/// <param name="Weight">Shards of those who voted.</param>
-/// <param name="Voters">Who voted.</param>
+/// <summary>An immutable record of the votes for one digest of new code.</summary>
+/// <param name="Epoch">The epoch in which the votes are valid.</param>
+/// <param name="Version">The version that the code would have.</param>
+/// <param name="Weight">The total weight of the voters, in shards.</param>
+/// <param name="Voters">The nodes that voted.</param>
 public sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, ImmutableSortedSet<ObjectId> Voters)
 {
     internal void Write(BcsWriter writer)
@@ -23,10 +23,10 @@ public sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, Imm
         new(new Epoch(reader.U32()), reader.U64(), reader.U16(), [.. reader.Vector<ObjectId>()]);
 }
 
-/// <summary>Which code the network has agreed on. Immutable.</summary>
-/// <param name="Version">The present version: that of the code authorised last.</param>
-/// <param name="Authorized">Digest of code that is authorised and not yet committed.</param>
-/// <param name="Package">Id of the code committed last; none for that of the genesis.</param>
+/// <summary>An immutable record of the code version that the network has agreed on.</summary>
+/// <param name="Version">The version of the most recently authorized code.</param>
+/// <param name="Authorized">The digest of the code that is authorized but not yet committed.</param>
+/// <param name="Package">The id of the most recently committed code, or null for the genesis code.</param>
 /// <param name="StateVersion">The version the state was migrated to.</param>
 public sealed record CodeVersion(ulong Version, Bytes32? Authorized, ObjectId? Package, ulong StateVersion)
 {

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Which code the network runs: votes on digests, weighted by shards (control plane 8.1).</summary>
+/// <summary>The rules for code upgrades, which members decide by voting on digests, weighted by shards (control plane 8.1).</summary>
 internal static class UpgradeRules
 {
     public static void Vote(TransactionContext context, VoteUpgrade command)

@@ -4,7 +4,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Hashing;
 
-/// <summary>Base58 text of 32 bytes, with the usual alphabet: how digests are shown (ledger format 1).</summary>
+/// <summary>
+/// Converts 32-byte values to and from Base58 with the standard alphabet. Digests are displayed this way (ledger format 1).
+/// </summary>
 internal static class Base58
 {
     private const string Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
@@ -21,7 +23,7 @@ internal static class Base58
             text.Push(Alphabet[(int)digit]);
         }
 
-        // Leading zero bytes have no weight in the number; each is written as a leading '1'.
+        // Leading zero bytes do not affect the number, so each is written as a leading '1'.
         foreach (byte b in bytes.TakeWhile(static b => b == 0))
             text.Push(Alphabet[b]);
         return string.Concat(text);

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Hashing;
 
-/// <summary>BLAKE2b-256, plain or behind a tag that names what is hashed (ledger format).</summary>
+/// <summary>Computes BLAKE2b-256 hashes, optionally with a domain separation tag (ledger format).</summary>
 internal static class LedgerHash
 {
     private const int ShortInput = 1024;

@@ -5,12 +5,12 @@ using Walrus.Core.Merkle;
 namespace Walrus.Ledger.Hashing;
 
 /// <summary>
-/// Leaves of any length of one of the protocol's Merkle trees (data plane 5). Those of one length lie side by side and are hashed
-/// together, which takes a fraction of the time. One object serves for many trees. Not thread-safe.
+/// Computes the root of a protocol Merkle tree with variable-length leaves (data plane 5). Leaves of equal length are stored contiguously
+/// and hashed as a batch, which is much faster. An instance can be reused, and is not thread-safe.
 /// </summary>
 internal sealed class MerkleLeaves
 {
-    // Beyond, buffers would lie idle for lengths that may not come again.
+    // Limits the number of buffers that are kept for lengths that may not occur again.
     private const int LengthsKept = 64;
 
     private readonly BcsWriter _leaf = new();
@@ -19,7 +19,7 @@ internal sealed class MerkleLeaves
     private byte[] _digests = [];
     private int _count;
 
-    /// <summary>Appends a leaf: whatever <paramref name="write"/> appends.</summary>
+    /// <summary>Appends a leaf that consists of the bytes that <paramref name="write"/> writes.</summary>
     public void Add<T>(T value, Action<BcsWriter, T> write)
     {
         _leaf.Clear();
@@ -31,7 +31,7 @@ internal sealed class MerkleLeaves
         leaves.Indices.Add(_count++);
     }
 
-    /// <summary>Root of the tree over the leaves, in the order in which they were added; 32 zero bytes for none.</summary>
+    /// <summary>Returns the root of the tree over the leaves in insertion order, or 32 zero bytes if there are no leaves.</summary>
     public Bytes32 Root()
     {
         Span<byte> digests = Room(ref _digests, _count);
@@ -40,7 +40,7 @@ internal sealed class MerkleLeaves
         return MerkleHasher.RootOf(digests);
     }
 
-    /// <summary>Forgets the leaves, before those of another tree.</summary>
+    /// <summary>Removes all leaves, so that the instance can be used for another tree.</summary>
     public void Clear()
     {
         _count = 0;

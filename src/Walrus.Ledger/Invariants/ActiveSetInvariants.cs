@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Invariants;
 /// <summary>Invariants of the candidates: K6 of control plane 9.1.</summary>
 internal static class ActiveSetInvariants
 {
-    /// <summary>A sentence for every violation.</summary>
+    /// <summary>Returns a message for each violation.</summary>
     public static IEnumerable<string> Check(LedgerState state)
     {
         ActiveSet candidates = state.ActiveSet.Value;

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Invariants;
 /// <summary>Invariants of the epoch's storage challenge (proof of storage 2).</summary>
 internal static class ChallengeInvariants
 {
-    /// <summary>A sentence for every violation.</summary>
+    /// <summary>Returns a message for each violation.</summary>
     public static IEnumerable<string> Check(LedgerState state)
     {
         CertifiedBlobs counted = CertifiedBlobs.Of(state);

@@ -6,10 +6,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>Invariants of committees, each alone and one after another: C1 to C5 of control plane 9.1.</summary>
+/// <summary>Invariants of committees and of the transitions between them: C1 to C5 of control plane 9.1.</summary>
 internal static class CommitteeInvariants
 {
-    /// <summary>A sentence for every violation of C1, C3 and C5.</summary>
+    /// <summary>Returns a message for each violation of C1, C3 and C5.</summary>
     public static IEnumerable<string> Check(LedgerState state)
     {
         EpochState epochs = state.Epochs.Value;
@@ -21,7 +21,7 @@ internal static class CommitteeInvariants
         return [.. alone, .. moves, .. Numbers(state)];
     }
 
-    /// <summary>C2 and C4, right after a selection: later the candidates are others.</summary>
+    /// <summary>Checks C2 and C4. It must be called right after a selection, because the candidates change later.</summary>
     public static IEnumerable<string> CheckSelection(LedgerState state)
     {
         if (state.Epochs.Value.Next is not { } next)
@@ -34,7 +34,7 @@ internal static class CommitteeInvariants
         return [.. above, .. Divisors(candidates, next, cap)];
     }
 
-    // C1
+    // C1: every shard has exactly one owner, and every member has a shard.
     private static IEnumerable<string> Shards(Committee committee, int shards)
     {
         IEnumerable<int> held = committee.Members.SelectMany(static member => member.Shards).Select(static shard => (int)shard.Value);
@@ -44,7 +44,7 @@ internal static class CommitteeInvariants
             yield return $"C1: the committee of epoch {committee.Epoch} has a member without shards";
     }
 
-    // C3
+    // C3: a member receives only as many shards as it grows by.
     private static IEnumerable<string> Moves(Committee from, Committee to)
     {
         if (from.Members.Count == 0)
@@ -75,7 +75,7 @@ internal static class CommitteeInvariants
         }
     }
 
-    // C5
+    // C5: the epoch numbers of the committees, the ring and the phase are consistent.
     private static IEnumerable<string> Numbers(LedgerState state)
     {
         EpochState epochs = state.Epochs.Value;

@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>Invariants of parameters, votes and the principal they count by (control plane 8).</summary>
+/// <summary>Invariants of parameters, votes and the principal that weights the votes (control plane 8).</summary>
 internal static class GovernanceInvariants
 {
     public static IEnumerable<string> Check(LedgerState state)

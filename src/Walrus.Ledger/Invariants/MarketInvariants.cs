@@ -7,10 +7,10 @@ using Walrus.Ledger.Subsidies;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>Money outside accounts, and what must hold of subsidies, channels and event blobs.</summary>
+/// <summary>Invariants of subsidies, read channels and event blobs, and the money that they hold outside accounts.</summary>
 internal static class MarketInvariants
 {
-    /// <summary>FROST that the conservation T1 counts here: the subsidy pool and the channels of readers.</summary>
+    /// <summary>Returns the FROST in the subsidy pool and the read channels, for the conservation invariant T1.</summary>
     public static UInt128 Held(LedgerState state)
     {
         UInt128 held = state.Markets.Subsidies.Value.Pool;

@@ -5,39 +5,39 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>One pool against the positions behind it, within the bounds that rounding allows.</summary>
+/// <summary>Checks one staking pool against its stake positions, allowing for rounding errors.</summary>
 /// <param name="Pool">The pool.</param>
-/// <param name="Positions">Every position staked with its node.</param>
+/// <param name="Positions">All positions that are staked with the pool's node.</param>
 /// <param name="Now">The current epoch.</param>
 /// <param name="Serves">Whether the node is in the current committee.</param>
 internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Positions, Epoch Now, bool Serves)
 {
     private UInt128? _slack;
 
-    // Each position and each withdrawal rounds twice, by a share and a FROST.
+    // Each position and each withdrawal is rounded twice, by up to one share and one FROST.
     private UInt128 Slack => _slack ??= (LargestRate() + 1) * ((UInt128)Positions.Count + Pool.Withdrawals);
 
-    /// <summary>K1, of the last step.</summary>
+    /// <summary>Checks K1: the exchange rate did not fall in its latest update.</summary>
     public string? FallingRate()
     {
         if (Pool.Rates.All.Count < 2)
             return null;
         ExchangeRate before = Pool.Rates.All[^2].Rate;
         ExchangeRate after = Pool.Rates.All[^1].Rate;
-        // A flat rate is that of a pool without shares, which starts over.
+        // A pool without shares starts over with a flat rate.
         return before.IsFlat || after.IsFlat || (UInt128)after.Wal * before.Shares >= (UInt128)before.Wal * after.Shares
             ? null
             : $"K1: the rate fell from {before.Wal}:{before.Shares} to {after.Wal}:{after.Shares}";
     }
 
-    /// <summary>K3.</summary>
+    /// <summary>Checks K3: the pool can pay the rewards that it owes.</summary>
     public string? MissingRewards()
     {
         UInt128 owed = Positions.Aggregate(UInt128.Zero, (sum, position) => sum + Rewards(position));
         return Pool.RewardsPool + Slack >= owed ? null : $"K3: {Pool.RewardsPool} FROST are there for rewards of {owed}";
     }
 
-    /// <summary>K5: the pool of a member has taken up everything due by now.</summary>
+    /// <summary>Checks K5: a member's pool has applied all changes that are due.</summary>
     public string? LeftBehind()
     {
         if (!Serves || (Pool.LatestEpoch == Now && BalanceAt(Now) == Pool.WalBalance))
@@ -45,7 +45,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
         return $"K5: of epoch {Pool.LatestEpoch}, {Pool.WalBalance} FROST are active, but {BalanceAt(Now)} should be in epoch {Now}";
     }
 
-    /// <summary>K4 and K7: the balance is that of the positions which count then, each once.</summary>
+    /// <summary>Checks K4 and K7: the balance in an epoch is the sum of the positions that are active in that epoch.</summary>
     public string? WrongBalance(uint epochsAhead)
     {
         Epoch epoch = Now.Plus(epochsAhead);
@@ -69,7 +69,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
 
     private UInt128? BalanceAt(Epoch epoch) => TryBalanceAt(Pool, epoch);
 
-    /// <summary>A pool's future balance; null if its numbers are so wrong that it cannot be computed.</summary>
+    /// <summary>Returns a pool's future balance, or null if the pool is too inconsistent to compute it.</summary>
     public static ulong? TryBalanceAt(StakingPool pool, Epoch epoch)
     {
         try

@@ -5,10 +5,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>Invariants of pools and the positions behind them: K1, K3 to K5, K7 and K8 of control plane 9.1.</summary>
+/// <summary>Invariants of staking pools and their positions: K1, K3 to K5, K7 and K8 of control plane 9.1.</summary>
 internal static class StakeInvariants
 {
-    /// <summary>A sentence for every violation.</summary>
+    /// <summary>Returns a message for each violation.</summary>
     public static IEnumerable<string> Check(LedgerState state)
     {
         ILookup<ObjectId, StakedWal> positions = state.Objects.Ascending()
@@ -29,7 +29,7 @@ internal static class StakeInvariants
             yield return $"K8: {check.Pool.BlockedCommission} FROST are blocked, of a commission of {check.Pool.Commission}";
         if (check.FallingRate() is { } fall)
             yield return fall;
-        // Without a sound rate nothing else can be computed.
+        // The remaining checks need a valid exchange rate.
         if (check.Pool.Shares > check.Pool.WalBalance)
         {
             yield return $"K1: {check.Pool.Shares} shares stand for {check.Pool.WalBalance} FROST";

@@ -12,7 +12,7 @@ public abstract record JournalEntry : IBcs<JournalEntry>
 {
     private JournalEntry() { }
 
-    /// <summary>The network this journal belongs to; at position 0 only.</summary>
+    /// <summary>The genesis of the network that the journal belongs to. It appears only at position 0.</summary>
     public sealed record Founding(Genesis Genesis) : JournalEntry;
 
     /// <summary>A block, which followers execute again.</summary>
@@ -22,7 +22,7 @@ public abstract record JournalEntry : IBcs<JournalEntry>
         internal ReadOnlyMemory<byte> Seal { get; init; }
     }
 
-    /// <summary>The network's clock is this far ahead of real time from here on.</summary>
+    /// <summary>Sets how far the network's clock is ahead of real time, starting with this entry.</summary>
     public sealed record ClockMoved(TimeSpan Offset) : JournalEntry;
 
     /// <inheritdoc/>

@@ -3,14 +3,14 @@ using System.Collections.Immutable;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// Numbers of the changes of behaviour that governance may switch on, each once and for good. A network starts with
-/// those that its genesis marks; a replay runs the old rule before the switch and the new one after it.
+/// The rule changes that governance can activate. Activation is permanent. A network starts with the features that its genesis marks. A
+/// replay applies the old rule before the activation and the new rule after it.
 /// </summary>
 public enum Feature : ushort
 {
     /// <summary>
-    /// A blob that one correct node denies ends at once: nothing of it counts as registered or certified any more, nor can
-    /// it be registered again. Before, its deletion is an event only.
+    /// A blob that a correct node denies ends immediately. It is no longer registered or certified, and cannot be registered again. Without
+    /// this feature, the deletion only emits an event.
     /// </summary>
     DeniedBlobsEnd = 1,
 
@@ -18,8 +18,8 @@ public enum Feature : ushort
     ShortChallenges = 2,
 
     /// <summary>
-    /// The rules for a network that strangers may use: shards follow stake, absent nodes leave the committee, and where the committee
-    /// orders, blocks have a budget and transactions pay fees.
+    /// The rules for a network that untrusted parties may use. Shards are proportional to stake, and absent nodes leave the committee. If
+    /// the committee orders the ledger, blocks also have a budget and transactions pay fees.
     /// </summary>
     OpenNetwork = 3,
 
@@ -29,24 +29,26 @@ public enum Feature : ushort
     /// </summary>
     AssuredRenewals = 4,
 
-    /// <summary>The deadline of a storage challenge follows the bytes that nodes have to read for it.</summary>
+    /// <summary>The deadline of a storage challenge depends on the number of bytes that nodes have to read for it.</summary>
     SizedChallenges = 5,
 
-    /// <summary>A node that is filling its shards may declare a repair. It then keeps them for a limited time, unpaid.</summary>
+    /// <summary>
+    /// A node that is rebuilding its shards may declare a repair. It then keeps the shards for a limited time, without pay.
+    /// </summary>
     DeclaredRepairs = 6,
 }
 
-/// <summary>The one list of features.</summary>
+/// <summary>The list of all known features.</summary>
 public static class Features
 {
-    /// <summary>Every feature, by number.</summary>
+    /// <summary>All features, ordered by number.</summary>
     public static readonly ImmutableArray<Feature> All =
     [
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
     ];
 
-    /// <summary>The rules of release 1.2. Every new network has them, and an older one adopts them together.</summary>
+    /// <summary>The features of release 1.2. Every new network has them, and an older network adopts them together.</summary>
     internal static readonly ImmutableArray<Feature> NewRules = [Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs];
 
     /// <summary>Whether there is a feature with this number.</summary>

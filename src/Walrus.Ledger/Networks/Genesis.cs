@@ -7,51 +7,51 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// The initial state and the fixed rules of a network. Its hash is the network's id.
-/// Prices and capacity are those of epoch 0; from epoch 1, which block 0 opens, the nodes' votes decide.
+/// The initial state and the fixed rules of a network. Its hash is the network's id. The prices and capacity apply only to epoch 0.
+/// Starting with epoch 1, which begins in block 0, the nodes' votes determine them.
 /// </summary>
 public sealed record Genesis : IBcs<Genesis>
 {
-    /// <summary>All WAL there is, in FROST.</summary>
+    /// <summary>The initial supply of WAL, in FROST.</summary>
     public const ulong Supply = 5_000_000_000_000_000_000;
 
     /// <summary>The display name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>n, the number of shards.</summary>
+    /// <summary>The number of shards (n).</summary>
     public required ushort Shards { get; init; }
 
-    /// <summary>Time from the sync quorum of an epoch to the next change, in milliseconds.</summary>
+    /// <summary>The time from an epoch's sync quorum to the next epoch change, in milliseconds.</summary>
     public required ulong EpochDurationMs { get; init; }
 
-    /// <summary>Longest period that can be bought, in epochs.</summary>
+    /// <summary>The maximum number of epochs for which storage can be bought.</summary>
     public required uint MaxEpochsAhead { get; init; }
 
-    /// <summary>Prices of epoch 0.</summary>
+    /// <summary>The prices of epoch 0.</summary>
     public required LedgerPrices Prices { get; init; }
 
-    /// <summary>Capacity of epoch 0, in encoded bytes.</summary>
+    /// <summary>The capacity of epoch 0, in encoded bytes.</summary>
     public required ulong Capacity { get; init; }
 
-    /// <summary>Accounts by ascending address; with the stakes, their balances are the whole supply.</summary>
+    /// <summary>The accounts, ordered by address. Their balances and the nodes' stakes add up to the total supply.</summary>
     public required ImmutableArray<GenesisAccount> Accounts { get; init; }
 
-    /// <summary>Nodes in the order of their numbers, which is also the first active-set order.</summary>
+    /// <summary>The nodes, ordered by number. This is also the initial order of the active set.</summary>
     public required ImmutableArray<GenesisNode> Nodes { get; init; }
 
-    /// <summary>Governed parameters that differ from their defaults, by ascending number.</summary>
+    /// <summary>The governed parameters that differ from their defaults, ordered by number.</summary>
     public ImmutableArray<GenesisParameter> Parameters { get; init; } = [];
 
-    /// <summary>End of the hash chain that opens storage challenges; zero for none.</summary>
+    /// <summary>The end of the hash chain that opens storage challenges, or zero if there is no chain.</summary>
     public Bytes32 ChallengeChainEnd { get; init; }
 
-    /// <summary>The account that starts with the capabilities for subsidies and emergencies; none if no account has them.</summary>
+    /// <summary>The account that initially holds the subsidy and emergency upgrade capabilities, or null if they do not exist.</summary>
     public Address? Foundation { get; init; }
 
-    /// <summary>Id of node number <paramref name="index"/> in the network with this id.</summary>
+    /// <summary>Returns the id of node number <paramref name="index"/> in the given network.</summary>
     public static ObjectId NodeId(NetworkId network, int index) => ObjectIds.Derive(network.Bytes, (ulong)index);
 
-    /// <summary>This genesis with another value of a governed parameter.</summary>
+    /// <summary>Returns a copy of this genesis with a different value for a governed parameter.</summary>
     internal Genesis With(GovernedParameter parameter, ulong value) => this with
     {
         Parameters =

@@ -5,13 +5,13 @@ namespace Walrus.Ledger.Networks;
 
 /// <summary>An account that a network starts with.</summary>
 /// <param name="Address">The account.</param>
-/// <param name="Balance">FROST.</param>
+/// <param name="Balance">The balance in FROST.</param>
 [BcsRecord]
 public readonly partial record struct GenesisAccount(Address Address, ulong Balance) : IBcs<GenesisAccount>;
 
 /// <summary>A governed parameter that a network starts with.</summary>
-/// <param name="Parameter">Which one.</param>
-/// <param name="Value">Its value.</param>
+/// <param name="Parameter">The parameter.</param>
+/// <param name="Value">The parameter's value.</param>
 public readonly record struct GenesisParameter(GovernedParameter Parameter, ulong Value) : IBcs<GenesisParameter>
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>Refuses a genesis that no network could start from, with a sentence that says why.</summary>
+/// <summary>Validates a genesis, and throws with an explanation if a network cannot start from it.</summary>
 internal static class GenesisCheck
 {
     private const uint MaxEpochsAheadBound = 1000;

@@ -5,14 +5,14 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>A node of a new network, as far as its operator must say.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Account">The account that acts for it.</param>
-/// <param name="BlsKey">The key it signs with.</param>
-/// <param name="ProofOfPossession">96-byte signature by the key over <see cref="Core.Messages.ProofOfPossession"/> of epoch 0.</param>
-/// <param name="NetworkKey">The public key of its transport.</param>
-/// <param name="Url">Where it is reached.</param>
-/// <param name="CapacityBytes">Encoded bytes it is willing to store.</param>
+/// <summary>The details that an operator must provide for a node of a new network.</summary>
+/// <param name="Name">The node's name.</param>
+/// <param name="Account">The account that acts for the node.</param>
+/// <param name="BlsKey">The node's signing key.</param>
+/// <param name="ProofOfPossession">The key's 96-byte signature over <see cref="Core.Messages.ProofOfPossession"/> for epoch 0.</param>
+/// <param name="NetworkKey">The public key that secures the node's connections.</param>
+/// <param name="Url">The node's address.</param>
+/// <param name="CapacityBytes">The number of encoded bytes that the node is willing to store.</param>
 public sealed record NodeIdentity(
     string Name,
     Address Account,
@@ -25,33 +25,33 @@ public sealed record NodeIdentity(
 /// <summary>The default values of a genesis.</summary>
 public static class GenesisDefaults
 {
-    /// <summary>FROST per unit and epoch.</summary>
+    /// <summary>The storage price in FROST per unit and epoch.</summary>
     public const ulong StoragePrice = 100;
 
-    /// <summary>FROST per unit written.</summary>
+    /// <summary>The write price in FROST per unit.</summary>
     public const ulong WritePrice = 2000;
 
-    /// <summary>FROST per unit read.</summary>
+    /// <summary>The read price in FROST per unit.</summary>
     public const ulong ReadPrice = 0;
 
-    /// <summary>Longest period that can be bought, in epochs.</summary>
+    /// <summary>The maximum number of epochs for which storage can be bought.</summary>
     public const uint MaxEpochsAhead = 53;
 
-    /// <summary>FROST of the development account.</summary>
+    /// <summary>The balance of the development account, in FROST.</summary>
     public const ulong DevelopmentBalance = 2_000_000_000_000_000_000;
 
-    /// <summary>FROST of each node's account, so that it can send transactions.</summary>
+    /// <summary>The balance of each node's account in FROST, which lets the node send transactions.</summary>
     public const ulong NodeBalance = 1_000_000_000_000_000;
 
     /// <summary>
-    /// Rounds of a storage challenge. A network without this number in its genesis is older than the challenges, and has none.
+    /// The number of rounds in a storage challenge. A network whose genesis lacks this parameter predates challenges and has none.
     /// </summary>
     public const ulong ChallengeRounds = 3;
 
     /// <summary>
-    /// A genesis with equal stakes. <paramref name="funded"/> accounts get what they are given, nodes' accounts
-    /// <see cref="NodeBalance"/> each, <paramref name="treasury"/> a quarter of the rest, and the nodes' stakes what remains.
-    /// The treasury is the foundation, too.
+    /// Creates a genesis with equal stakes. The <paramref name="funded"/> accounts get their given balances, and each node's account gets
+    /// <see cref="NodeBalance"/>. The <paramref name="treasury"/> gets a quarter of the rest, and the remainder is staked. The treasury is
+    /// also the foundation.
     /// </summary>
     public static Genesis Create(
         string name,

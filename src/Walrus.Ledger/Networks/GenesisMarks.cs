@@ -7,14 +7,14 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// The parts of a genesis that release 1.0 has no fields for (ledger format 6). A mark is an empty account at a reserved address: clients
-/// of 1.0 refuse a genesis with a new field or parameter, but accept any account.
+/// Encodes the parts of a genesis for which release 1.0 has no fields (ledger format 6). A mark is an empty account at a reserved address,
+/// because 1.0 clients reject a genesis with a new field or parameter but accept any account.
 /// </summary>
 internal static class GenesisMarks
 {
     private const int HalfLength = Bytes32.Length / 2;
 
-    // An address is the hash of a key, so nobody has a key for one that begins with one of these.
+    // An address is the hash of a key, so nobody can have the key for an address with one of these prefixes.
     private static ReadOnlySpan<byte> FeaturePrefix => "walrus-cloud/genesis-feature/1"u8;
 
     private static ReadOnlySpan<byte> OwnerPrefix => "walrus/stake/1"u8;
@@ -24,7 +24,7 @@ internal static class GenesisMarks
     public static bool IsReserved(Address address) =>
         (Suffix(address, FeaturePrefix) ?? Suffix(address, OwnerPrefix) ?? Suffix(address, ParameterPrefix)) is not null;
 
-    /// <summary>This genesis with a feature that is on from block 1.</summary>
+    /// <summary>Returns a copy of the genesis with a feature that is active from block 1.</summary>
     public static Genesis With(this Genesis genesis, Feature feature)
     {
         Span<byte> number = stackalloc byte[sizeof(ushort)];
@@ -32,10 +32,10 @@ internal static class GenesisMarks
         return genesis.WithMark([.. FeaturePrefix, .. number]);
     }
 
-    /// <summary>This genesis with the features that every new network has.</summary>
+    /// <summary>Returns a copy of the genesis with the features that every new network has.</summary>
     public static Genesis WithNewRules(this Genesis genesis) => Features.NewRules.Aggregate(genesis, With);
 
-    /// <summary>This genesis with the disk speed that is left to each node when several share a hard disk.</summary>
+    /// <summary>Returns a copy of the genesis whose disk speed is divided among the nodes that share a hard disk.</summary>
     public static Genesis WithNodesPerDisk(this Genesis genesis, int nodes)
     {
         GovernedParameterBounds speed = GovernedParameters.Of(GovernedParameter.ChallengeBytesPerSecond);
@@ -43,14 +43,16 @@ internal static class GenesisMarks
         return nodes == 1 ? genesis : genesis.WithMark([.. ParameterPrefix, .. BcsFormat.ToBytes(share)]);
     }
 
-    /// <summary>The marked values of parameters. A mark counts only if the genesis also marks the parameter's feature.</summary>
+    /// <summary>Returns the marked parameter values. A mark is ignored unless the genesis also marks the parameter's feature.</summary>
     public static IEnumerable<GenesisParameter> ParametersOf(Genesis genesis) =>
         genesis.Accounts.Select(static account => Suffix(account.Address, ParameterPrefix))
             .OfType<byte[]>()
             .Select(static bytes => BcsFormat.FromBytes<GenesisParameter>(bytes))
             .Where(set => GovernedParameters.RequiredFeature(set.Parameter) is { } feature && FeaturesOf(genesis).Contains(feature));
 
-    /// <summary>This genesis with the first stake of a node owned by another account than the node's. Each half takes one mark.</summary>
+    /// <summary>
+    /// Returns a copy of the genesis in which another account owns a node's initial stake. Each half of the address takes one mark.
+    /// </summary>
     public static Genesis WithStakeOwner(this Genesis genesis, int node, Address owner)
     {
         byte[] bytes = owner.Bytes.ToArray();
@@ -59,20 +61,23 @@ internal static class GenesisMarks
             .WithMark([.. OwnerPrefix, (byte)node, 1, .. bytes[HalfLength..]]);
     }
 
-    /// <summary>The features that a genesis marks, also those that this release does not know.</summary>
+    /// <summary>Returns the features that a genesis marks, including features that this release does not know.</summary>
     public static IEnumerable<Feature> FeaturesOf(Genesis genesis) =>
         genesis.Accounts.Select(static account => Suffix(account.Address, FeaturePrefix))
             .OfType<byte[]>()
             .Select(static number => (Feature)BinaryPrimitives.ReadUInt16LittleEndian(number));
 
-    /// <summary>The owner of a node's first stake.</summary>
+    /// <summary>Returns the owner of a node's initial stake.</summary>
     public static Address StakeOwnerOf(Genesis genesis, int node) => (FindHalves(genesis, node, 0), FindHalves(genesis, node, 1)) switch
     {
         ([var first], [var second]) => new Address(new Bytes32([.. first, .. second])),
         _ => genesis.Nodes[node].Account,
     };
 
-    /// <summary>The last step of block 0. It emits nothing, so that every release finds the same block and first committee.</summary>
+    /// <summary>
+    /// Applies the marks as the last step of block 0. It emits no events, so that every release computes the same block and first
+    /// committee.
+    /// </summary>
     public static void SwitchOnFeatures(LedgerState state, Genesis genesis)
     {
         GovernanceState governance = state.Markets.Governance.Value;

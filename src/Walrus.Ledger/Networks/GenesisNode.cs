@@ -6,15 +6,15 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>A node that a network starts with.</summary>
-/// <param name="Name">Its operator's name for it, unique; at most 100 bytes.</param>
-/// <param name="Account">The account that acts for it, and owns its first stake unless the genesis marks another owner.</param>
-/// <param name="BlsKey">The key it signs with.</param>
-/// <param name="ProofOfPossession">96-byte signature by the key over <see cref="Core.Messages.ProofOfPossession"/> of epoch 0.</param>
-/// <param name="NetworkKey">The public key of its transport; at most 128 bytes.</param>
-/// <param name="Url">Where it is reached; at most 259 bytes.</param>
-/// <param name="Stake">FROST staked with it from epoch 1.</param>
-/// <param name="CommissionBp">Its share of rewards, in basis points.</param>
-/// <param name="Votes">Its standing votes.</param>
+/// <param name="Name">The node's unique name, at most 100 bytes long.</param>
+/// <param name="Account">The account that acts for the node. It owns the initial stake unless the genesis marks another owner.</param>
+/// <param name="BlsKey">The node's signing key.</param>
+/// <param name="ProofOfPossession">The key's 96-byte signature over <see cref="Core.Messages.ProofOfPossession"/> for epoch 0.</param>
+/// <param name="NetworkKey">The public key that secures the node's connections, at most 128 bytes long.</param>
+/// <param name="Url">The node's address, at most 259 bytes long.</param>
+/// <param name="Stake">The initial stake in FROST, which is active from epoch 1.</param>
+/// <param name="CommissionBp">The node's share of rewards, in basis points.</param>
+/// <param name="Votes">The node's initial votes.</param>
 [BcsRecord]
 public sealed partial record GenesisNode(
     string Name,

@@ -33,7 +33,7 @@ internal static class GenesisState
         return state;
     }
 
-    // Capabilities take the numbers after the stake positions'.
+    // The ids of capabilities are derived from the indexes that follow those of the stake positions.
     private static void AddCapabilities(LedgerState state, Genesis genesis, NetworkId network)
     {
         if (genesis.Foundation is not { } foundation)
@@ -55,7 +55,7 @@ internal static class GenesisState
         StakingPool pool = StakingPool.Create(state.Now, selected: false, node.CommissionBp);
         if (node.Stake > 0)
         {
-            // Stake positions take the numbers after the nodes'.
+            // The ids of stake positions are derived from the indexes that follow those of the nodes.
             ObjectId position = ObjectIds.Derive(network.Bytes, (ulong)(genesis.Nodes.Length + index));
             StakeMoment moment = new(state.Now, Selected: false, InCurrent: false, InNext: false);
             pool = pool.Stake(moment, node.Stake);

@@ -2,40 +2,40 @@ using System.Collections.Immutable;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>Numbers of the parameters that governance may change. They never change their meaning; new ones are added.</summary>
+/// <summary>The parameters that governance may change. New parameters can be added, but a number never changes its meaning.</summary>
 public enum GovernedParameter : ushort
 {
-    /// <summary>Least time in Sync, in thousandths of an epoch, after which sync may be forced.</summary>
+    /// <summary>The minimum duration of the sync phase before it may be forced to end, in thousandths of an epoch.</summary>
     SyncTimeoutPermille = 1,
 
-    /// <summary>Epochs for which a node keeps shards that it no longer owns, at most.</summary>
+    /// <summary>The maximum number of epochs for which a node keeps shards that it no longer owns.</summary>
     OldShardEpochs = 2,
 
-    /// <summary>Epochs between the adoption of a proposal and its effect, at least.</summary>
+    /// <summary>The minimum number of epochs between the adoption of a proposal and its taking effect.</summary>
     ProposalTimeLockEpochs = 3,
 
-    /// <summary>When a storage challenge starts, in thousandths of an epoch.</summary>
+    /// <summary>The start of a storage challenge, in thousandths of an epoch.</summary>
     ChallengeStartPermille = 10,
 
-    /// <summary>When a storage challenge ends at the latest, in thousandths of an epoch.</summary>
+    /// <summary>The latest end of a storage challenge, in thousandths of an epoch.</summary>
     ChallengeEndPermille = 11,
 
-    /// <summary>Most windows of a storage challenge.</summary>
+    /// <summary>The maximum number of windows in a storage challenge.</summary>
     ChallengeWindows = 12,
 
     /// <summary>Has no effect: all shards are challenged on the same blobs.</summary>
     ChallengeLanes = 13,
 
-    /// <summary>FROST that a failing node pays for each unproven shard.</summary>
+    /// <summary>The penalty in FROST that a failing node pays for each unproven shard.</summary>
     ChallengePenaltyFrost = 14,
 
-    /// <summary>σ, how far a correct clock may be off, in milliseconds.</summary>
+    /// <summary>The maximum skew of a correct clock in milliseconds (σ).</summary>
     ChallengeSkewMillis = 15,
 
-    /// <summary>Time to answer a storage challenge, for each shard and window, in microseconds.</summary>
+    /// <summary>The time allowed for answering a storage challenge, in microseconds per shard and window.</summary>
     ChallengeCommitMicros = 16,
 
-    /// <summary>Rounds of an epoch's storage challenge, at most; 0 for no challenges.</summary>
+    /// <summary>The maximum number of rounds in an epoch's storage challenge. Zero disables challenges.</summary>
     ChallengeRounds = 17,
 
     /// <summary>1 if the committee orders the ledger, 0 if one operator does. It cannot be set back to 0.</summary>
@@ -47,38 +47,38 @@ public enum GovernedParameter : ushort
     /// </summary>
     ClockOffsetMillis = 21,
 
-    /// <summary>FROST for a million units, and for a million bytes of state, on a quiet network.</summary>
+    /// <summary>The price in FROST per million work units, and per million bytes of state, on an idle network.</summary>
     FeeFloorPrice = 30,
 
-    /// <summary>The highest fee of a transaction that names none, in FROST.</summary>
+    /// <summary>The maximum fee of a transaction that does not specify one, in FROST.</summary>
     DefaultMaxFeeFrost = 31,
 
-    /// <summary>Units a day above which their price rises. Each byte of journal is a unit.</summary>
+    /// <summary>The number of work units per day above which their price rises. Each journal byte is one unit.</summary>
     TargetUnitsPerDay = 32,
 
-    /// <summary>Bytes of new state a day above which their price rises.</summary>
+    /// <summary>The number of new state bytes per day above which their price rises.</summary>
     TargetStateBytesPerDay = 33,
 
     /// <summary>The disk speed from which <see cref="Feature.SizedChallenges"/> computes deadlines.</summary>
     ChallengeBytesPerSecond = 40,
 
-    /// <summary>The longest repair under <see cref="Feature.DeclaredRepairs"/>, in epochs.</summary>
+    /// <summary>The maximum duration of a repair under <see cref="Feature.DeclaredRepairs"/>, in epochs.</summary>
     RepairEpochs = 41,
 }
 
-/// <summary>A governed parameter with its bounds, both included.</summary>
-/// <param name="Parameter">Which one.</param>
-/// <param name="Min">Least value.</param>
-/// <param name="Max">Largest value.</param>
-/// <param name="Default">Value of a genesis that does not say otherwise.</param>
+/// <summary>A governed parameter and its inclusive bounds.</summary>
+/// <param name="Parameter">The parameter.</param>
+/// <param name="Min">The minimum value.</param>
+/// <param name="Max">The maximum value.</param>
+/// <param name="Default">The value that applies if the genesis does not specify one.</param>
 public sealed record GovernedParameterBounds(GovernedParameter Parameter, ulong Min, ulong Max, ulong Default);
 
-/// <summary>The one list of what is governed.</summary>
+/// <summary>The list of all governed parameters and their bounds.</summary>
 public static class GovernedParameters
 {
     private const ulong WholeSupply = 5_000_000_000_000_000_000;
 
-    /// <summary>Every governed parameter, by number.</summary>
+    /// <summary>All governed parameters, ordered by number.</summary>
     public static readonly ImmutableArray<GovernedParameterBounds> All =
     [
         new(GovernedParameter.SyncTimeoutPermille, 100, 100_000, 1000),
@@ -105,12 +105,14 @@ public static class GovernedParameters
     /// <summary>The bounds of a parameter, or null if there is none with this number.</summary>
     public static GovernedParameterBounds? Find(GovernedParameter parameter) => All.FirstOrDefault(bounds => bounds.Parameter == parameter);
 
-    /// <summary>The bounds of a parameter that exists.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is none with this number.</exception>
+    /// <summary>Returns the bounds of a known parameter.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The parameter is unknown.</exception>
     public static GovernedParameterBounds Of(GovernedParameter parameter) =>
         Find(parameter) ?? throw new ArgumentOutOfRangeException(nameof(parameter), parameter, "There is no such parameter.");
 
-    /// <summary>The feature without which the ledger treats a parameter as unknown.</summary>
+    /// <summary>
+    /// Returns the feature that a parameter requires. While the feature is inactive, the ledger treats the parameter as unknown.
+    /// </summary>
     internal static Feature? RequiredFeature(GovernedParameter parameter) => parameter switch
     {
         GovernedParameter.ChallengeBytesPerSecond => Feature.SizedChallenges,

@@ -7,13 +7,13 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>Hash of a genesis: which network a transaction or a block belongs to.</summary>
+/// <summary>The hash of a genesis, which identifies the network that a transaction or block belongs to.</summary>
 [JsonConverter(typeof(IdJsonConverter<NetworkId>)), TypeConverter(typeof(IdTypeConverter<NetworkId>))]
 public readonly record struct NetworkId(Bytes32 Bytes) : IBcs<NetworkId>, IParsable<NetworkId>
 {
     private const string Tag = "walrus-cloud/genesis/1";
 
-    /// <summary>Id of the network that <paramref name="genesis"/> founds.</summary>
+    /// <summary>Computes the id of the network that starts from <paramref name="genesis"/>.</summary>
     public static NetworkId Of(Genesis genesis) => new(LedgerHash.Tagged(Tag, BcsFormat.ToBytes(genesis)));
 
     /// <summary>Parses <c>0x</c> and exactly 64 hexadecimal digits.</summary>
@@ -34,7 +34,7 @@ public readonly record struct NetworkId(Bytes32 Bytes) : IBcs<NetworkId>, IParsa
 
     static bool IParsable<NetworkId>.TryParse(string? s, IFormatProvider? provider, out NetworkId result) => TryParse(s, out result);
 
-    /// <summary><c>0x</c> and 64 lowercase hexadecimal digits.</summary>
+    /// <summary>Formats the id as <c>0x</c> followed by 64 lowercase hexadecimal digits.</summary>
     public override string ToString() => "0x" + Bytes;
 
     /// <inheritdoc/>

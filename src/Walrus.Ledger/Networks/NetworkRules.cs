@@ -4,16 +4,16 @@ using Walrus.Core.Parameters;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>The rules that are fixed for the life of a network (control plane 0.2).</summary>
-/// <param name="Shards">n, the number of shards.</param>
-/// <param name="EpochDurationMs">Time from the sync quorum of an epoch to the earliest change, in milliseconds.</param>
-/// <param name="MaxEpochsAhead">Longest period that can be bought, in epochs, the current one included.</param>
+/// <param name="Shards">The number of shards (n).</param>
+/// <param name="EpochDurationMs">The time from an epoch's sync quorum to the earliest epoch change, in milliseconds.</param>
+/// <param name="MaxEpochsAhead">The maximum number of epochs for which storage can be bought, including the current epoch.</param>
 internal sealed record NetworkRules(int Shards, ulong EpochDurationMs, uint MaxEpochsAhead)
 {
     private RedStuffParameters? _encoding;
 
-    /// <summary>End of the hash chain that opens storage challenges; zero for none.</summary>
+    /// <summary>The end of the hash chain that opens storage challenges, or zero if there is no chain.</summary>
     public Bytes32 ChallengeChainEnd { get; init; }
 
-    /// <summary>The encoding that follows from the shard count.</summary>
+    /// <summary>The encoding parameters for the shard count.</summary>
     public RedStuffParameters Encoding => _encoding ??= new RedStuffParameters(Shards);
 }

@@ -1,28 +1,28 @@
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The one part of a node that may attest that its shards are there in an epoch.</summary>
+/// <summary>The component of a node that is responsible for attesting that the node holds its shards in an epoch.</summary>
 public enum AttestationOwner
 {
-    /// <summary>None: the node is not a member, or does not know yet what it holds.</summary>
+    /// <summary>No component attests, because the node is not a member or does not know yet which data it holds.</summary>
     None,
 
-    /// <summary>The handler of the epoch's start: nothing has to be filled.</summary>
+    /// <summary>The epoch change handler attests, because no shards have to be synced.</summary>
     EpochChangeFinisher,
 
-    /// <summary>The task that fills gained shards, when the last is there.</summary>
+    /// <summary>The task that syncs newly gained shards attests after the last shard is complete.</summary>
     ShardSync,
 
     /// <summary>The task that repairs the node blob by blob.</summary>
     RecoveryTask,
 }
 
-/// <summary>Decides who attests.</summary>
+/// <summary>Decides which component of a node attests.</summary>
 public static class AttestationRules
 {
-    /// <summary>The part of the node to which the attestation of an epoch belongs.</summary>
+    /// <summary>Returns the component that is responsible for an epoch's attestation.</summary>
     /// <param name="status">The node's status.</param>
-    /// <param name="plan">What the epoch asks of its shards.</param>
-    /// <param name="syncing">Whether shards gained in an earlier epoch are still being filled.</param>
+    /// <param name="plan">The changes to the node's shards in this epoch.</param>
+    /// <param name="syncing">Whether shards gained in an earlier epoch are still being synced.</param>
     public static AttestationOwner OwnerOf(NodeStatusKind status, ShardPlan plan, bool syncing)
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -31,7 +31,7 @@ public static class AttestationRules
         return status switch
         {
             NodeStatusKind.RecoveryInProgress => AttestationOwner.RecoveryTask,
-            // Slivers of a new member cannot be verified before their metadata, so its shards are filled afterwards.
+            // A new member cannot verify slivers until it has their metadata, so its shards are synced afterwards.
             NodeStatusKind.RecoverMetadata => AttestationOwner.ShardSync,
             NodeStatusKind.Active => syncing || !plan.Gained.IsEmpty ? AttestationOwner.ShardSync : AttestationOwner.EpochChangeFinisher,
             _ => AttestationOwner.None,

@@ -13,37 +13,38 @@ public sealed record NodeStatus
         Target = target;
     }
 
-    /// <summary>In no committee.</summary>
+    /// <summary>The node is not in the committee.</summary>
     public static NodeStatus Standby { get; } = new(NodeStatusKind.Standby);
 
-    /// <summary>A member that holds its shards, or fills the gained ones from their previous owners.</summary>
+    /// <summary>The node is a member that holds its shards, or is syncing newly gained shards from their previous owners.</summary>
     public static NodeStatus Active { get; } = new(NodeStatusKind.Active);
 
-    /// <summary>A new member that fetches the metadata of every certified blob.</summary>
+    /// <summary>The node is a new member that is fetching the metadata of every certified blob.</summary>
     public static NodeStatus RecoverMetadata { get; } = new(NodeStatusKind.RecoverMetadata);
 
-    /// <summary>Behind by two epochs or more: applies events, starts no transfers, signs nothing.</summary>
+    /// <summary>The node is at least two epochs behind. It applies events, but does not start transfers or sign anything.</summary>
     public static NodeStatus RecoveryCatchUp { get; } = new(NodeStatusKind.RecoveryCatchUp);
 
-    /// <summary>
-    /// As <see cref="RecoveryCatchUp"/>, from events that do not begin where the node left off, because the older ones have expired.
-    /// </summary>
+    /// <summary>Like <see cref="RecoveryCatchUp"/>, but some of the events that the node missed have expired.</summary>
     public static NodeStatus IncompleteCatchUp { get; } = new(NodeStatusKind.IncompleteCatchUp);
 
-    /// <summary>Which status it is.</summary>
+    /// <summary>The kind of status.</summary>
     public NodeStatusKind Kind { get; }
 
-    /// <summary>Blobs certified before this epoch are being recovered; null in every other status.</summary>
+    /// <summary>
+    /// During recovery, the node recovers the blobs that were certified before this epoch. It is null in every other status.
+    /// </summary>
     public Epoch? Target { get; }
 
     /// <summary>
-    /// A continuing member that missed epochs, and repairs what was certified before <paramref name="target"/> blob by blob.
+    /// Returns the status of an existing member that missed epochs, and is repairing each blob that was certified before
+    /// <paramref name="target"/>.
     /// </summary>
     public static NodeStatus RecoveryInProgress(Epoch target) => new(NodeStatusKind.RecoveryInProgress, target);
 
     /// <summary>The next status once a node has caught up with the ledger.</summary>
-    /// <param name="node">Its id.</param>
-    /// <param name="previous">The committee of the epoch before; null before the first.</param>
+    /// <param name="node">The node's id.</param>
+    /// <param name="previous">The committee of the previous epoch, or null if there was none.</param>
     /// <param name="current">The committee of the current epoch.</param>
     public static NodeStatus CaughtUp(ObjectId node, Committee? previous, Committee current)
     {
@@ -53,8 +54,8 @@ public sealed record NodeStatus
         return previous?.Find(node) is null ? RecoverMetadata : RecoveryInProgress(current.Epoch);
     }
 
-    /// <summary>Moves on to <paramref name="next"/>.</summary>
-    /// <exception cref="IllegalNodeStatusException">That cannot follow.</exception>
+    /// <summary>Validates the transition to <paramref name="next"/> and returns the new status.</summary>
+    /// <exception cref="IllegalNodeStatusException">The transition is not allowed.</exception>
     public NodeStatus Become(NodeStatus next)
     {
         ArgumentNullException.ThrowIfNull(next);
@@ -62,13 +63,13 @@ public sealed record NodeStatus
     }
 }
 
-/// <summary>A node's status cannot follow the one before it.</summary>
+/// <summary>Thrown for a transition between node statuses that is not allowed.</summary>
 public sealed class IllegalNodeStatusException(NodeStatusKind from, NodeStatusKind to)
     : ProtocolException($"A node cannot go from {from} to {to}.")
 {
-    /// <summary>The status it has.</summary>
+    /// <summary>The node's current status.</summary>
     public NodeStatusKind From { get; } = from;
 
-    /// <summary>The status it was to take.</summary>
+    /// <summary>The requested status.</summary>
     public NodeStatusKind To { get; } = to;
 }

@@ -3,30 +3,30 @@ namespace Walrus.Ledger.Nodes;
 /// <summary>The statuses of a storage node.</summary>
 public enum NodeStatusKind
 {
-    /// <summary>In no committee.</summary>
+    /// <summary>The node is not in the committee.</summary>
     Standby,
 
-    /// <summary>In the committee.</summary>
+    /// <summary>The node is in the committee.</summary>
     Active,
 
-    /// <summary>New in the committee; fetches metadata.</summary>
+    /// <summary>The node is new in the committee and is fetching metadata.</summary>
     RecoverMetadata,
 
-    /// <summary>Two epochs or more behind; reads events.</summary>
+    /// <summary>The node is at least two epochs behind and is reading events.</summary>
     RecoveryCatchUp,
 
-    /// <summary>The same, with a gap in the events it can read.</summary>
+    /// <summary>The node is catching up, but some of the events that it missed are no longer available.</summary>
     IncompleteCatchUp,
 
-    /// <summary>Caught up; repairs blob by blob.</summary>
+    /// <summary>The node has caught up and is repairing its blobs one by one.</summary>
     RecoveryInProgress,
 }
 
-/// <summary>Which status may follow which.</summary>
+/// <summary>Defines the allowed transitions between node statuses.</summary>
 public static class NodeStatusKinds
 {
     /// <summary>
-    /// Whether a node of status <paramref name="from"/> may take <paramref name="to"/>; writing the same again always may happen.
+    /// Whether a node may go from <paramref name="from"/> to <paramref name="to"/>. Keeping the same status is always allowed.
     /// </summary>
     public static bool MayBecome(this NodeStatusKind from, NodeStatusKind to) => from == to || (from, to) switch
     {

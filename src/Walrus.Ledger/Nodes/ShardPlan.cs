@@ -4,7 +4,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The changes to one node's shards at the start of an epoch. Every set ascends. Immutable.</summary>
+/// <summary>An immutable description of the changes to one node's shards at the start of an epoch. All sets are sorted.</summary>
 public sealed class ShardPlan
 {
     private ShardPlan(
@@ -17,35 +17,35 @@ public sealed class ShardPlan
         Old = stored.Except(previous).Except(current);
     }
 
-    /// <summary>Shards of the node in the committee that begins: the disjoint union of gained and kept ones.</summary>
+    /// <summary>The node's shards in the new committee, which are the gained and kept shards.</summary>
     public ImmutableSortedSet<ShardIndex> Owned { get; }
 
     /// <summary>
-    /// To be filled from their previous owners, also where data is left from two epochs ago: then only what is missing moves.
+    /// The shards to sync from their previous owners. If a shard still has data from two epochs ago, only the missing data is transferred.
     /// </summary>
     public ImmutableSortedSet<ShardIndex> Gained { get; }
 
-    /// <summary>Stay with the node.</summary>
+    /// <summary>The shards that stay with the node.</summary>
     public ImmutableSortedSet<ShardIndex> Kept { get; }
 
-    /// <summary>To be locked: read-only from now on, the source for their new owners.</summary>
+    /// <summary>The shards to lock. They become read-only, and their new owners sync from them.</summary>
     public ImmutableSortedSet<ShardIndex> Lost { get; }
 
-    /// <summary>With data here, but owned in neither committee: to be deleted.</summary>
+    /// <summary>The shards to delete. The node has data for them, but owns them in neither committee.</summary>
     public ImmutableSortedSet<ShardIndex> Old { get; }
 
-    /// <summary>The plan of a node.</summary>
-    /// <param name="previous">Its shards in the committee that ends.</param>
-    /// <param name="current">Its shards in the committee that begins.</param>
-    /// <param name="stored">Shards of which it has data.</param>
+    /// <summary>Creates a node's plan from its sets of shards.</summary>
+    /// <param name="previous">The node's shards in the outgoing committee.</param>
+    /// <param name="current">The node's shards in the new committee.</param>
+    /// <param name="stored">The shards for which the node has data.</param>
     public static ShardPlan Of(IEnumerable<ShardIndex> previous, IEnumerable<ShardIndex> current, IEnumerable<ShardIndex> stored) =>
         new([.. previous], [.. current], [.. stored]);
 
-    /// <summary>The plan of a node between two committees.</summary>
-    /// <param name="node">Its id.</param>
-    /// <param name="previous">The committee that ends; null before the first.</param>
-    /// <param name="current">The committee that begins.</param>
-    /// <param name="stored">Shards of which it has data.</param>
+    /// <summary>Creates a node's plan for the transition between two committees.</summary>
+    /// <param name="node">The node's id.</param>
+    /// <param name="previous">The outgoing committee, or null if there is none.</param>
+    /// <param name="current">The new committee.</param>
+    /// <param name="stored">The shards for which the node has data.</param>
     public static ShardPlan Of(ObjectId node, Committee? previous, Committee current, IEnumerable<ShardIndex> stored)
     {
         ArgumentNullException.ThrowIfNull(current);

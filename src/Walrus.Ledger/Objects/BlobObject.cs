@@ -4,17 +4,17 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>One registration of a blob. It wraps its reservation; many may have the same blob id.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Owner">The account that owns it; null when it is shared.</param>
-/// <param name="RegisteredEpoch">When it was registered.</param>
-/// <param name="BlobId">What is stored.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded.</param>
-/// <param name="CertifiedEpoch">When it was first certified, if it was.</param>
+/// <summary>One registration of a blob, which wraps its reservation. Several objects may have the same blob id.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Owner">The owning account, or null if the object is shared.</param>
+/// <param name="RegisteredEpoch">The epoch in which the object was registered.</param>
+/// <param name="BlobId">The id of the stored blob.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type.</param>
+/// <param name="CertifiedEpoch">The epoch in which the object was first certified, or null.</param>
 /// <param name="Storage">The wrapped reservation.</param>
-/// <param name="Deletable">Whether the owner may delete it before it ends.</param>
-/// <param name="Attributes">Its attributes, if it has a map of them.</param>
+/// <param name="Deletable">Whether the owner may delete the object before it expires.</param>
+/// <param name="Attributes">The object's attributes, or null if it has no attribute map.</param>
 public sealed record BlobObject(
     ObjectId Id,
     Address? Owner,
@@ -29,7 +29,7 @@ public sealed record BlobObject(
 {
     internal override byte KindNumber => 1;
 
-    /// <summary>Epoch at which it ends, itself not covered.</summary>
+    /// <summary>The end epoch (exclusive).</summary>
     public Epoch End => Storage.End;
 
     private protected override void WriteFields(BcsWriter writer)

@@ -6,17 +6,17 @@ namespace Walrus.Ledger.Objects;
 /// <summary>The permission that a capability grants.</summary>
 public enum CapabilityRole : byte
 {
-    /// <summary>To set the rates of subsidies.</summary>
+    /// <summary>Permission to set the subsidy rates.</summary>
     SubsidyAdmin = 0,
 
-    /// <summary>To authorise new code without votes.</summary>
+    /// <summary>Permission to authorize new code without a vote.</summary>
     EmergencyUpgrade = 1,
 }
 
-/// <summary>A right that a network starts with, and that its holder can pass on or destroy.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>A permission that is created at genesis. Its holder can transfer or destroy it.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Owner">The account that holds it.</param>
-/// <param name="Role">What it allows.</param>
+/// <param name="Role">The permission that the capability grants.</param>
 public sealed record Capability(ObjectId Id, Address? Owner, CapabilityRole Role) : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 7;

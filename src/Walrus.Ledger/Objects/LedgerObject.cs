@@ -5,14 +5,13 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Ledger.Objects;
 
 /// <summary>
-/// Something with an id on the ledger: owned by an account, whose possession is the authorisation,
-/// or shared, for any account to use.
+/// An object on the ledger. Either an account owns it, which authorizes that account to use it, or it is shared and any account may use it.
 /// </summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Owner">The account that owns it; null when it is shared.</param>
+/// <param name="Id">The object's id.</param>
+/// <param name="Owner">The owning account, or null if the object is shared.</param>
 public abstract record LedgerObject(ObjectId Id, Address? Owner)
 {
-    /// <summary>The number of the kind in the state.</summary>
+    /// <summary>The number that identifies the kind of object in the serialized state.</summary>
     internal abstract byte KindNumber { get; }
 
     internal void Write(BcsWriter writer)
@@ -42,7 +41,7 @@ public abstract record LedgerObject(ObjectId Id, Address? Owner)
         };
     }
 
-    /// <summary>Reads an object that must be of the kind.</summary>
+    /// <summary>Reads an object, which must have the given type.</summary>
     private protected static T ReadAs<T>(ref BcsReader reader) where T : LedgerObject =>
         Read(ref reader) as T ?? throw new BcsException($"An object is not a {typeof(T).Name}.");
 

@@ -15,7 +15,7 @@ internal static class OwnershipRules
         context.Emit(new ObjectTransferred(item.Id, context.Sender, command.Recipient));
     }
 
-    // What a blob or a pool wraps follows it, so that it lies with the right account when it is unwrapped.
+    // The wrapped reservation is transferred with its blob or pool, so that it has the right owner when it is unwrapped.
     private static LedgerObject WithOwner(LedgerObject item, Core.Identifiers.Address owner) => item switch
     {
         BlobObject blob => blob with { Owner = owner, Storage = blob.Storage with { Owner = owner } },

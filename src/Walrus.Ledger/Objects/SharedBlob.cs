@@ -3,10 +3,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>A blob made public for good, with funds that can only extend it.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>A permanently shared blob, with funds that can be used only to extend it.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Blob">The wrapped blob.</param>
-/// <param name="Funds">FROST that can never be withdrawn.</param>
+/// <param name="Funds">The funds in FROST. They can never be withdrawn.</param>
 public sealed record SharedBlob(ObjectId Id, BlobObject Blob, ulong Funds) : LedgerObject(Id, null)
 {
     internal override byte KindNumber => 2;

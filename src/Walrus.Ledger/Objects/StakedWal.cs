@@ -3,13 +3,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>A stake position, which holds its own coins.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>A stake position, which holds its own principal.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Owner">The account that owns it.</param>
 /// <param name="Node">The node it is staked with.</param>
-/// <param name="Principal">FROST.</param>
-/// <param name="ActivationEpoch">First epoch in which it counts.</param>
-/// <param name="WithdrawEpoch">Epoch at which it leaves, once that was requested.</param>
+/// <param name="Principal">The staked amount in FROST.</param>
+/// <param name="ActivationEpoch">The first epoch in which the stake is active.</param>
+/// <param name="WithdrawEpoch">The epoch in which the withdrawal takes effect, or null if none has been requested.</param>
 public sealed record StakedWal(ObjectId Id, Address? Owner, ObjectId Node, ulong Principal, Epoch ActivationEpoch, Epoch? WithdrawEpoch)
     : LedgerObject(Id, Owner)
 {

@@ -4,16 +4,16 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Objects;
 
 /// <summary>A tradeable right to <paramref name="Size"/> encoded bytes in each epoch of a period.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Owner">The account that owns it, or, while a blob wraps it, the blob's.</param>
-/// <param name="Start">First epoch.</param>
-/// <param name="End">Epoch at which it ends, itself not covered.</param>
-/// <param name="Size">Encoded bytes.</param>
+/// <param name="Id">The object's id.</param>
+/// <param name="Owner">The owning account. While a blob wraps the reservation, this is the blob's owner.</param>
+/// <param name="Start">The first epoch.</param>
+/// <param name="End">The end epoch (exclusive).</param>
+/// <param name="Size">The size in encoded bytes.</param>
 public sealed record StorageReservation(ObjectId Id, Address? Owner, Epoch Start, Epoch End, ulong Size) : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 0;
 
-    /// <summary>Whether it can be used in <paramref name="epoch"/>.</summary>
+    /// <summary>Whether the reservation can be used in <paramref name="epoch"/>.</summary>
     public bool Covers(Epoch epoch) => Start <= epoch && epoch < End;
 
     private protected override void WriteFields(BcsWriter writer)

@@ -4,8 +4,8 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>A pool as a public service: any account certifies, the capability's holder does the rest.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>A shared storage pool. Any account may certify blobs in it, and all other operations require its capability.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Pool">The pool, which no longer has an owner.</param>
 public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, null)
 {
@@ -16,8 +16,8 @@ public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, n
     internal static BlobBucket ReadFields(ObjectId id, ref BcsReader reader) => new(id, ObjectId.Read(ref reader));
 }
 
-/// <summary>The right to act on a bucket.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>The capability that controls a bucket.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Owner">The account that owns it.</param>
 /// <param name="Bucket">The bucket.</param>
 public sealed record BlobBucketCapability(ObjectId Id, Address? Owner, ObjectId Bucket) : LedgerObject(Id, Owner)

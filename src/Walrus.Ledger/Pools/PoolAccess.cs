@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Pools;
 /// <summary>Access control for pools (control plane 1.7, 1.8).</summary>
 internal static class PoolAccess
 {
-    /// <summary>The pool, which the sender must own, or hold the capability of its bucket for.</summary>
+    /// <summary>Resolves an argument to a pool. The sender must own the pool or hold the capability of its bucket.</summary>
     public static StoragePool Require(TransactionContext context, PoolArgument argument)
     {
         if (!argument.IsBucket)
@@ -18,14 +18,14 @@ internal static class PoolAccess
         return pool;
     }
 
-    /// <summary>The pool to certify in: the sender's own, or any bucket's.</summary>
+    /// <summary>Resolves the pool for a certification, which may be the sender's own pool or the pool of any bucket.</summary>
     public static StoragePool RequireCertifiable(TransactionContext context, PoolArgument argument) =>
         argument.IsBucket ? OfBucket(context, argument.Target, out _) : context.Owned<StoragePool>(argument.Target);
 
     public static void RequireUnexpired(TransactionContext context, StoragePool pool) =>
         LedgerException.Require(context.Now < pool.End, Reason.EInvalidEpochsAhead);
 
-    // Whatever is asked of a bucket, its pool must be alive.
+    // Every operation on a bucket requires that its pool has not expired.
     private static StoragePool OfBucket(TransactionContext context, ObjectArgument argument, out BlobBucket bucket)
     {
         bucket = context.Shared<BlobBucket>(argument);

@@ -3,7 +3,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>A pool that a command works on: the sender's own, or that of a bucket.</summary>
+/// <summary>Identifies the pool that a command operates on, which is either the sender's own pool or the pool of a bucket.</summary>
 public readonly record struct PoolArgument : IBcs<PoolArgument>
 {
     private PoolArgument(ObjectArgument target, bool isBucket, ObjectArgument? capability)
@@ -16,16 +16,16 @@ public readonly record struct PoolArgument : IBcs<PoolArgument>
     /// <summary>The pool or bucket.</summary>
     public ObjectArgument Target { get; }
 
-    /// <summary>Whether it is a bucket.</summary>
+    /// <summary>Whether the target is a bucket.</summary>
     public bool IsBucket { get; }
 
     /// <summary>The sender's capability for the bucket; none is needed to certify.</summary>
     public ObjectArgument? Capability { get; }
 
-    /// <summary>A pool of the sender.</summary>
+    /// <summary>Refers to a pool that the sender owns.</summary>
     public static PoolArgument Pool(ObjectArgument pool) => new(pool, false, null);
 
-    /// <summary>The pool of a bucket, with the sender's capability where the command needs one.</summary>
+    /// <summary>Refers to the pool of a bucket, with the sender's capability if the command needs one.</summary>
     public static PoolArgument Bucket(ObjectArgument bucket, ObjectArgument? capability = null) => new(bucket, true, capability);
 
     /// <inheritdoc/>

@@ -6,12 +6,14 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Pools;
 
 /// <summary>
-/// How pooled blobs show in the availability map: like any other object, with the end of their pool. So a client that checks a
-/// proof needs to know nothing of pools.
+/// Represents pooled blobs in the availability map as ordinary objects with their pool's end epoch. A client that verifies a proof
+/// therefore does not need to know about pools.
 /// </summary>
 internal static class PoolAvailability
 {
-    /// <summary>Blobs whose entry a block may have changed, in order: its own, and those inside the pools it extended.</summary>
+    /// <summary>
+    /// Returns the sorted ids of the blobs whose entries a block may have changed, including the blobs in pools that it extended.
+    /// </summary>
     public static IEnumerable<BlobId> Touched(LedgerState block)
     {
         IEnumerable<BlobId> touched = block.Blobs.ChangedKeys;
@@ -25,7 +27,9 @@ internal static class PoolAvailability
         return touched.Order();
     }
 
-    /// <summary>The latest of <paramref name="end"/> and the ends of certified pooled objects that cannot be deleted.</summary>
+    /// <summary>
+    /// Returns the maximum of <paramref name="end"/> and the end epochs of the blob's certified permanent pooled objects.
+    /// </summary>
     public static Epoch? LaterEnd(LedgerState state, BlobInfo info, Epoch? end)
     {
         foreach (PooledObjectInfo item in info.Pooled.Values.Where(static item => !item.Deletable && item.CertifiedEpoch is not null))
@@ -38,7 +42,7 @@ internal static class PoolAvailability
         return end;
     }
 
-    /// <summary>With the certified pooled objects that can be deleted, in the order of ids.</summary>
+    /// <summary>Adds the blob's certified deletable pooled objects to the list, and orders the result by id.</summary>
     public static IEnumerable<DeletableEnd> AndPooled(this IEnumerable<DeletableEnd> own, LedgerState state, BlobInfo info) =>
         info.Pooled.IsEmpty
             ? own

@@ -3,15 +3,17 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>The pooled blobs that a layer has changed, so that a store need not compare whole pools. No rule reads it.</summary>
+/// <summary>
+/// Tracks the pooled blobs that a layer has changed, so that a store does not need to compare whole pools. No rule depends on it.
+/// </summary>
 internal sealed class PoolChanges(PoolChanges? parent) : ILayer
 {
     private Dictionary<(ObjectId Pool, BlobId Id), PooledBlob?>? _changes;
 
-    /// <summary>Called for each change that reaches the bottom layer, which keeps none.</summary>
+    /// <summary>Called for each change that reaches the bottom layer, which does not retain changes.</summary>
     public Action<ObjectId, BlobId, PooledBlob?>? Committed { get; set; }
 
-    /// <summary>The blob is null if it was removed.</summary>
+    /// <summary>Records a change. A null blob means that the blob was removed.</summary>
     public void Add(ObjectId pool, BlobId id, PooledBlob? blob)
     {
         if (parent is null)

@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>The pools that end at one epoch, so that the change into it visits those and no others. Immutable.</summary>
+/// <summary>The immutable set of pools that expire in one epoch, so that the epoch change visits only those pools.</summary>
 internal sealed record PoolSchedule(ImmutableSortedSet<ObjectId> Pools)
 {
     public static void Add(LedgerState state, Epoch end, ObjectId pool)
@@ -25,7 +25,7 @@ internal sealed record PoolSchedule(ImmutableSortedSet<ObjectId> Pools)
             state.Markets.PoolEnds.Remove(end);
     }
 
-    /// <summary>Takes the blobs of the pools that end at <paramref name="epoch"/> out of the aggregates.</summary>
+    /// <summary>Removes the blobs of the pools that expire in <paramref name="epoch"/> from the per-blob summaries.</summary>
     public static void Expire(LedgerState state, Epoch epoch)
     {
         foreach (ObjectId id in state.Markets.PoolEnds.Find(epoch)?.Pools ?? [])

@@ -4,15 +4,15 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>One registration of a blob inside a storage pool, whose end is the pool's.</summary>
-/// <param name="Id">Its id, which confirmations of deletable blobs name.</param>
-/// <param name="RegisteredEpoch">When it was registered.</param>
-/// <param name="BlobId">What is stored.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="EncodingType">How it is encoded.</param>
-/// <param name="CertifiedEpoch">When it was certified, if it was.</param>
-/// <param name="Deletable">Whether the pool's owner may delete it before the pool ends.</param>
-/// <param name="Attributes">Its attributes, if it has a map of them.</param>
+/// <summary>One registration of a blob in a storage pool. It expires with the pool.</summary>
+/// <param name="Id">The object id, to which storage confirmations of deletable blobs refer.</param>
+/// <param name="RegisteredEpoch">The epoch in which the blob was registered.</param>
+/// <param name="BlobId">The id of the stored blob.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="EncodingType">The encoding type.</param>
+/// <param name="CertifiedEpoch">The epoch in which the blob was certified, or null.</param>
+/// <param name="Deletable">Whether the pool's owner may delete the blob before the pool expires.</param>
+/// <param name="Attributes">The blob's attributes, or null if it has no attribute map.</param>
 public sealed record PooledBlob(
     ObjectId Id,
     Epoch RegisteredEpoch,

@@ -10,7 +10,7 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>The life of blobs inside storage pools (control plane 1.7).</summary>
+/// <summary>The rules for the lifecycle of blobs in storage pools (control plane 1.7).</summary>
 internal static class PooledBlobRules
 {
     public static void Register(TransactionContext context, RegisterPooledBlob command)
@@ -62,7 +62,7 @@ internal static class PooledBlobRules
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).PooledGone(blob.Id));
     }
 
-    /// <summary>Makes room in a pool that has ended; the aggregates forgot the blob when it did.</summary>
+    /// <summary>Removes a blob from an expired pool. The blob's summary was already updated when the pool expired.</summary>
     public static void BurnExpired(TransactionContext context, BurnExpiredPooledBlob command)
     {
         StoragePool pool = context.Owned<StoragePool>(command.Pool);

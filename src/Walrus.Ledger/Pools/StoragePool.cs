@@ -6,25 +6,25 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>One reservation shared by many blobs, each blob id at most once. Immutable.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>An immutable pool of blobs that share one reservation. Each blob id occurs at most once.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="Owner">The account that owns it; null when a bucket wraps it.</param>
 /// <param name="Storage">The wrapped reservation, which gives the pool its period and capacity.</param>
-/// <param name="UsedBytes">Encoded bytes of the blobs inside.</param>
-/// <param name="Blobs">The blobs inside, by blob id.</param>
+/// <param name="UsedBytes">The total encoded size of the blobs in the pool.</param>
+/// <param name="Blobs">The blobs in the pool, by blob id.</param>
 public sealed record StoragePool(
     ObjectId Id, Address? Owner, StorageReservation Storage, ulong UsedBytes, ImmutableSortedDictionary<BlobId, PooledBlob> Blobs)
     : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 4;
 
-    /// <summary>Epoch at which it and every blob inside end, itself not covered.</summary>
+    /// <summary>The end epoch (exclusive) of the pool and of every blob in it.</summary>
     public Epoch End => Storage.End;
 
-    /// <summary>Encoded bytes that fit in all.</summary>
+    /// <summary>The total capacity in encoded bytes.</summary>
     public ulong Capacity => Storage.Size;
 
-    /// <summary>Encoded bytes that are free.</summary>
+    /// <summary>The free capacity in encoded bytes.</summary>
     public ulong Unused => Storage.Size - UsedBytes;
 
     internal StoragePool Resized(ulong capacity) => this with { Storage = Storage with { Size = capacity } };

@@ -10,7 +10,7 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>The life of a storage pool as a whole (control plane 1.7, 1.8).</summary>
+/// <summary>The rules for creating, extending, resizing and destroying storage pools (control plane 1.7, 1.8).</summary>
 internal static class StoragePoolRules
 {
     private const byte WholePercent = 100;
@@ -112,7 +112,7 @@ internal static class StoragePoolRules
         context.Emit(new StoragePoolCreated(context.Now, id, storage.Size, storage.Start, storage.End));
     }
 
-    // From now until the pool ends.
+    // Buys space from the current epoch until the pool expires.
     private static StorageReservation Buy(TransactionContext context, ObjectId id, Epoch end, ulong bytes)
     {
         LedgerException.Require(bytes > 0, Reason.EInvalidResourceSize);

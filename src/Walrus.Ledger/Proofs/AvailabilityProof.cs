@@ -6,16 +6,18 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>
-/// Proves, to a client that trusts one committee of the network, what the ledger says of a blob:
-/// <c>version u8 ‖ header ‖ certificate ‖ blob id ‖ option(value) ‖ path ‖ hand-overs</c>.
+/// Proves the ledger's status of a blob to a client that trusts one of the network's committees. BCS: <c>version u8 ‖ header ‖ certificate
+/// ‖ blob id ‖ option(value) ‖ path ‖ hand-overs</c>.
 /// </summary>
 /// <param name="Checkpoint">A header, and the certificate of its committee.</param>
 /// <param name="Evidence">The path from the blob's value to the header's availability root.</param>
-/// <param name="Handovers">From committee to committee, up to that of the header; those before the trusted one are passed over.</param>
+/// <param name="Handovers">
+/// The chain of hand-overs up to the header's committee. Hand-overs before the trusted committee are ignored.
+/// </param>
 public sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEvidence Evidence, ImmutableArray<CommitteeHandover> Handovers)
     : IBcs<AvailabilityProof>
 {
-    /// <summary>Version of the layout.</summary>
+    /// <summary>The version of the proof format.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>The unverified claim. Only the result of <see cref="AvailabilityVerifier"/> is proven.</summary>

@@ -7,22 +7,22 @@ namespace Walrus.Ledger.Proofs;
 /// <summary>The status of a blob on the ledger.</summary>
 public enum BlobAvailability
 {
-    /// <summary>Not certified: never, deleted, or expired.</summary>
+    /// <summary>The blob was never certified, has been deleted, or has expired.</summary>
     Absent,
 
-    /// <summary>The network must hold it.</summary>
+    /// <summary>The blob is certified, so the network must store it.</summary>
     Certified,
 
-    /// <summary>Its id is certified to be inconsistent: it cannot be read.</summary>
+    /// <summary>The blob is certified to be incorrectly encoded, and cannot be read.</summary>
     Invalid,
 }
 
 /// <summary>The statement of a verified proof.</summary>
 /// <param name="BlobId">The blob.</param>
-/// <param name="Availability">Whether the network must hold it.</param>
-/// <param name="CertifiedUntil">The epoch at which it ends, itself not covered; null unless it is certified.</param>
-/// <param name="IsPermanent">Whether that end stands, whatever becomes of objects that their owners may delete.</param>
-/// <param name="Height">The block as of which this is so.</param>
+/// <param name="Availability">The blob's status.</param>
+/// <param name="CertifiedUntil">The end epoch (exclusive), or null if the blob is not certified.</param>
+/// <param name="IsPermanent">Whether the end epoch holds even if all deletable objects are deleted.</param>
+/// <param name="Height">The height of the block that the statement refers to.</param>
 /// <param name="Epoch">The epoch of that block.</param>
 /// <param name="Time">The time of that block.</param>
 public sealed record AvailabilityStatement(
@@ -30,9 +30,9 @@ public sealed record AvailabilityStatement(
 {
     private static readonly ulong LastMs = (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>Requires that the blob is certified, and that this is new enough.</summary>
-    /// <exception cref="StaleProofException">It is older than demanded.</exception>
-    /// <exception cref="BlobNotCertifiedException">The blob is not certified, or invalid.</exception>
+    /// <summary>Throws unless the blob is certified and the statement is recent enough.</summary>
+    /// <exception cref="StaleProofException">The statement is older than required.</exception>
+    /// <exception cref="BlobNotCertifiedException">The blob is invalid or not certified.</exception>
     public void RequireCertified(ProofDemand demand)
     {
         ArgumentNullException.ThrowIfNull(demand);

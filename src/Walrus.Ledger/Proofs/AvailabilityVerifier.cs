@@ -6,16 +6,18 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>
-/// Checks proofs against one committee that is trusted: that of epoch 1, which follows from the genesis, or a later one. Pure; knows
-/// no clock, so that how old a proof may be is the caller's to say.
+/// Verifies proofs against one trusted committee, which is either the first committee from the genesis or a later one. The verifier does
+/// not read a clock, so the caller decides how old a proof may be.
 /// </summary>
 /// <param name="network">The network.</param>
-/// <param name="trusted">The committee from which the hand-overs must lead.</param>
-/// <param name="certificates">Decides what certificates are worth.</param>
+/// <param name="trusted">The committee at which the chain of hand-overs must start.</param>
+/// <param name="certificates">The certificate verifier.</param>
 public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trusted, ICertificateVerifier certificates)
 {
-    /// <summary>A proof's statement about a blob, and the committee of its header's epoch, which may be trusted from now on.</summary>
-    /// <exception cref="InvalidProofException">It proves nothing.</exception>
+    /// <summary>
+    /// Verifies a proof. Returns its statement and the committee of its header's epoch, which can be trusted from then on.
+    /// </summary>
+    /// <exception cref="InvalidProofException">The proof is invalid.</exception>
     public VerifiedAvailability Verify(AvailabilityProof proof, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(proof);
@@ -31,10 +33,10 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
         return new VerifiedAvailability(AvailabilityStatement.Of(blob, proof.Evidence.Value, proof.Checkpoint.Header), committee);
     }
 
-    /// <summary>That a blob is certified, according to a proof that is new enough.</summary>
-    /// <exception cref="InvalidProofException">It proves nothing.</exception>
-    /// <exception cref="StaleProofException">It is older than demanded.</exception>
-    /// <exception cref="BlobNotCertifiedException">It shows that the blob is not certified, or invalid.</exception>
+    /// <summary>Verifies that a proof is recent enough and shows that the blob is certified.</summary>
+    /// <exception cref="InvalidProofException">The proof is invalid.</exception>
+    /// <exception cref="StaleProofException">The proof is older than required.</exception>
+    /// <exception cref="BlobNotCertifiedException">The proof shows that the blob is invalid or not certified.</exception>
     public VerifiedAvailability RequireCertified(AvailabilityProof proof, BlobId blob, ProofDemand? demand = null)
     {
         VerifiedAvailability verified = Verify(proof, blob);
@@ -48,7 +50,7 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
         Epoch last = proof.Checkpoint.Header.Epoch;
         foreach (CommitteeHandover handover in proof.Handovers)
         {
-            // What leads up to the trusted committee, or beyond the header, is not needed.
+            // Skip the hand-overs before the trusted committee and after the header's committee.
             Epoch epoch = handover.Checkpoint.Header.Epoch;
             if (epoch < trusted.Epoch || epoch >= last)
                 continue;
@@ -76,6 +78,6 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
 }
 
 /// <summary>The outcome of a verification.</summary>
-/// <param name="Statement">What the proof says.</param>
-/// <param name="Committee">The committee of the header's epoch: proofs that follow need no hand-overs before it.</param>
+/// <param name="Statement">The verified statement.</param>
+/// <param name="Committee">The committee of the header's epoch. Later proofs do not need the hand-overs before it.</param>
 public sealed record VerifiedAvailability(AvailabilityStatement Statement, CommitteeRoster Committee);

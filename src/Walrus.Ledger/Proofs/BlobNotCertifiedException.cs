@@ -2,7 +2,7 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>A proof is valid, and shows that the blob is not available: deleted, expired, never certified, or invalid.</summary>
+/// <summary>Thrown when a valid proof shows that the blob is deleted, expired, invalid or was never certified.</summary>
 public sealed class BlobNotCertifiedException : ProtocolException
 {
     internal BlobNotCertifiedException(AvailabilityStatement statement)

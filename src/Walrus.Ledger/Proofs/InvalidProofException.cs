@@ -11,32 +11,32 @@ public enum ProofFault
     /// <summary>The proof is about another blob.</summary>
     WrongBlob,
 
-    /// <summary>A header names another committee than the one that is trusted for its epoch.</summary>
+    /// <summary>A header refers to a different committee than the trusted committee of its epoch.</summary>
     WrongCommittee,
 
     /// <summary>The certificate is for another block, or another header of that height.</summary>
     WrongMessage,
 
-    /// <summary>Too few signed, or the signature is not theirs.</summary>
+    /// <summary>The certificate has too few signers, or its signature is invalid.</summary>
     InvalidCertificate,
 
-    /// <summary>A hand-over leads to other members than its header names.</summary>
+    /// <summary>The next committee in a hand-over does not match the hash in its header.</summary>
     WrongNextCommittee,
 
-    /// <summary>The hand-overs do not lead from the trusted committee to that of the header: one is missing or out of order.</summary>
+    /// <summary>A hand-over between the trusted committee and the header's committee is missing or out of order.</summary>
     MissingHandover,
 
     /// <summary>The path does not lead from the value to the header's availability root.</summary>
     WrongPath,
 }
 
-/// <summary>A proof is forged, damaged or incomplete: it says nothing of the blob.</summary>
+/// <summary>Thrown when a proof is forged, corrupt or incomplete. Nothing can be concluded about the blob.</summary>
 public sealed class InvalidProofException : ProtocolException
 {
     /// <summary>Creates the exception with a fault and a message.</summary>
     public InvalidProofException(ProofFault fault, string message) : base(message) => Fault = fault;
 
-    /// <summary>With a fault, because of another error.</summary>
+    /// <summary>Creates the exception with a fault, a message and an inner exception.</summary>
     public InvalidProofException(ProofFault fault, string message, ProtocolException inner) : base(message, inner) => Fault = fault;
 
     /// <summary>The reason why the proof is invalid.</summary>

@@ -2,13 +2,15 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>How new a proof must be. A proof of a certified blob stays valid after the blob was deleted: only its age tells.</summary>
-/// <param name="MinHeight">Lowest height of its header.</param>
-/// <param name="MinEpoch">Lowest epoch of its header.</param>
-/// <param name="NotBefore">Earliest time of its header.</param>
+/// <summary>
+/// Specifies how recent a proof must be. A proof remains valid after its blob is deleted, so callers should limit its age.
+/// </summary>
+/// <param name="MinHeight">The minimum height of the proof's header.</param>
+/// <param name="MinEpoch">The minimum epoch of the proof's header.</param>
+/// <param name="NotBefore">The earliest timestamp of the proof's header.</param>
 public sealed record ProofDemand(ulong MinHeight = 0, Epoch MinEpoch = default, DateTimeOffset NotBefore = default)
 {
-    /// <summary>Any age.</summary>
+    /// <summary>Accepts a proof of any age.</summary>
     public static readonly ProofDemand None = new();
 
     internal void RequireOf(AvailabilityStatement statement)

@@ -2,7 +2,7 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>A proof is good, but older than what the caller demands: what it says may have changed since.</summary>
+/// <summary>Thrown when a proof is valid but older than the caller requires, so the blob's status may have changed.</summary>
 public sealed class StaleProofException : ProtocolException
 {
     internal StaleProofException(AvailabilityStatement statement, string demand)

@@ -4,12 +4,14 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Ledger.Publishing;
 
 /// <summary>
-/// Finds the sites and kept collections that end next. Their order depends on the price, so no index can hold it. Instead, each step
-/// examines one page of them, along with the results of the step before. It is not thread-safe.
+/// Finds the sites and kept collections that expire next. Their order depends on the price, so it cannot be indexed. Instead, each step
+/// examines one page of objects together with the results of the previous step. This class is not thread-safe.
 /// </summary>
-/// <remarks>A collection is judged by its root, which clients publish, extend and keep together with its other blobs.</remarks>
+/// <remarks>Only a collection's root blob is examined, because clients publish, extend and keep it together with the other blobs.</remarks>
 /// <param name="count">The length of each list in the result.</param>
-/// <param name="pageSize">The objects that a step examines. Up to this number, every result is exact.</param>
+/// <param name="pageSize">
+/// The number of objects that a step examines. If there are no more objects than this, every result is exact.
+/// </param>
 internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
 {
     private ExpiryReport _last = new(Next: [], Offline: [], IsComplete: false);
@@ -33,7 +35,9 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
         return _last;
     }
 
-    /// <summary>Looks each collection up once. It is listed under its sites, or else once by itself.</summary>
+    /// <summary>
+    /// Looks up each collection once. A collection is reported for each of its sites, or once on its own if it has no site.
+    /// </summary>
     private static IEnumerable<PublishedExpiry> Examine(LedgerMachine machine, IEnumerable<ObjectId> objects)
     {
         var keeping = Keeping.Of(machine);
@@ -48,7 +52,7 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
         }
     }
 
-    /// <summary>Null for a site that has been deleted.</summary>
+    /// <summary>Describes the site or collection with this id. Returns null for a site that has been deleted.</summary>
     private static PublishedExpiry? FindSubject(LedgerMachine machine, ObjectId id)
     {
         if (machine.FindBlobObject(id) is not { } blob)
@@ -58,21 +62,23 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
     }
 }
 
-/// <summary>What an <see cref="ExpirySurvey"/> has found.</summary>
-/// <param name="Next">The sites and kept collections that end next, the earliest first.</param>
-/// <param name="Offline">Sites whose collection is gone, the most recently updated first.</param>
+/// <summary>The results of an <see cref="ExpirySurvey"/>.</summary>
+/// <param name="Next">The sites and kept collections that expire next, earliest first.</param>
+/// <param name="Offline">The sites whose collection no longer exists, most recently updated first.</param>
 /// <param name="IsComplete">False until every object has been examined once.</param>
 internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Offline, bool IsComplete);
 
-/// <summary>When a site or a kept collection ends.</summary>
+/// <summary>The expiry of a site or a kept collection.</summary>
 /// <param name="Object">The site, or the kept root's shared object.</param>
 /// <param name="Collection">The collection.</param>
-/// <param name="Site">Null for a kept collection.</param>
+/// <param name="Site">The site's pointer, or null for a kept collection.</param>
 /// <param name="Owner">The site's owner.</param>
 /// <param name="Attributes">The object's attributes, which hold a collection's name.</param>
 internal sealed record PublishedExpiry(ObjectId Object, BlobId Collection, SitePointer? Site, Address? Owner, BlobAttributes Attributes)
 {
-    /// <summary>The first epoch without it, after the renewals that its funds pay for at today's price; null if it is gone.</summary>
+    /// <summary>
+    /// The end epoch, including the renewals that the funds can pay for at the current price. Null if the collection is gone.
+    /// </summary>
     public Epoch? End { get; init; }
 
     public bool IsKept { get; init; }

@@ -6,16 +6,16 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Publishing;
 
-/// <summary>When gateways renew a kept blob, and how long its funds last at today's prices (collections 3).</summary>
-/// <param name="MaxEpochsAhead">The most epochs that the network sells ahead.</param>
-/// <param name="StoragePrice">FROST for a unit of storage and an epoch.</param>
-/// <param name="RenewalFee">FROST that each renewal takes from the funds, at most.</param>
+/// <summary>Calculates when gateways renew a kept blob, and how long its funds last at current prices (collections 3).</summary>
+/// <param name="MaxEpochsAhead">The maximum number of epochs for which storage can be bought.</param>
+/// <param name="StoragePrice">The storage price in FROST per unit and epoch.</param>
+/// <param name="RenewalFee">The maximum fee in FROST that each renewal takes from the funds.</param>
 internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong RenewalFee)
 {
-    /// <summary>The attribute with which a shared blob asks to be renewed.</summary>
+    /// <summary>The attribute that marks a shared blob for renewal.</summary>
     public const string Attribute = "walrus-keep";
 
-    /// <summary>A blob is due when at most this many epochs are left.</summary>
+    /// <summary>The number of remaining epochs at which a blob becomes due for renewal.</summary>
     public uint Window => RenewalRules.Window(MaxEpochsAhead);
 
     private uint EpochsPerRenewal => Math.Max(1, MaxEpochsAhead - Window);
@@ -25,13 +25,15 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
         machine.Prices.Storage,
         Tariff.Frost((UInt128)RenewalBatches.UnitsPerBlob * machine.Fees.FloorPrice));
 
-    /// <summary>Only a permanent copy counts, because only its certificate proves that the blob stays.</summary>
+    /// <summary>
+    /// Whether a shared blob is kept. It must be permanent, because only then does its certificate prove that it will not be deleted.
+    /// </summary>
     public static bool IsKept(SharedBlob shared) => AsksForRenewal(shared) && !shared.Blob.Deletable;
 
     public static bool AsksForRenewal(SharedBlob shared) =>
         shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Find(Attribute) is not null;
 
-    /// <summary>The funds that pay for more epochs of so many encoded bytes.</summary>
+    /// <summary>Returns the funds that are needed to store a blob of this encoded size for additional epochs.</summary>
     public UInt128 FundsFor(ulong encodedSize, uint epochs) =>
         PricePerEpoch(encodedSize) * epochs + (UInt128)RenewalFee * (((ulong)epochs + EpochsPerRenewal - 1) / EpochsPerRenewal);
 
@@ -49,7 +51,8 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     }
 
     /// <summary>
-    /// The epochs that a renewal adds: as many as the network sells and the funds pay for. So the same renewal cannot succeed twice.
+    /// Returns the number of epochs that a renewal adds. It is the most that the network sells and the funds can pay for, so the same
+    /// renewal cannot succeed twice.
     /// </summary>
     public uint EpochsToAdd(SharedBlob shared, Epoch now)
     {
@@ -60,7 +63,7 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
         return perEpoch == 0 ? forSale : (uint)UInt128.Min(forSale, (shared.Funds - RenewalFee) / perEpoch);
     }
 
-    /// <summary>Whether funds that last until then buy no more than the longest lifetime.</summary>
+    /// <summary>Whether the funds run out within the maximum period for which storage can be bought.</summary>
     public bool IsRunningLow(Epoch fundedUntil, Epoch now) => fundedUntil.Value <= (ulong)now.Value + MaxEpochsAhead;
 
     private UInt128 PricePerEpoch(ulong encodedSize) => (UInt128)StoragePrice * Pricing.Units(encodedSize);

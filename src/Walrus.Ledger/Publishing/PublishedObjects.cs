@@ -5,7 +5,7 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Publishing;
 
-/// <summary>Finds collections, sites and kept blobs by their attributes. No rule of the ledger reads it.</summary>
+/// <summary>Indexes collections, sites and kept blobs by their attributes. No ledger rule depends on these indexes.</summary>
 internal sealed class PublishedObjects(StoreSession? session)
 {
     /// <summary>The content types that mark the blob objects of a collection (collections 2).</summary>
@@ -13,26 +13,26 @@ internal sealed class PublishedObjects(StoreSession? session)
 
     public const string TypeAttribute = "content-type";
 
-    /// <summary>Marks the blobs in which S3 saves its names.</summary>
+    /// <summary>The attribute that marks the blobs in which S3 backs up its names database.</summary>
     public const string SnapshotAttribute = "s3-snapshot";
 
     private readonly OwnedIds _keptRoots = new(session, Section.KeptRoots);
 
-    /// <summary>The roots of collections, shared ones included.</summary>
+    /// <summary>The root blobs of collections, including shared blobs.</summary>
     public ObjectIndex Collections { get; } = new(session, Section.Collections, Section.CollectionsByOwner, IsRoot);
 
     public ObjectIndex Sites { get; } = new(session, Section.Sites, Section.SitesByOwner, IsSite);
 
-    /// <summary>What is meant to last: sites, and the roots of kept collections.</summary>
+    /// <summary>The objects that are meant to last, which are sites and the roots of kept collections.</summary>
     public ObjectIndex SitesAndKept { get; } =
         new(session, Section.SitesAndKept, Section.SitesAndKeptByOwner, static item => IsSite(item) || IsKeptRoot(item));
 
     public ObjectIndex Snapshots { get; } = new(session, Section.Snapshots, Section.SnapshotsByOwner, IsSnapshot);
 
-    /// <summary>The shared blobs that ask to be renewed.</summary>
+    /// <summary>The shared blobs that are marked for renewal.</summary>
     public IdsByEnd Renewals { get; } = new(session, Section.RenewalQueue, Section.RenewalQueueCounts);
 
-    /// <summary>The kept roots that name an account as the one that kept them, in ascending order.</summary>
+    /// <summary>Returns the roots of the collections that are marked as kept by an account, in ascending order.</summary>
     public IEnumerable<ObjectId> CollectionsKeptBy(Address account, ObjectId? after) => _keptRoots.Of(account, after);
 
     public void Follow(LedgerObject? before, LedgerObject? after)
@@ -73,7 +73,7 @@ internal sealed class ObjectIndex(StoreSession? session, Section all, Section by
     private readonly SortedKeys<ObjectId> _all = new(session, all, KeyFormats.ObjectId);
     private readonly OwnedIds _owned = new(session, byOwner);
 
-    /// <summary>Those of one owner or of all, from behind <paramref name="after"/>.</summary>
+    /// <summary>Returns the ids for one owner, or for all owners if it is null, starting after <paramref name="after"/>.</summary>
     public IEnumerable<ObjectId> List(Address? owner, ObjectId? after) =>
         owner is { } account ? _owned.Of(account, after) : _all.From(after ?? default).SkipWhile(id => id == after);
 

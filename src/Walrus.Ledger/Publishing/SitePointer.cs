@@ -6,10 +6,10 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Ledger.Publishing;
 
 /// <summary>The attributes that make a blob object a site (collections 4).</summary>
-/// <param name="Collection">What the site shows.</param>
-/// <param name="Previous">What it showed before.</param>
-/// <param name="Moved">The ledger's time at the last move.</param>
-/// <param name="Name">The owner's name for it.</param>
+/// <param name="Collection">The collection that the site serves.</param>
+/// <param name="Previous">The collection that the site served before.</param>
+/// <param name="Moved">The ledger time at which the site was last moved to another collection.</param>
+/// <param name="Name">The name that the owner gave the site.</param>
 internal sealed record SitePointer(BlobId Collection, BlobId? Previous, DateTimeOffset Moved, string? Name)
 {
     public const string NameForm = "1 to 63 lowercase letters, digits and inner hyphens";
@@ -34,7 +34,7 @@ internal sealed record SitePointer(BlobId Collection, BlobId? Previous, DateTime
         }
     }
 
-    /// <summary>Null if these are not the attributes of a site.</summary>
+    /// <summary>Parses a site's attributes. Returns null if the attributes do not describe a site.</summary>
     public static SitePointer? Of(BlobAttributes? attributes)
     {
         if (!BlobId.TryParse(attributes?.Find(CollectionKey), out BlobId collection))

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>A certified blob in the order of events.</summary>
-/// <param name="Position">Position of the event that certified it.</param>
+/// <summary>A certified blob and its position in the event stream.</summary>
+/// <param name="Position">The position of the event that certified the blob.</param>
 /// <param name="BlobId">The blob.</param>
 public readonly record struct CertifiedBlob(ulong Position, BlobId BlobId);

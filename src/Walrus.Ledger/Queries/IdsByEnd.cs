@@ -4,7 +4,7 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>A queue of objects, earliest end first. No rule of the ledger reads it.</summary>
+/// <summary>A queue of object ids, ordered by end epoch. No ledger rule depends on it.</summary>
 internal sealed class IdsByEnd
 {
     private static readonly KeyFormat<(Epoch, ObjectId)> Keys = KeyFormats.Epoch.Then(KeyFormats.ObjectId);
@@ -20,16 +20,16 @@ internal sealed class IdsByEnd
 
     public bool IsEmpty => _countByEnd.Count() == 0;
 
-    /// <summary>Those that come after a place in the queue, up to an end. Only what is read costs time.</summary>
-    /// <remarks>The count spares a store from stepping over the deleted keys of an empty range.</remarks>
+    /// <summary>Lazily enumerates the entries after a position in the queue, up to and including an end epoch.</summary>
+    /// <remarks>Checking the count first keeps the store from scanning the deleted keys of an empty range.</remarks>
     public IEnumerable<(Epoch End, ObjectId Id)> List((Epoch End, ObjectId Id) after, Epoch lastEnd) =>
         Count(after.End, lastEnd) == 0 ? [] : _ids.Between(after, (lastEnd, KeyFormats.ObjectId.Last)).SkipWhile(item => item == after);
 
-    /// <summary>How many end in these epochs, both included.</summary>
+    /// <summary>Returns the number of objects whose end epoch is in the inclusive range.</summary>
     public long Count(Epoch firstEnd, Epoch lastEnd) =>
         _countByEnd.Unordered().Where(entry => entry.Key >= firstEnd && entry.Key <= lastEnd).Sum(static entry => (long)entry.Value.Value);
 
-    /// <summary>Moves an object from one end to another. Null means that it is not in the queue.</summary>
+    /// <summary>Changes an object's end epoch. A null epoch means that the object is not in the queue.</summary>
     public void Move(ObjectId id, Epoch? before, Epoch? after)
     {
         if (before == after)

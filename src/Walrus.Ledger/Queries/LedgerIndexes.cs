@@ -9,15 +9,15 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>Orders that queries and storage challenges need; derived from the state, block by block.</summary>
+/// <summary>The indexes that queries and storage challenges need. They are derived from the state and updated with each block.</summary>
 internal sealed class LedgerIndexes
 {
-    // The key includes the size, because the objects that state it may be gone before the blob is.
+    // The key includes the size, because the objects that store the size may be removed before the blob is.
     private readonly SortedKeys<(BlobId Blob, ulong Size)> _certified;
     private readonly SortedKeys<(ulong Position, BlobId Blob)> _certifiedByPosition;
     private readonly Cell<Total> _certifiedBytes = new(new Total(0));
 
-    /// <summary>Indexes in a store, or in memory if <paramref name="session"/> is null.</summary>
+    /// <summary>Creates the indexes in a store, or in memory if <paramref name="session"/> is null.</summary>
     public LedgerIndexes(StoreSession? session)
     {
         _certified = new(session, Section.Certified, KeyFormats.BlobId.Then(KeyFormats.U64));
@@ -32,7 +32,7 @@ internal sealed class LedgerIndexes
     /// <summary>All objects that have an owner.</summary>
     public OwnedIds Owned { get; }
 
-    /// <summary>The reservations of storage among them.</summary>
+    /// <summary>The storage reservations that have an owner.</summary>
     public OwnedIds Reservations { get; }
 
     public PublishedObjects Published { get; }
@@ -41,11 +41,11 @@ internal sealed class LedgerIndexes
 
     public ulong CertifiedBytes => _certifiedBytes.Value.Value;
 
-    /// <summary>Certified blobs after <paramref name="after"/>, by id.</summary>
+    /// <summary>Enumerates the certified blobs after <paramref name="after"/>, ordered by id.</summary>
     public IEnumerable<BlobId> CertifiedAfter(BlobId? after) =>
         CertifiedBetween(after ?? default, KeyFormats.BlobId.Last).SkipWhile(blob => blob == after);
 
-    /// <summary>Certified blobs in a window of a storage challenge.</summary>
+    /// <summary>Enumerates the certified blobs in a window of a storage challenge.</summary>
     public IEnumerable<BlobId> CertifiedWithin(ChallengeWindow window)
     {
         (BlobId first, BlobId last) = (new BlobId(window.First), new BlobId(window.Last));
@@ -54,17 +54,19 @@ internal sealed class LedgerIndexes
             : CertifiedBetween(first, last);
     }
 
-    /// <summary>Certified blobs by the position of the event that certified them, from <paramref name="position"/> on.</summary>
+    /// <summary>Enumerates the certified blobs in certification order, starting at the event <paramref name="position"/>.</summary>
     public IEnumerable<(ulong Position, BlobId Blob)> CertifiedFrom(ulong position) => _certifiedByPosition.From((position, default));
 
-    /// <summary>Certified blobs, newest first.</summary>
+    /// <summary>Enumerates the certified blobs, newest first.</summary>
     public IEnumerable<BlobId> NewestCertified() => CertifiedBefore(ulong.MaxValue).Select(static entry => entry.Blob);
 
     /// <summary>The blobs that were certified by an event before <paramref name="position"/>, newest first.</summary>
     public IEnumerable<(ulong Position, BlobId Blob)> CertifiedBefore(ulong position) =>
         _certifiedByPosition.Between(default, (position, default), descending: true);
 
-    /// <summary>Follows what the layer <paramref name="next"/> changes over <paramref name="head"/>, before it is committed.</summary>
+    /// <summary>
+    /// Updates the indexes with the changes that <paramref name="next"/> makes to <paramref name="head"/>, before they are committed.
+    /// </summary>
     public void Follow(LedgerState head, LedgerState next)
     {
         foreach (ObjectId id in next.Objects.ChangedKeys)
@@ -73,7 +75,7 @@ internal sealed class LedgerIndexes
             Follow(next, head.Blobs.Find(blob), next.Blobs.Find(blob));
     }
 
-    /// <summary>Indexes a whole state.</summary>
+    /// <summary>Builds the indexes for an entire state.</summary>
     public static LedgerIndexes Build(LedgerState state, StoreSession? session)
     {
         LedgerIndexes indexes = new(session);

@@ -4,7 +4,7 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>Ids of objects by account, each account's in ascending order.</summary>
+/// <summary>An index of object ids by owner. Each owner's ids are in ascending order.</summary>
 internal sealed class OwnedIds(StoreSession? session, Section section)
 {
     private static readonly KeyFormat<(Address, ObjectId)> Keys = KeyFormats.Address.Then(KeyFormats.ObjectId);
@@ -16,7 +16,7 @@ internal sealed class OwnedIds(StoreSession? session, Section section)
         .Select(static entry => entry.Id)
         .SkipWhile(id => id == after);
 
-    /// <summary>Follows an object as it comes, goes or changes hands.</summary>
+    /// <summary>Updates the index after an object is created, removed or transferred.</summary>
     public void Follow(LedgerObject? before, LedgerObject? after)
     {
         if (before?.Owner != after?.Owner)

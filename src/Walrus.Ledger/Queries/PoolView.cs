@@ -3,16 +3,18 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>The stake behind a node, and what it earned. Amounts are FROST.</summary>
+/// <summary>A node's stake and earnings. Amounts are in FROST.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="ActivationEpoch">First epoch with an exchange rate.</param>
-/// <param name="LatestEpoch">Last epoch the pool was taken into; it stands still while its node is in no committee.</param>
-/// <param name="Balance">Active in that epoch: principals and the stakers' rewards.</param>
-/// <param name="Shares">Shares that stand for it.</param>
-/// <param name="Rate">What they are worth.</param>
-/// <param name="RewardsPool">Rewards not yet paid to stakers.</param>
-/// <param name="Commission">The operator's, the blocked part included.</param>
-/// <param name="BlockedCommission">What cannot be collected before voting end.</param>
+/// <param name="ActivationEpoch">The first epoch that has an exchange rate.</param>
+/// <param name="LatestEpoch">
+/// The last epoch that the pool advanced to. A pool does not advance while its node is outside the committee.
+/// </param>
+/// <param name="Balance">The active balance in that epoch, which consists of principals and the stakers' rewards.</param>
+/// <param name="Shares">The number of shares that represent the balance.</param>
+/// <param name="Rate">The exchange rate of the shares.</param>
+/// <param name="RewardsPool">The rewards that have not been paid to stakers yet.</param>
+/// <param name="Commission">The operator's commission, including the blocked part.</param>
+/// <param name="BlockedCommission">The part of the commission that cannot be collected until voting ends.</param>
 /// <param name="CommissionBp">The operator's share of rewards, in basis points.</param>
 public sealed record PoolView(
     ObjectId Node,

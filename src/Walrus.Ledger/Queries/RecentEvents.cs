@@ -3,17 +3,17 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>The events of the last blocks; older ones are in the blocks themselves, wherever those are kept.</summary>
+/// <summary>Keeps the events of the latest blocks in memory. Older events must be read from the blocks.</summary>
 internal sealed class RecentEvents(int retainedBlocks, int retainedEvents)
 {
     private readonly Queue<ImmutableArray<LedgerEvent>> _blocks = [];
     private readonly List<LedgerEvent> _events = [];
     private int _dropped;
 
-    /// <summary>Position of the oldest event that is kept, or of the next when none is.</summary>
+    /// <summary>The position of the oldest retained event, or of the next event if none is retained.</summary>
     public ulong First { get; private set; }
 
-    /// <summary>Forgets what it has: the next event has this position.</summary>
+    /// <summary>Removes all events and sets the position of the next event.</summary>
     public void StartAt(ulong position)
     {
         _blocks.Clear();
@@ -28,14 +28,16 @@ internal sealed class RecentEvents(int retainedBlocks, int retainedEvents)
         _events.AddRange(events);
         while (_blocks.Count > retainedBlocks || (_blocks.Count > 1 && _events.Count - _dropped > retainedEvents))
             Drop(_blocks.Dequeue().Length);
-        // Shift the list only when half of it is waste.
+        // Compact the list only when half of its entries have been dropped.
         if (_dropped < _events.Count / 2)
             return;
         _events.RemoveRange(0, _dropped);
         _dropped = 0;
     }
 
-    /// <summary>Up to <paramref name="limit"/> events from <paramref name="position"/> on, but none before <see cref="First"/>.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="limit"/> events, starting at <paramref name="position"/> or <see cref="First"/>, whichever is later.
+    /// </summary>
     public IReadOnlyList<LedgerEvent> From(ulong position, int limit)
     {
         ulong skip = position > First ? position - First : 0;

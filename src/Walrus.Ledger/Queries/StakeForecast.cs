@@ -2,8 +2,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>The effect of more stake with a node, if all other stake stayed the same.</summary>
-/// <param name="Activation">The epoch from which on it would count.</param>
-/// <param name="ShardsWithout">Shards that the selection would give the node now.</param>
-/// <param name="ShardsWith">Shards that it would give the node with the stake.</param>
+/// <summary>The effect of adding stake to a node, assuming that all other stakes stay the same.</summary>
+/// <param name="Activation">The epoch in which the stake would become active.</param>
+/// <param name="ShardsWithout">The number of shards that the node would get without the stake.</param>
+/// <param name="ShardsWith">The number of shards that the node would get with the stake.</param>
 public sealed record StakeForecast(Epoch Activation, int ShardsWithout, int ShardsWith);

@@ -2,10 +2,10 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>A stake position as of now.</summary>
+/// <summary>The current state of a stake position.</summary>
 /// <param name="Stake">The position.</param>
-/// <param name="Rewards">FROST it earned so far.</param>
-/// <param name="CanWithdrawEarly">Whether it is not counted yet and can be taken back at once.</param>
-/// <param name="PayoutNow">FROST that a withdrawal now would pay; null if it would be refused.</param>
-/// <param name="NotNowReason">Why it would be refused, by the name the protocol has for it.</param>
+/// <param name="Rewards">The FROST that the position has earned so far.</param>
+/// <param name="CanWithdrawEarly">Whether the position is not counted yet and can be withdrawn immediately.</param>
+/// <param name="PayoutNow">The FROST that a withdrawal would pay now, or null if it would be refused.</param>
+/// <param name="NotNowReason">The protocol's name for the reason why a withdrawal would be refused.</param>
 public sealed record StakeView(StakedWal Stake, ulong Rewards, bool CanWithdrawEarly, ulong? PayoutNow, string? NotNowReason);

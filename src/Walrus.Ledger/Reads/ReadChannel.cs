@@ -12,25 +12,27 @@ public readonly record struct ChannelParties(Address Reader, Address Gateway) : 
     public int CompareTo(ChannelParties other) =>
         Reader.CompareTo(other.Reader) is not 0 and int order ? order : Gateway.CompareTo(other.Gateway);
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand.</summary>
     public static bool operator <(ChannelParties left, ChannelParties right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand.</summary>
     public static bool operator >(ChannelParties left, ChannelParties right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand or is equal to it.</summary>
     public static bool operator <=(ChannelParties left, ChannelParties right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand or is equal to it.</summary>
     public static bool operator >=(ChannelParties left, ChannelParties right) => left.CompareTo(right) >= 0;
 }
 
 /// <summary>A reader's balance with one gateway. Immutable.</summary>
-/// <param name="Id">Its id: another one each time the pair opens a channel, so that old vouchers are worth nothing.</param>
-/// <param name="Parties">Reader and gateway.</param>
-/// <param name="Balance">FROST that only settlements, or the reader after the closing delay, take out.</param>
-/// <param name="SettledBytes">Unencoded bytes paid for so far.</param>
-/// <param name="WithdrawableFrom">First epoch in which the reader may take the balance back, once it asked to close.</param>
+/// <param name="Id">The channel's id. A reopened channel gets a new id, which invalidates old vouchers.</param>
+/// <param name="Parties">The reader and the gateway.</param>
+/// <param name="Balance">The balance in FROST. Only settlements reduce it, until the reader withdraws it after the closing delay.</param>
+/// <param name="SettledBytes">The unencoded bytes that have been paid for so far.</param>
+/// <param name="WithdrawableFrom">
+/// The first epoch in which the reader may withdraw the balance, or null if the channel is not closing.
+/// </param>
 public sealed record ReadChannel(ObjectId Id, ChannelParties Parties, ulong Balance, ulong SettledBytes, Epoch? WithdrawableFrom)
 {
     internal void Write(BcsWriter writer)

@@ -5,8 +5,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Reads;
 
 /// <summary>
-/// A gateway's view of one channel while it serves: it accepts vouchers by the ledger's own rules and says how much may still be delivered,
-/// so that at most one batch is ever unpaid. Not thread-safe.
+/// Meters one channel while a gateway serves reads. It validates vouchers with the ledger's rules, and limits deliveries so that at most
+/// one batch is unpaid. This class is not thread-safe.
 /// </summary>
 public sealed class ReadMeter
 {
@@ -14,10 +14,10 @@ public sealed class ReadMeter
     private readonly ulong _batchBytes;
     private ReadChannel _channel;
 
-    /// <summary>A meter for a channel as the ledger shows it.</summary>
+    /// <summary>Creates a meter from a channel's state on the ledger.</summary>
     /// <param name="network">The network.</param>
     /// <param name="channel">The channel.</param>
-    /// <param name="batchBytes">Unencoded bytes that the gateway is willing to lose.</param>
+    /// <param name="batchBytes">The number of unencoded bytes that the gateway is willing to serve without payment.</param>
     public ReadMeter(NetworkId network, ReadChannel channel, ulong batchBytes)
     {
         ArgumentNullException.ThrowIfNull(channel);
@@ -28,12 +28,12 @@ public sealed class ReadMeter
         AcceptedBytes = DeliveredBytes = channel.SettledBytes;
     }
 
-    /// <summary>A meter that resumes where one before it stopped.</summary>
+    /// <summary>Creates a meter that resumes from the state of an earlier meter.</summary>
     /// <param name="network">The network.</param>
-    /// <param name="channel">The channel as the ledger shows it now.</param>
-    /// <param name="batchBytes">Unencoded bytes that the gateway is willing to lose.</param>
-    /// <param name="latest">The last voucher that was accepted; of this channel.</param>
-    /// <param name="deliveredBytes">Unencoded bytes delivered since the channel was opened.</param>
+    /// <param name="channel">The channel's current state on the ledger.</param>
+    /// <param name="batchBytes">The number of unencoded bytes that the gateway is willing to serve without payment.</param>
+    /// <param name="latest">The last voucher that was accepted for this channel.</param>
+    /// <param name="deliveredBytes">The unencoded bytes delivered since the channel was opened.</param>
     public ReadMeter(NetworkId network, ReadChannel channel, ulong batchBytes, SignedVoucher latest, ulong deliveredBytes)
         : this(network, channel, batchBytes)
     {
@@ -50,22 +50,22 @@ public sealed class ReadMeter
     /// <summary>The channel as this meter last saw it.</summary>
     public ReadChannel Channel => _channel;
 
-    /// <summary>Unencoded bytes that vouchers cover since the channel was opened.</summary>
+    /// <summary>The unencoded bytes that accepted vouchers cover, counted since the channel was opened.</summary>
     public ulong AcceptedBytes { get; private set; }
 
-    /// <summary>Unencoded bytes delivered since the channel was opened.</summary>
+    /// <summary>The unencoded bytes delivered since the channel was opened.</summary>
     public ulong DeliveredBytes { get; private set; }
 
-    /// <summary>Unencoded bytes delivered beyond what is settled.</summary>
+    /// <summary>The unencoded bytes that have been delivered but not settled.</summary>
     public ulong UnpaidBytes => Above(DeliveredBytes, _channel.SettledBytes);
 
-    /// <summary>The voucher to settle; null when everything accepted is settled.</summary>
+    /// <summary>The voucher to settle, or null if all accepted vouchers have been settled.</summary>
     public SignedVoucher? Unsettled { get; private set; }
 
-    /// <summary>Whether the gateway should settle before it serves on.</summary>
+    /// <summary>Whether the gateway should settle before it serves more data.</summary>
     public bool IsBatchFull => UnpaidBytes >= _batchBytes;
 
-    /// <summary>Follows the ledger: after a settlement, a deposit or a request to close.</summary>
+    /// <summary>Updates the meter from the ledger after a settlement, a deposit or a request to close the channel.</summary>
     public void Follow(ReadChannel channel)
     {
         ArgumentNullException.ThrowIfNull(channel);
@@ -79,7 +79,7 @@ public sealed class ReadMeter
     }
 
     /// <summary>Accepts a voucher that could be settled now.</summary>
-    /// <exception cref="LedgerException">The ledger would refuse it, or it promises no more than the one before.</exception>
+    /// <exception cref="LedgerException">The ledger would refuse the voucher, or it covers no more than the previous one.</exception>
     public void Accept(SignedVoucher voucher, Epoch now, ulong readPrice)
     {
         ArgumentNullException.ThrowIfNull(voucher);
@@ -91,35 +91,36 @@ public sealed class ReadMeter
     }
 
     /// <summary>
-    /// The total that a voucher must promise for <paramref name="bytes"/> more: more than those before it, and what it pays for.
+    /// Returns the total that a voucher must promise before another <paramref name="bytes"/> can be delivered. The total covers the
+    /// delivery and exceeds all earlier vouchers.
     /// </summary>
     public ulong CoverFor(ulong bytes) => Math.Max(Sum(DeliveredBytes, bytes), Sum(AcceptedBytes, 1));
 
     /// <summary>
-    /// Whether <paramref name="bytes"/> more may be delivered: a voucher covers them, the channel is not closing, and what
-    /// is not settled stays within one batch.
+    /// Whether another <paramref name="bytes"/> may be delivered. A voucher must cover them, the channel must not be closing, and the
+    /// unsettled bytes must stay within one batch.
     /// </summary>
     public bool MayDeliver(ulong bytes) => _channel.WithdrawableFrom is null
         && bytes <= Above(AcceptedBytes, DeliveredBytes)
         && UnpaidAfter(bytes) <= _batchBytes;
 
-    /// <summary>The value of <see cref="UnpaidBytes"/> after <paramref name="bytes"/> more.</summary>
+    /// <summary>Returns the value that <see cref="UnpaidBytes"/> would have after delivering another <paramref name="bytes"/>.</summary>
     public ulong UnpaidAfter(ulong bytes) => Above(Sum(DeliveredBytes, bytes), _channel.SettledBytes);
 
-    /// <summary>Counts bytes that are delivered.</summary>
+    /// <summary>Records delivered bytes.</summary>
     public void Deliver(ulong bytes) => DeliveredBytes = Sum(DeliveredBytes, bytes);
 
-    /// <summary>Counts bytes back that were counted and not delivered after all.</summary>
+    /// <summary>Subtracts bytes that were recorded as delivered but were not sent.</summary>
     public void TakeBack(ulong bytes)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytes, DeliveredBytes);
         DeliveredBytes -= bytes;
     }
 
-    /// <summary>Gives up the voucher that was to be settled: the ledger refuses it. A later one covers what it promised.</summary>
+    /// <summary>Discards the unsettled voucher after the ledger has refused it. A later voucher will cover the same bytes.</summary>
     public void Drop() => Unsettled = null;
 
-    // A reader may promise as much as fits 64 bits.
+    // The sum saturates, because a reader may promise any 64-bit value.
     private static ulong Sum(ulong left, ulong right) => left > ulong.MaxValue - right ? ulong.MaxValue : left + right;
 
     private static ulong Above(ulong value, ulong floor) => value > floor ? value - floor : 0;

@@ -10,15 +10,15 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Reads;
 
-/// <summary>Paying for retrieval: channels of readers, settled by gateways, to the nodes that served.</summary>
+/// <summary>The rules for paid reads. Readers fund channels, and gateways settle them to pay the nodes that served the data.</summary>
 internal static class ReadRules
 {
-    // A whole epoch lies between the request and the withdrawal, so that the gateway has time to settle.
+    // There is a full epoch between the request and the withdrawal, so that the gateway has time to settle.
     private const uint ClosingDelayEpochs = 1;
 
     public static void Deposit(TransactionContext context, DepositForReads command)
     {
-        // The id is used up in any case, so that those of later objects do not depend on the channel.
+        // Always consume an id, so that the ids of later objects do not depend on whether the channel already exists.
         ObjectId id = context.NewObjectId();
         LedgerException.Require(command.Amount > 0, Reason.EInvalidAmount);
         ChannelParties parties = new(context.Sender, command.Gateway);

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Reads;
 
-/// <summary>A gateway's claim of what one node served it.</summary>
+/// <summary>A gateway's claim of how many bytes one node served to it.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Bytes">Bytes it sent.</param>
+/// <param name="Bytes">The number of bytes that the node sent.</param>
 [BcsRecord]
 public readonly partial record struct ServedBytes(ObjectId Node, ulong Bytes) : IBcs<ServedBytes>;

@@ -32,7 +32,7 @@ public sealed class SignedVoucher : IBcs<SignedVoucher>, IEquatable<SignedVouche
         return new SignedVoucher(voucher, reader.PublicKey.ToArray(), reader.SignBytes(voucher.ToSignedBytes(network)));
     }
 
-    /// <summary>Whether the key in it signed it for this network.</summary>
+    /// <summary>Whether the signature is valid for the included public key and this network.</summary>
     public bool HasValidSignature(NetworkId network) => Ed25519Account.IsSigned(_publicKey, Voucher.ToSignedBytes(network), _signature);
 
     /// <inheritdoc/>

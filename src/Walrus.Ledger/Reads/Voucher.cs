@@ -6,10 +6,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Reads;
 
-/// <summary>A reader's promise to pay for what it read through one channel, since the channel was opened.</summary>
+/// <summary>A reader's promise to pay for all data that it has read through a channel since the channel was opened.</summary>
 /// <param name="Channel">The channel.</param>
-/// <param name="CumulativeBytes">Unencoded bytes delivered in all: each voucher includes those before it.</param>
-/// <param name="Expiry">Last epoch in which it can be settled.</param>
+/// <param name="CumulativeBytes">The total unencoded bytes delivered. Each voucher includes the bytes of all earlier vouchers.</param>
+/// <param name="Expiry">The last epoch in which the voucher can be settled.</param>
 public sealed record Voucher(ObjectId Channel, ulong CumulativeBytes, Epoch Expiry)
 {
     private const string Tag = "walrus-cloud/voucher/1";

@@ -5,11 +5,11 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Reads;
 
-/// <summary>Whether a voucher can be settled: the same rules for the ledger, and for a gateway before it serves.</summary>
+/// <summary>Checks whether a voucher can be settled. The ledger uses these rules, and so does a gateway before it serves data.</summary>
 public static class VoucherCheck
 {
-    /// <summary>The amount that settling a voucher takes from its channel, in FROST: started MiB since the last settlement.</summary>
-    /// <exception cref="LedgerException">It cannot be settled; the reason says why.</exception>
+    /// <summary>Returns the cost of settling a voucher in FROST. The bytes since the last settlement are rounded up to whole MiB.</summary>
+    /// <exception cref="LedgerException">The voucher cannot be settled.</exception>
     public static ulong CostOf(SignedVoucher signed, ReadChannel channel, NetworkId network, Epoch now, ulong readPrice)
     {
         ArgumentNullException.ThrowIfNull(signed);

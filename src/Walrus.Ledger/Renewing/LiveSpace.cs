@@ -9,12 +9,12 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Renewing;
 
 /// <summary>
-/// Counts the encoded bytes of the blobs that are registered and have not ended (renewals 1). Renewals can oversell an epoch, so a
-/// reservation alone does not prove that the disks have room. Without <see cref="Feature.AssuredRenewals"/> nothing is counted.
+/// Counts the encoded bytes of the registered blobs that have not expired (renewals 1). Renewals can oversell an epoch, so a reservation
+/// alone does not prove that the disks have room. Nothing is counted without <see cref="Feature.AssuredRenewals"/>.
 /// </summary>
 /// <param name="Capacity">The capacity that was voted for this epoch.</param>
 /// <param name="Bytes">The sum of <paramref name="ByEnd"/>.</param>
-/// <param name="ByEnd">The live bytes by the epoch at which they end. No entry is 0.</param>
+/// <param name="ByEnd">The live bytes by end epoch. Entries are never zero.</param>
 internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDictionary<Epoch, ulong> ByEnd)
 {
     public static readonly LiveSpace None = new(0, 0, ImmutableSortedDictionary<Epoch, ulong>.Empty);
@@ -25,7 +25,7 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
         return !state.IsActive(Feature.AssuredRenewals) || (UInt128)live.Bytes + bytes <= live.Capacity;
     }
 
-    /// <summary>Counts a new blob, which must fit beside the others.</summary>
+    /// <summary>Adds a new blob, and throws if there is no capacity for it.</summary>
     public static void Admit(LedgerState state, Epoch end, ulong bytes)
     {
         LedgerException.Require(HasRoom(state, bytes), Reason.EStorageExceeded);
@@ -51,8 +51,8 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
     }
 
     /// <summary>
-    /// Counts from scratch, when a network adopts the feature. The ledger has forgotten the sizes of burned blobs, so sold space that
-    /// no object accounts for is counted as live.
+    /// Counts the live bytes from scratch when a network adopts the feature. The ledger no longer knows the sizes of burned blobs, so sold
+    /// space that no object accounts for is counted as live.
     /// </summary>
     public static LiveSpace Count(LedgerState state, IReadOnlyList<ReservedPeriod> reserved, ulong capacity)
     {
@@ -66,7 +66,7 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
                 unexplained[epoch - now] -= Math.Min(unexplained[epoch - now], period.Bytes);
         }
 
-        // A burned blob takes its space in every epoch from now until it ends.
+        // A burned blob occupies its space in every epoch from now until it expires.
         for (uint ahead = 1; ahead < unexplained.Length; ahead++)
         {
             unexplained[ahead] = Math.Min(unexplained[ahead], unexplained[ahead - 1]);

@@ -17,11 +17,11 @@ internal static class PriceSpikes
 
     public static bool IsOn(LedgerState state) => state.System.Value.Prices.Storage > (UInt128)state.Renewals.Prices.Value.Median * Factor;
 
-    /// <summary>Blobs that end later than this can wait for a better price.</summary>
+    /// <summary>Returns the latest end epoch for which a renewal is urgent. Blobs that expire later can wait for a better price.</summary>
     public static Epoch UrgentUntil(LedgerState state) =>
         state.Now.Plus(Math.Min(MarginEpochs, RenewalRules.Window(state.Rules.MaxEpochsAhead)));
 
-    /// <summary>The most epochs to add to a blob at today's price.</summary>
+    /// <summary>Returns the maximum number of epochs by which a blob may be extended at the current price.</summary>
     public static uint AllowedEpochs(LedgerState state, ObjectId id, Epoch end)
     {
         if (!IsOn(state))
@@ -31,7 +31,7 @@ internal static class PriceSpikes
         if (state.Renewals.SpikeMarks.Find(id) is not { } first)
             return FewEpochs;
 
-        // A short spike costs a blob only a few epochs in all. In a longer one, the blob slowly gets its margin back.
+        // During a short spike, a blob buys only a few epochs in total. During a longer spike, it gradually regains its safety margin.
         long beyondShort = Math.Max(0, (long)state.Now.Value - first.At.Value - FewEpochs);
         long earned = (long)first.FormerEnd.Value + FewEpochs + CatchUpPerEpoch * beyondShort;
         long throughNextEpoch = state.Now.Plus(2).Value;
@@ -39,7 +39,9 @@ internal static class PriceSpikes
         return (uint)Math.Max(0, limit - end.Value);
     }
 
-    /// <summary>Call it before a blob that has this end is extended.</summary>
+    /// <summary>
+    /// Records a blob's first extension during a spike. Call it before extending the blob, with the blob's current end epoch.
+    /// </summary>
     public static void NoteExtension(LedgerState state, ObjectId id, Epoch end)
     {
         if (state.IsActive(Feature.AssuredRenewals) && IsOn(state) && state.Renewals.SpikeMarks.Find(id) is null)
@@ -47,8 +49,8 @@ internal static class PriceSpikes
     }
 
     /// <summary>
-    /// Starts the history where the state has none. Today's price may be a spike, so the average price at which the next epoch was sold
-    /// counts if it is lower.
+    /// Initializes the price history for a state that has none. The current price may be a spike, so the average price at which the next
+    /// epoch was sold is used if it is lower.
     /// </summary>
     public static void EstimateHistory(LedgerState state, IReadOnlyList<ReservedPeriod> reserved)
     {
@@ -76,8 +78,8 @@ internal static class PriceSpikes
 }
 
 /// <summary>A blob's first extension during a price spike.</summary>
-/// <param name="At">When it was extended.</param>
-/// <param name="FormerEnd">Its end before that.</param>
+/// <param name="At">The epoch in which the blob was extended.</param>
+/// <param name="FormerEnd">The blob's end epoch before the extension.</param>
 internal sealed record SpikeMark(Epoch At, Epoch FormerEnd)
 {
     public static SpikeMark Read(ref BcsReader reader) => new(new Epoch(reader.U32()), new Epoch(reader.U32()));
@@ -89,14 +91,14 @@ internal sealed record SpikeMark(Epoch At, Epoch FormerEnd)
     }
 }
 
-/// <summary>The storage prices with which the last epochs began, oldest first. Immutable.</summary>
+/// <summary>An immutable list of the storage prices at the start of recent epochs, oldest first.</summary>
 internal sealed class PriceHistory(ImmutableArray<ulong> prices)
 {
     public const int Length = 29;
 
     public ImmutableArray<ulong> Prices { get; } = prices;
 
-    /// <summary>The recent price. It follows a new price after 15 epochs.</summary>
+    /// <summary>The median price, which adapts to a new price after 15 epochs.</summary>
     public ulong Median { get; } = prices.Order().ElementAt(Length / 2);
 
     public static PriceHistory Steady(ulong price) => new([.. Enumerable.Repeat(price, Length)]);

@@ -9,27 +9,27 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
 
-/// <summary>What a renewal command would buy.</summary>
+/// <summary>The purchase that a renewal command would make.</summary>
 /// <param name="Target">The blob object or shared blob.</param>
 /// <param name="Blob">The blob object, which the target may wrap.</param>
-/// <param name="Epochs">Epochs to add.</param>
-/// <param name="SenderCost">FROST that the sender pays, with the fee.</param>
+/// <param name="Epochs">The number of epochs to add.</param>
+/// <param name="SenderCost">The FROST that the sender pays, including the fee.</param>
 internal sealed record RenewalPurchase(LedgerObject Target, BlobObject Blob, uint Epochs, ulong SenderCost);
 
 /// <summary>The circumstances in which a renewal command runs.</summary>
 /// <param name="Sender">The transaction's sender.</param>
-/// <param name="Balance">FROST that the sender has left.</param>
+/// <param name="Balance">The sender's remaining balance in FROST.</param>
 /// <param name="LaneFee">The fee of each renewal; null outside the renewal lane.</param>
-/// <param name="PendingBytes">Bytes that earlier commands will buy, which the state does not show yet.</param>
+/// <param name="PendingBytes">The bytes that earlier commands will buy and that the state does not reflect yet.</param>
 internal readonly record struct RenewalTerms(Address Sender, ulong Balance, ulong? LaneFee, UInt128 PendingBytes = default);
 
 /// <summary>
-/// The commands that renew blobs in batches (renewals 2). Each applies or is skipped on its own, so a lost race pays nothing twice
-/// and aborts nothing.
+/// The commands that renew blobs in batches (renewals 2). Each command is applied or skipped independently, so a sender that loses a race
+/// neither pays twice nor aborts the batch.
 /// </summary>
 internal static class RenewalRules
 {
-    /// <summary>A shared blob is due when at most this many epochs are left.</summary>
+    /// <summary>Returns the number of remaining epochs at which a shared blob becomes due for renewal.</summary>
     public static uint Window(uint maxEpochsAhead) => (maxEpochsAhead + 3) / 4;
 
     public static void Renew(TransactionContext context, Command command)
@@ -57,7 +57,7 @@ internal static class RenewalRules
         context.Put(target is SharedBlob shared ? shared with { Blob = extended, Funds = shared.Funds - fromFunds } : extended);
     }
 
-    /// <summary>Returns null if the command would be skipped. It changes nothing.</summary>
+    /// <summary>Computes a command's purchase without changing the state. Returns null if the command would be skipped.</summary>
     public static RenewalPurchase? Plan(LedgerState state, Command command, RenewalTerms terms) => command switch
     {
         RenewSharedBlob fromFunds => PlanFromFunds(state, fromFunds, terms),
@@ -65,7 +65,7 @@ internal static class RenewalRules
         _ => null,
     };
 
-    /// <summary>The blob in an object, if it is still stored and the sender may extend it.</summary>
+    /// <summary>Returns the target's blob if it is still stored and the sender may extend it, and otherwise null.</summary>
     public static BlobObject? FindRenewable(LedgerState state, LedgerObject? target, Address sender)
     {
         BlobObject? blob = target switch
@@ -79,10 +79,15 @@ internal static class RenewalRules
         return state.Blobs.Find(blob.BlobId) is { IsClosed: false } ? blob : null;
     }
 
-    /// <summary>A sender may use the lane once an epoch for each blob. Otherwise one blob could fill it, an epoch at a time.</summary>
+    /// <summary>
+    /// Whether a blob has used the lane in this epoch. Without this limit, one-epoch renewals of a single blob could fill the lane.
+    /// </summary>
     public static bool HasUsedLane(LedgerState state, ObjectId id) => state.Fees.Renewed.Find(id)?.Until == state.Now.Plus(1);
 
-    /// <summary>The sender has no say in the number of epochs, so a stranger cannot spend the funds on fees for tiny steps.</summary>
+    /// <summary>
+    /// Plans a renewal from a shared blob's funds. The sender cannot choose the number of epochs, so an attacker cannot waste the funds on
+    /// fees for tiny extensions.
+    /// </summary>
     private static RenewalPurchase? PlanFromFunds(LedgerState state, RenewSharedBlob command, RenewalTerms terms)
     {
         if (state.Objects.Find(command.SharedBlob) is not SharedBlob shared)

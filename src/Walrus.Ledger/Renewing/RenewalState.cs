@@ -5,18 +5,23 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
 
-/// <summary>The state of <see cref="Feature.AssuredRenewals"/>. It is in snapshots and hashes only while the feature is on.</summary>
+/// <summary>
+/// The state of <see cref="Feature.AssuredRenewals"/>. It is included in snapshots and hashes only while the feature is active.
+/// </summary>
 internal sealed class RenewalState(RenewalState? parent = null) : ILayer
 {
     public Cell<LiveSpace> Space { get; } = parent is null ? new(LiveSpace.None) : new(parent.Space);
 
-    /// <summary>Without the feature it only advises gateways, and may differ between replicas, so no rule may read it then.</summary>
+    /// <summary>
+    /// The recent prices. While the feature is inactive, they only guide gateways and may differ between replicas, so no rule may read
+    /// them.
+    /// </summary>
     public Cell<PriceHistory> Prices { get; } = parent is null ? new(PriceHistory.Steady(0)) : new(parent.Prices);
 
-    /// <summary>By the id of the blob object or shared blob.</summary>
+    /// <summary>The spike marks, by the id of the blob object or shared blob.</summary>
     public Table<ObjectId, SpikeMark> SpikeMarks { get; } = new(parent?.SpikeMarks);
 
-    /// <summary>Fills the state at the end of block 0, and again when the feature is adopted.</summary>
+    /// <summary>Initializes the state at the end of block 0, and again when the feature is adopted.</summary>
     public static void Start(LedgerState state, ulong votedCapacity)
     {
         IReadOnlyList<ReservedPeriod> reserved = ReservedPeriod.List(state);
@@ -25,7 +30,7 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
             state.Renewals.Space.Value = LiveSpace.Count(state, reserved, votedCapacity);
     }
 
-    /// <summary>Call it after the new epoch's prices and features have taken effect.</summary>
+    /// <summary>Advances the state to a new epoch. Call it after that epoch's prices and features have taken effect.</summary>
     public static void BeginEpoch(LedgerState state, ulong votedCapacity)
     {
         PriceSpikes.BeginEpoch(state);
@@ -51,7 +56,7 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
         SpikeMarks.Clear();
     }
 
-    /// <summary>Appends value by value, and says after each how many bytes there are.</summary>
+    /// <summary>Writes the values one at a time, and yields the writer's length after each one.</summary>
     public IEnumerable<int> Write(BcsWriter writer)
     {
         Space.Value.Write(writer);
@@ -65,7 +70,7 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
         }
     }
 
-    /// <summary>Fills the bottom layer with what was written.</summary>
+    /// <summary>Reads the serialized values into the bottom layer.</summary>
     public void Read(ValueSource source)
     {
         Space.Value = source.Next(LiveSpace.Read);

@@ -6,15 +6,15 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
 
-/// <summary>The sum of all reservations that have the same epochs left.</summary>
+/// <summary>The totals of all reservations that have the same remaining period.</summary>
 /// <param name="Start">The first epoch, which is not in the past.</param>
-/// <param name="End">The epoch at whose start they end.</param>
-/// <param name="Bytes">Their encoded bytes.</param>
-/// <param name="Units">The units that they pay for in each epoch.</param>
-/// <param name="LiveBytes">The encoded bytes of the blobs in them.</param>
+/// <param name="End">The end epoch (exclusive).</param>
+/// <param name="Bytes">The total size of the reservations in encoded bytes.</param>
+/// <param name="Units">The storage units that the reservations pay for in each epoch.</param>
+/// <param name="LiveBytes">The total encoded size of the blobs in the reservations.</param>
 internal readonly record struct ReservedPeriod(Epoch Start, Epoch End, ulong Bytes = 0, ulong Units = 0, ulong LiveBytes = 0)
 {
-    /// <summary>Sums up the reservations that have not ended, in no order. It visits all objects.</summary>
+    /// <summary>Returns the totals of the unexpired reservations, in no particular order. It scans all objects.</summary>
     public static IReadOnlyList<ReservedPeriod> List(LedgerState state)
     {
         Dictionary<(Epoch, Epoch), ReservedPeriod> periods = [];

@@ -2,9 +2,9 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Snapshots;
 
-/// <summary>A snapshot is none of this ledger, or not as it was made.</summary>
+/// <summary>Thrown when a snapshot belongs to another ledger or is corrupt.</summary>
 public sealed class InvalidSnapshotException : ProtocolException
 {
-    /// <summary>With a message that says what was wrong.</summary>
+    /// <summary>Creates the exception with a description of the problem.</summary>
     public InvalidSnapshotException(string what) : base($"The snapshot is invalid: {what}.") { }
 }

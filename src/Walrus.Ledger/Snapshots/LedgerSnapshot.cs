@@ -8,8 +8,8 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Snapshots;
 
 /// <summary>
-/// The ledger as of one block, to be written on any thread while blocks are appended: <c>header, state, effects that are remembered,
-/// state hash</c> (<c>docs/internals/ledger.md</c>).
+/// The state of the ledger at one block. It can be written on any thread while blocks are appended. The format is the header, the state,
+/// the recent transaction effects and the state hash (<c>docs/internals/ledger.md</c>).
 /// </summary>
 public sealed class LedgerSnapshot
 {
@@ -19,13 +19,13 @@ public sealed class LedgerSnapshot
     internal LedgerSnapshot(LedgerHead head, Func<LedgerState> openState, IReadOnlyList<RememberedEffects> remembered) =>
         (Head, _openState, _remembered) = (head, openState, remembered);
 
-    /// <summary>The last block in it.</summary>
+    /// <summary>The last block that the snapshot includes.</summary>
     public LedgerHead Head { get; }
 
-    /// <summary>Its bytes in frames, each of use until the next is asked for.</summary>
-    /// <param name="journalPosition">Entries of the journal that it covers.</param>
+    /// <summary>Serializes the snapshot in frames. Each frame is valid only until the next one is requested.</summary>
+    /// <param name="journalPosition">The number of journal entries that the snapshot covers.</param>
     /// <param name="clockOffsetMs">How far the network's clock is ahead, in milliseconds.</param>
-    /// <param name="openTurns">Changes of epoch up to the head of which the hand-over is not kept yet.</param>
+    /// <param name="openTurns">The epoch changes up to the head whose hand-overs have not been stored yet.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Write(ulong journalPosition, ulong clockOffsetMs, ImmutableArray<EpochTurn> openTurns)
     {
         LedgerState state = _openState();

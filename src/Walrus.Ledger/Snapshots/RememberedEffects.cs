@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Snapshots;
 
-/// <summary>Effects of the transactions that expire with one epoch, as they were at one moment.</summary>
+/// <summary>A point-in-time view of the effects of the transactions that expire in one epoch.</summary>
 internal sealed record RememberedEffects(Epoch Expiry, int Count, IEnumerable<ReadOnlyMemory<byte>> Effects)
 {
     private const int FrameBytes = 1 << 20;

@@ -6,25 +6,25 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Ledger.Snapshots;
 
 /// <summary>Identifies the state that a snapshot holds.</summary>
-/// <param name="JournalPosition">Entries of the journal that it covers; the last of them is the head.</param>
+/// <param name="JournalPosition">The number of journal entries that the snapshot covers. The last of them is the head.</param>
 /// <param name="ClockOffsetMs">How far the network's clock was ahead, in milliseconds.</param>
-/// <param name="Head">Header of the last block.</param>
+/// <param name="Head">The header of the last block.</param>
 /// <param name="OpenTurns">
 /// Epoch changes whose hand-over is not stored yet. A process that starts from the snapshot does not execute them.
 /// </param>
 public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
     : IBcs<SnapshotHeader>
 {
-    /// <summary>Newest version of the layout of snapshots: it has the storage challenge behind the tables.</summary>
+    /// <summary>The latest version of the snapshot format, in which the storage challenge follows the tables.</summary>
     public const byte FormatVersion = 3;
 
-    /// <summary>The version that is written where there is no challenge.</summary>
+    /// <summary>The version that is written if the state has no storage challenge.</summary>
     public const byte PlainFormatVersion = 2;
 
-    // A header and two committees of one member each.
+    // The size of a header and two committees with one member each.
     private const int TurnLengthMin = 300;
 
-    /// <summary>Whether the state has a storage challenge to remember.</summary>
+    /// <summary>Whether the state includes a storage challenge.</summary>
     public bool HasChallenge { get; init; }
 
     /// <inheritdoc/>

@@ -40,7 +40,7 @@ internal static class CommissionRules
         context.Emit(new CommissionAdded(context.Now, node.Id, context.Sender, command.Amount));
     }
 
-    /// <summary>Gives an operator FROST that was taken from somewhere; blocked before voting end.</summary>
+    /// <summary>Adds FROST to a node's commission, blocked until voting ends. The caller is responsible for debiting it.</summary>
     public static void Add(LedgerState state, ObjectId node, ulong amount)
     {
         bool blocked = state.Epochs.Value.Phase.Kind != EpochPhaseKind.NextSelected;

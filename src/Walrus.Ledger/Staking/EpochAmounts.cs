@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Amounts that take effect with an epoch (control plane 3.2). Immutable; an epoch without an amount has no entry.</summary>
+/// <summary>An immutable map of amounts by the epoch in which they take effect (control plane 3.2). Zero amounts have no entry.</summary>
 internal sealed class EpochAmounts
 {
     public static readonly EpochAmounts None = new(ImmutableSortedDictionary<Epoch, ulong>.Empty);
@@ -20,10 +20,10 @@ internal sealed class EpochAmounts
 
     public EpochAmounts Subtract(Epoch epoch, ulong amount) => With(epoch, _amounts.GetValueOrDefault(epoch) - amount);
 
-    /// <summary>Entries up to <paramref name="epoch"/>, itself included.</summary>
+    /// <summary>Returns the entries up to and including <paramref name="epoch"/>.</summary>
     public IEnumerable<KeyValuePair<Epoch, ulong>> UpTo(Epoch epoch) => IsEmpty ? [] : _amounts.TakeWhile(entry => entry.Key <= epoch);
 
-    /// <summary>Sum of the entries up to <paramref name="epoch"/>, itself included.</summary>
+    /// <summary>Returns the sum of the entries up to and including <paramref name="epoch"/>.</summary>
     public ulong SumUpTo(Epoch epoch)
     {
         ulong sum = 0;

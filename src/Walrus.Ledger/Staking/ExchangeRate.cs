@@ -3,24 +3,24 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>The value of a pool's shares: <c>Wal</c> FROST for <c>Shares</c>, or one for one.</summary>
+/// <summary>The value of a pool's shares, as the ratio of <c>Wal</c> FROST to <c>Shares</c>. A flat rate is one to one.</summary>
 public readonly record struct ExchangeRate
 {
-    /// <summary>One share is one FROST.</summary>
+    /// <summary>The rate at which one share is worth one FROST.</summary>
     public static readonly ExchangeRate Flat;
 
     private ExchangeRate(ulong wal, ulong shares) => (Wal, Shares) = (wal, shares);
 
-    /// <summary>FROST; 0 when flat.</summary>
+    /// <summary>The pool's balance in FROST, or 0 for a flat rate.</summary>
     public ulong Wal { get; }
 
-    /// <summary>Shares, never more than <see cref="Wal"/>; 0 when flat.</summary>
+    /// <summary>The pool's shares, or 0 for a flat rate. The value never exceeds <see cref="Wal"/>.</summary>
     public ulong Shares { get; }
 
-    /// <summary>Whether it is one for one.</summary>
+    /// <summary>Whether the rate is one to one.</summary>
     public bool IsFlat => Shares == 0;
 
-    /// <summary>The rate of a pool with this balance and these shares; flat when it has none of either.</summary>
+    /// <summary>Returns the rate of a pool with this balance and these shares. The rate is flat if there are no shares.</summary>
     /// <exception cref="LedgerException"><c>EInvalidRate</c>: a share would be worth less than a FROST.</exception>
     public static ExchangeRate Of(ulong wal, ulong shares)
     {
@@ -28,13 +28,15 @@ public readonly record struct ExchangeRate
         return shares == 0 ? Flat : new ExchangeRate(wal, shares);
     }
 
-    /// <summary>Shares that <paramref name="wal"/> FROST buy, rounded down.</summary>
+    /// <summary>Converts <paramref name="wal"/> FROST to shares, rounding down.</summary>
     public ulong ToShares(ulong wal) => IsFlat ? wal : (ulong)((UInt128)wal * Shares / Wal);
 
-    /// <summary>FROST that <paramref name="shares"/> are worth, rounded down.</summary>
+    /// <summary>Converts <paramref name="shares"/> to FROST, rounding down.</summary>
     public ulong ToWal(ulong shares) => IsFlat ? shares : (ulong)((UInt128)shares * Wal / Shares);
 
-    /// <summary>FROST that <paramref name="principal"/> earned between the two rates; 0 when rounding eats it.</summary>
+    /// <summary>
+    /// Returns the FROST that <paramref name="principal"/> earned between the two rates, or 0 if rounding would make it negative.
+    /// </summary>
     public static ulong Rewards(ulong principal, ExchangeRate atActivation, ExchangeRate atWithdrawal)
     {
         ulong value = atWithdrawal.ToWal(atActivation.ToShares(principal));

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>The rates a pool had, one for each epoch it was advanced to (control plane 3.4). Immutable.</summary>
+/// <summary>An immutable list of a pool's exchange rates, one for each epoch that the pool advanced to (control plane 3.4).</summary>
 internal sealed class ExchangeRateHistory
 {
     public static readonly ExchangeRateHistory None = new([]);
@@ -16,10 +16,12 @@ internal sealed class ExchangeRateHistory
     /// <summary>The rates, by epoch.</summary>
     public IReadOnlyList<(Epoch Epoch, ExchangeRate Rate)> All => _rates;
 
-    /// <summary>With the rate of an epoch after all others.</summary>
+    /// <summary>Returns a copy with the rate appended. The epoch must be later than all existing epochs.</summary>
     public ExchangeRateHistory With(Epoch epoch, ExchangeRate rate) => new(_rates.Add((epoch, rate)));
 
-    /// <summary>The last rate up to <paramref name="epoch"/> that is not before <paramref name="first"/>; flat if there is none.</summary>
+    /// <summary>
+    /// Returns the latest rate between <paramref name="first"/> and <paramref name="epoch"/>, or the flat rate if there is none.
+    /// </summary>
     public ExchangeRate At(Epoch epoch, Epoch first)
     {
         int low = 0;

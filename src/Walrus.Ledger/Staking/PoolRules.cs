@@ -7,7 +7,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Pools as part of the state: where they stand, and the step into an epoch (control plane 3.3, 4.5).</summary>
+/// <summary>Looks up and updates staking pools in the state, and advances them at an epoch change (control plane 3.3, 4.5).</summary>
 internal static class PoolRules
 {
     public static StakingPool Find(LedgerState state, ObjectId node) =>
@@ -21,7 +21,7 @@ internal static class PoolRules
             state.Now, epochs.Next is not null, epochs.Current.Find(node) is not null, epochs.Next?.Find(node) is not null);
     }
 
-    /// <summary>Keeps a pool whose stake changed, and the candidates with it.</summary>
+    /// <summary>Saves a pool whose stake has changed, and updates the active set.</summary>
     public static void Put(LedgerState state, ObjectId node, StakingPool pool)
     {
         state.Pools.Set(node, pool);
@@ -29,8 +29,8 @@ internal static class PoolRules
     }
 
     /// <summary>
-    /// Takes the pools of the members that just stepped down or up into the current epoch: the former with what they earned,
-    /// less what a storage challenge takes, in their order; then those that are new with nothing. All other pools stand still.
+    /// Advances pools to the current epoch. The outgoing members advance first, in order, with their rewards and challenge penalties. New
+    /// members follow without rewards. All other pools do not advance.
     /// </summary>
     public static void AdvanceAll(
         LedgerState state, IReadOnlyList<NodeReward> rewards, ChallengeSettled? challenge, IEnumerable<ObjectId> newcomers)
@@ -41,7 +41,7 @@ internal static class PoolRules
             Advance(state, node, reward: 0, penalty: 0);
     }
 
-    /// <summary>Lets go the commissions that the last change of epochs blocked (control plane 3.8).</summary>
+    /// <summary>Unblocks the commissions that were blocked at the last epoch change (control plane 3.8).</summary>
     public static void ClearBlocked(LedgerState state, Committee paid)
     {
         foreach (CommitteeMember member in paid.Members)

@@ -5,10 +5,10 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Votes for burning a node's commission, of one epoch.</summary>
-/// <param name="Candidate">Whose commission.</param>
-/// <param name="Epoch">When the votes were cast.</param>
-/// <param name="Weight">Shards behind them.</param>
+/// <summary>The votes in one epoch to burn a node's commission.</summary>
+/// <param name="Candidate">The node whose commission would be burned.</param>
+/// <param name="Epoch">The epoch in which the votes were cast.</param>
+/// <param name="Weight">The total weight of the voters, in shards.</param>
 /// <param name="Voters">The nodes that voted, in the order of their votes.</param>
 public sealed record SlashingProposal(ObjectId Candidate, Epoch Epoch, int Weight, ImmutableArray<ObjectId> Voters)
 {

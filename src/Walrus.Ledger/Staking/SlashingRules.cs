@@ -10,7 +10,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Burning a node's commission by vote of the committee (control plane 7.4).</summary>
+/// <summary>The rules for burning a node's commission by a vote of the committee (control plane 7.4).</summary>
 internal static class SlashingRules
 {
     public static void Vote(TransactionContext context, VoteForSlashing command)
@@ -41,7 +41,7 @@ internal static class SlashingRules
         context.Emit(new CommissionSlashed(context.Now, candidate, burned));
     }
 
-    /// <summary>Removes a proposal of a past epoch; one of this epoch stays.</summary>
+    /// <summary>Removes a proposal from a past epoch. A proposal from the current epoch is kept.</summary>
     public static void CleanUp(TransactionContext context, CleanUpSlashing command)
     {
         ObjectId candidate = command.Candidate.Resolve(context.Digest);

@@ -8,7 +8,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Stake that comes, leaves, is cut and joined (control plane 3.3).</summary>
+/// <summary>The rules for adding, withdrawing, splitting and joining stake (control plane 3.3).</summary>
 internal static class StakeRules
 {
     public static void Stake(TransactionContext context, StakeWal command)
@@ -59,7 +59,7 @@ internal static class StakeRules
     {
         StakedWal remaining = context.Owned<StakedWal>(command.First);
         StakedWal consumed = context.Owned<StakedWal>(command.Second);
-        // A position cannot be joined with itself: its coins would count twice.
+        // A position cannot be joined with itself, because its principal would be counted twice.
         LedgerException.Require(remaining.Id != consumed.Id, Reason.EObjectNotFound);
         context.Put(StakePositions.Join(remaining, consumed));
         context.Remove(consumed.Id);
@@ -67,10 +67,10 @@ internal static class StakeRules
     }
 }
 
-/// <summary>Cutting and joining stake positions (control plane 3.3). Touches no pool: the sums stay the same.</summary>
+/// <summary>Splits and joins stake positions (control plane 3.3). The totals stay the same, so the pool is not affected.</summary>
 internal static class StakePositions
 {
-    /// <summary>The position without <paramref name="amount"/> FROST, and one with them; ids are the caller's.</summary>
+    /// <summary>Splits <paramref name="amount"/> FROST off a position. The caller must assign an id to the new position.</summary>
     public static (StakedWal Kept, StakedWal Cut) Split(StakedWal whole, ulong amount)
     {
         LedgerException.Require(whole.Principal > amount, Reason.EInvalidAmount);
@@ -79,7 +79,7 @@ internal static class StakePositions
         return (whole with { Principal = whole.Principal - amount }, whole with { Principal = amount });
     }
 
-    /// <summary>The first position with the principal of both.</summary>
+    /// <summary>Returns the first position with the combined principal of both.</summary>
     public static StakedWal Join(StakedWal first, StakedWal second)
     {
         bool same = (first.Node, first.ActivationEpoch, first.WithdrawEpoch) == (second.Node, second.ActivationEpoch, second.WithdrawEpoch);

@@ -3,13 +3,13 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Staking;
 
-/// <content>The operator's part (control plane 3.8).</content>
+/// <content>The operator's commission (control plane 3.8).</content>
 internal sealed partial record StakingPool
 {
-    /// <summary>Epochs from the announcement of a rate to the first in which it holds.</summary>
+    /// <summary>The number of epochs between the announcement of a rate and the first epoch in which it applies.</summary>
     public const uint CommissionNoticeEpochs = 2;
 
-    /// <summary>Announces a rate, in time for stakers to leave before it holds.</summary>
+    /// <summary>Announces a rate early enough for stakers to withdraw before it applies.</summary>
     /// <exception cref="LedgerException"><c>EIncorrectCommissionRate</c>.</exception>
     public StakingPool SetNextCommission(Epoch now, ushort basisPoints)
     {
@@ -17,24 +17,24 @@ internal sealed partial record StakingPool
         return this with { PendingCommissionRates = PendingCommissionRates.SetItem(now.Plus(CommissionNoticeEpochs), basisPoints) };
     }
 
-    /// <summary>Adds donated FROST; blocked before voting end.</summary>
+    /// <summary>Adds FROST to the commission. An amount that is added before voting ends is blocked.</summary>
     public StakingPool AddCommission(ulong amount, bool blocked) => this with
     {
         Commission = Commission + amount,
         BlockedCommission = blocked ? BlockedCommission + amount : BlockedCommission,
     };
 
-    /// <summary>Lets go what was blocked, at voting end.</summary>
+    /// <summary>Unblocks the commission when voting ends.</summary>
     public StakingPool ClearBlocked() => this with { BlockedCommission = 0 };
 
-    /// <summary>Takes out what is not blocked, in FROST.</summary>
+    /// <summary>Removes the unblocked commission and returns its amount in FROST.</summary>
     public StakingPool CollectCommission(out ulong amount)
     {
         amount = Commission - BlockedCommission;
         return this with { Commission = BlockedCommission };
     }
 
-    /// <summary>Takes out everything, blocked or not, to be destroyed (control plane 7.4).</summary>
+    /// <summary>Removes the entire commission, including the blocked part, so that it can be burned (control plane 7.4).</summary>
     public StakingPool BurnCommission(out ulong amount)
     {
         amount = Commission;

@@ -4,13 +4,13 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Staking;
 
-/// <content>Positions that come and go (control plane 3.3).</content>
+/// <content>Adding and withdrawing stake positions (control plane 3.3).</content>
 internal sealed partial record StakingPool
 {
-    /// <summary>Least FROST of a position.</summary>
+    /// <summary>The minimum principal of a position, in FROST.</summary>
     public const ulong MinStake = 1_000_000_000;
 
-    /// <summary>Counts FROST from the moment's activation epoch on.</summary>
+    /// <summary>Adds stake that becomes active in the activation epoch.</summary>
     /// <exception cref="LedgerException"><c>EStakeBelowThreshold</c>.</exception>
     public StakingPool Stake(StakeMoment moment, ulong amount)
     {
@@ -18,7 +18,7 @@ internal sealed partial record StakingPool
         return this with { PendingStake = PendingStake.Add(moment.Activation, amount) };
     }
 
-    /// <summary>Whether a position is not counted yet, and so can be taken back at once.</summary>
+    /// <summary>Whether a position is not counted yet and can therefore be withdrawn immediately.</summary>
     public static bool CanWithdrawEarly(StakeMoment moment, StakedWal position)
     {
         if (position.WithdrawEpoch is not null)
@@ -27,7 +27,7 @@ internal sealed partial record StakingPool
             || (position.ActivationEpoch == moment.Epoch.Plus(1) && !moment.InNext);
     }
 
-    /// <summary>Announces that a position leaves. The position comes back with the epoch in which it can be withdrawn.</summary>
+    /// <summary>Schedules the withdrawal of a position, and returns the position with its withdrawal epoch set.</summary>
     /// <exception cref="LedgerException"><c>ENotStaked</c>, <c>EWithdrawDirectly</c> or <c>EZeroShares</c>.</exception>
     public StakingPool RequestWithdrawal(StakeMoment moment, StakedWal position, out StakedWal leaving)
     {
@@ -45,7 +45,7 @@ internal sealed partial record StakingPool
         return ReleaseShares(position, leaves);
     }
 
-    /// <summary>Pays a position out, in FROST: its principal and the rewards that are there for it.</summary>
+    /// <summary>Withdraws a position. The payout is its principal plus the rewards that are available for it, in FROST.</summary>
     /// <exception cref="LedgerException"><c>ENotWithdrawing</c>, <c>EWithdrawEpochNotReached</c> or <c>EZeroShares</c>.</exception>
     public StakingPool Withdraw(StakeMoment moment, StakedWal position, out ulong payout)
     {
@@ -71,7 +71,7 @@ internal sealed partial record StakingPool
         return this with { PendingSharesWithdraw = PendingSharesWithdraw.Add(leaves, shares) };
     }
 
-    // Rounding may promise a FROST more than there is.
+    // Because of rounding, the computed rewards may exceed the rewards pool by one FROST.
     private StakingPool PayOut(StakedWal position, Epoch leaves, out ulong payout)
     {
         ulong rewards = ExchangeRate.Rewards(position.Principal, RateAt(position.ActivationEpoch), RateAt(leaves));

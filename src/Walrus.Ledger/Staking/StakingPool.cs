@@ -7,42 +7,42 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Staking;
 
 /// <summary>
-/// The stake behind a node, and what it earned (control plane 3.2). Principals lie with their positions; the pool holds
-/// only rewards and commission. Immutable.
+/// An immutable record of a node's stake and earnings (control plane 3.2). Each position holds its own principal, so the pool holds only
+/// rewards and commission.
 /// </summary>
 internal sealed partial record StakingPool
 {
     private const uint WholeInBasisPoints = 10_000;
 
-    /// <summary>First epoch with an exchange rate.</summary>
+    /// <summary>The first epoch that has an exchange rate.</summary>
     public required Epoch ActivationEpoch { get; init; }
 
-    /// <summary>Last epoch the pool was advanced to.</summary>
+    /// <summary>The last epoch that the pool advanced to.</summary>
     public required Epoch LatestEpoch { get; init; }
 
-    /// <summary>FROST active in <see cref="LatestEpoch"/>: principals and the stakers' rewards.</summary>
+    /// <summary>The active balance in <see cref="LatestEpoch"/> in FROST, which consists of principals and the stakers' rewards.</summary>
     public ulong WalBalance { get; init; }
 
     public ulong Shares { get; init; }
 
-    /// <summary>FROST that becomes active with an epoch.</summary>
+    /// <summary>The FROST that becomes active in each future epoch.</summary>
     public EpochAmounts PendingStake { get; init; } = EpochAmounts.None;
 
-    /// <summary>Shares that leave with an epoch.</summary>
+    /// <summary>The shares that are withdrawn in each future epoch.</summary>
     public EpochAmounts PendingSharesWithdraw { get; init; } = EpochAmounts.None;
 
-    /// <summary>Principal that leaves with an epoch, after a single active one.</summary>
+    /// <summary>The principal that is withdrawn in each future epoch after being active for only one epoch.</summary>
     public EpochAmounts PreActiveWithdrawals { get; init; } = EpochAmounts.None;
 
     public ExchangeRateHistory Rates { get; init; } = ExchangeRateHistory.None;
 
-    /// <summary>FROST of rewards not yet paid to stakers.</summary>
+    /// <summary>The rewards that have not been paid to stakers yet, in FROST.</summary>
     public ulong RewardsPool { get; init; }
 
-    /// <summary>FROST of the operator, the blocked part included.</summary>
+    /// <summary>The operator's commission in FROST, including the blocked part.</summary>
     public ulong Commission { get; init; }
 
-    /// <summary>FROST of <see cref="Commission"/> that cannot be collected before the next voting end.</summary>
+    /// <summary>The part of <see cref="Commission"/> that cannot be collected until voting next ends.</summary>
     public ulong BlockedCommission { get; init; }
 
     /// <summary>The operator's share of rewards, in basis points.</summary>
@@ -50,16 +50,16 @@ internal sealed partial record StakingPool
 
     public ImmutableSortedDictionary<Epoch, ushort> PendingCommissionRates { get; init; } = ImmutableSortedDictionary<Epoch, ushort>.Empty;
 
-    /// <summary>Positions paid out so far, each of which rounded at most once (control plane 9.1, K3).</summary>
+    /// <summary>The number of positions paid out so far. Each may have caused one rounding error (control plane 9.1, K3).</summary>
     public ulong Withdrawals { get; init; }
 
     /// <summary>The current value of shares.</summary>
     public ExchangeRate PresentRate => ExchangeRate.Of(WalBalance, Shares);
 
-    /// <summary>Whether nothing is left in it.</summary>
+    /// <summary>Whether the pool has no stake, rewards or commission.</summary>
     public bool IsEmpty => Shares == 0 && WalBalance == 0 && RewardsPool == 0 && Commission == 0 && PendingStake.IsEmpty;
 
-    /// <summary>The pool of a node that registers (control plane 3.1).</summary>
+    /// <summary>Creates the pool of a newly registered node (control plane 3.1).</summary>
     /// <exception cref="LedgerException"><c>EIncorrectCommissionRate</c>.</exception>
     public static StakingPool Create(Epoch now, bool selected, ushort commissionBp)
     {
@@ -68,19 +68,21 @@ internal sealed partial record StakingPool
     }
 
     /// <summary>
-    /// The rate that holds in <paramref name="epoch"/>. A pool that stands still keeps the rate with which it will resume:
-    /// rounding, or the leaving of the last share, may have moved that from the rate of its last step.
+    /// Returns the exchange rate in <paramref name="epoch"/>. A pool that is not advancing uses the rate at which it will resume. That can
+    /// differ from its last recorded rate, because of rounding or because the last share was withdrawn.
     /// </summary>
     public ExchangeRate RateAt(Epoch epoch) => epoch > LatestEpoch ? PresentRate : Rates.At(epoch, ActivationEpoch);
 
-    /// <summary>FROST that will be active in <paramref name="epoch"/>, rewards of the meantime not counted (control plane 3.6).</summary>
+    /// <summary>Returns the FROST that will be active in <paramref name="epoch"/>, excluding future rewards (control plane 3.6).</summary>
     public ulong BalanceAt(Epoch epoch) =>
         WalBalance + PendingStake.SumUpTo(epoch) - PresentRate.ToWal(LeavingShares(epoch));
 
-    /// <summary>Takes up an epoch with the reward for the one before (control plane 3.5).</summary>
+    /// <summary>Advances the pool to an epoch and adds the reward for the previous epoch (control plane 3.5).</summary>
     /// <param name="epoch">The epoch.</param>
-    /// <param name="reward">FROST earned.</param>
-    /// <param name="penalty">FROST to pay for a failed storage challenge; at most the commission and the reward together.</param>
+    /// <param name="reward">The reward in FROST.</param>
+    /// <param name="penalty">
+    /// The penalty in FROST for a failed storage challenge. It must not exceed the commission plus the reward.
+    /// </param>
     /// <exception cref="LedgerException"><c>EPoolAlreadyUpdated</c> or <c>EIncorrectEpochAdvance</c>.</exception>
     public StakingPool Advance(Epoch epoch, ulong reward, ulong penalty = 0)
     {
@@ -100,7 +102,7 @@ internal sealed partial record StakingPool
         };
     }
 
-    /// <summary>Appends the whole pool for the hash of the state.</summary>
+    /// <summary>Serializes the entire pool for the state hash.</summary>
     public void Write(BcsWriter writer)
     {
         writer.U32(ActivationEpoch.Value);
@@ -123,7 +125,7 @@ internal sealed partial record StakingPool
         });
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <summary>Reads the format that <see cref="Write"/> produces.</summary>
     public static StakingPool Read(ref BcsReader reader) => new()
     {
         ActivationEpoch = new Epoch(reader.U32()),
@@ -145,7 +147,7 @@ internal sealed partial record StakingPool
     private static KeyValuePair<Epoch, ushort> ReadCommissionRate(ref BcsReader reader) =>
         KeyValuePair.Create(new Epoch(reader.U32()), reader.U16());
 
-    // Those who came while the pool stood still did so at the rate of that time.
+    // Records the rate of the epochs in which the pool did not advance, because stake that became active then entered at that rate.
     private StakingPool StoodStillUntil(Epoch epoch)
     {
         Epoch first = LatestEpoch.Plus(1);
@@ -154,7 +156,7 @@ internal sealed partial record StakingPool
             : this with { Rates = Rates.With(first, PresentRate) };
     }
 
-    // The operator pays a penalty first, then the stakers out of what they would earn now.
+    // A penalty is taken from the operator's commission first, and then from the stakers' rewards for this epoch.
     private StakingPool Earn(ulong reward, ulong penalty)
     {
         ulong commission = (ulong)((UInt128)reward * CommissionBp / WholeInBasisPoints);
@@ -172,7 +174,7 @@ internal sealed partial record StakingPool
     private ulong LeavingShares(Epoch epoch)
     {
         ulong shares = PendingSharesWithdraw.SumUpTo(epoch);
-        // Such a position is active for the one epoch before it leaves, and enters at that epoch's rate.
+        // Such a position is active only in the epoch before its withdrawal, and enters at that epoch's rate.
         foreach ((Epoch leaves, ulong principal) in PreActiveWithdrawals.UpTo(epoch))
             shares += RateAt(new Epoch(leaves.Value - 1)).ToShares(principal);
         return shares;

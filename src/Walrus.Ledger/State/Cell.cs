@@ -16,7 +16,7 @@ internal sealed class Cell<T> : ILayer where T : class
         set => _own = value;
     }
 
-    /// <summary>Hands the change to the parent, and is as new afterwards.</summary>
+    /// <summary>Applies the change to the parent and resets this layer.</summary>
     public void Commit()
     {
         if (_own is not null)
@@ -24,6 +24,6 @@ internal sealed class Cell<T> : ILayer where T : class
         Clear();
     }
 
-    /// <summary>Undoes the change. Only a layer on another can.</summary>
+    /// <summary>Discards the change. It must not be called on the bottom layer.</summary>
     public void Clear() => _own = null;
 }

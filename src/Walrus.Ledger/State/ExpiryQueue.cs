@@ -4,16 +4,16 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Which blobs may have objects that end with an epoch, so that the change of epochs finds them without a scan.
-/// An entry is a hint: a blob that was extended or deleted since is looked at and left alone, as is one that is listed twice.
+/// Tracks which blobs may have objects that expire in an epoch, so that the epoch change can find them without a scan. Entries are only
+/// hints. Duplicates, and entries for blobs that have since been extended or deleted, are harmless.
 /// </summary>
 internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
 {
-    // Only the bottom has more than a few, and keeps them by their epoch; a layer on it hands over what it was told.
+    // Only the bottom layer has many entries, so it groups them by epoch. Upper layers keep a list until they are committed.
     private readonly SortedDictionary<Epoch, List<BlobId>> _byEnd = [];
     private readonly List<(Epoch End, BlobId Blob)> _added = [];
 
-    /// <summary>A store's exact index of each blob's first end. A bottom layer that has it needs no hints.</summary>
+    /// <summary>A store's exact index of each blob's earliest end epoch. A bottom layer with this index does not need hints.</summary>
     public SortedKeys<(Epoch End, BlobId Blob)>? Index { get; set; }
 
     public void Add(Epoch end, BlobId blob)
@@ -31,7 +31,7 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
         blobs.Add(blob);
     }
 
-    /// <summary>Blobs with an object that ends at or before <paramref name="epoch"/>, in ascending order.</summary>
+    /// <summary>Returns the blobs with an object that expires in or before <paramref name="epoch"/>, in ascending order.</summary>
     public SortedSet<BlobId> Due(Epoch epoch)
     {
         if (Index is not null)
@@ -49,10 +49,10 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
         Clear();
     }
 
-    /// <summary>Undoes what was added.</summary>
+    /// <summary>Discards the entries that were added to this layer.</summary>
     public void Clear() => _added.Clear();
 
-    /// <summary>Forgets what ended at or before <paramref name="epoch"/>.</summary>
+    /// <summary>Removes the entries that expired in or before <paramref name="epoch"/>.</summary>
     public void Drop(Epoch epoch)
     {
         _added.RemoveAll(entry => entry.End <= epoch);

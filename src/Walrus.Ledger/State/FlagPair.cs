@@ -3,8 +3,8 @@ using Walrus.Core.Bcs;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Two flags in the byte that earlier releases use for the first alone. The second announces a field that only a feature sets, so a
-/// state without that feature keeps its bytes.
+/// Packs two flags into the byte that earlier releases use for the first flag alone. The second flag indicates a field that only a feature
+/// sets, so a state without that feature serializes as before.
 /// </summary>
 internal static class FlagPair
 {

@@ -1,11 +1,11 @@
 namespace Walrus.Ledger.State;
 
-/// <summary>A part of the state that lies on the same part of the layer below.</summary>
+/// <summary>A part of the state that overlays the corresponding part of the parent layer.</summary>
 internal interface ILayer
 {
-    /// <summary>Hands the changes to the layer below; there are none left here.</summary>
+    /// <summary>Applies the changes to the parent layer and resets this layer.</summary>
     void Commit();
 
-    /// <summary>Undoes the changes. Only a layer on another can.</summary>
+    /// <summary>Discards the changes. It must not be called on the bottom layer.</summary>
     void Clear();
 }

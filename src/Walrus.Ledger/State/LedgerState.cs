@@ -15,14 +15,14 @@ using Walrus.Ledger.Staking;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Everything the ledger remembers, as one layer over another: the head, the block being made on it, the transaction
-/// being run on that. Dropping a layer undoes it.
+/// The entire state of the ledger, as a stack of layers: the head, the block that is being built on it, and the transaction that is running
+/// in that block. Discarding a layer undoes its changes.
 /// </summary>
 internal sealed class LedgerState
 {
     private readonly List<ILayer> _parts = [];
 
-    /// <summary>The bottom layer of a new network.</summary>
+    /// <summary>Creates the bottom layer of a new network.</summary>
     public LedgerState(NetworkRules rules, SystemState system, EpochState epochs, MarketState? markets = null)
     {
         Rules = rules;
@@ -81,7 +81,7 @@ internal sealed class LedgerState
 
     public Cell<ActiveSet> ActiveSet { get; }
 
-    /// <summary>Stays empty, and out of the state's bytes, until <see cref="Feature.OpenNetwork"/> is on.</summary>
+    /// <summary>The attendance record. It stays empty and is not serialized until <see cref="Feature.OpenNetwork"/> is active.</summary>
     public Cell<Attendance> Attendance { get; }
 
     public Table<Address, Account> Accounts { get; }
@@ -90,15 +90,17 @@ internal sealed class LedgerState
 
     public Table<ObjectId, StorageNode> Nodes { get; }
 
-    /// <summary>Stake behind each node, by its id.</summary>
+    /// <summary>The staking pools, by node id.</summary>
     public Table<ObjectId, StakingPool> Pools { get; }
 
-    /// <summary>Open votes for slashing, by candidate.</summary>
+    /// <summary>The open slashing votes, by candidate.</summary>
     public Table<ObjectId, SlashingProposal> Slashings { get; }
 
     public Table<BlobId, BlobInfo> Blobs { get; }
 
-    /// <summary>By the id of the wrapped blob object. Follows from the objects, and so is in no hash.</summary>
+    /// <summary>
+    /// The shared blobs, by the id of the blob object that they wrap. This table is derived from the objects and is not hashed.
+    /// </summary>
     public Table<ObjectId, Wrapper> Wrappers { get; }
 
     /// <summary>The indexes of the head. Only the bottom layer of a running ledger has them.</summary>
@@ -122,7 +124,7 @@ internal sealed class LedgerState
     /// <summary>The current epoch (control plane 1.2).</summary>
     public Epoch Now => Epochs.Value.Current.Epoch;
 
-    /// <summary>Value of a governed parameter.</summary>
+    /// <summary>Returns the value of a governed parameter.</summary>
     public ulong Parameter(GovernedParameter parameter) => Markets.Governance.Value.Parameter(parameter);
 
     /// <summary>Whether the committee decides the next block.</summary>
@@ -131,23 +133,25 @@ internal sealed class LedgerState
     /// <summary>The end of the founder's hash chain, or zero if challenges need none.</summary>
     public Bytes32 ChallengeChainEnd => OrdersByCommittee ? default : Rules.ChallengeChainEnd;
 
-    /// <summary>Whether governance has switched a feature on.</summary>
+    /// <summary>Whether a feature is active.</summary>
     public bool IsActive(Feature feature) => Markets.Governance.Value.Features.ContainsKey(feature);
 
     /// <summary>The shared blob that wraps a blob object, or null.</summary>
     public ObjectId? FindShared(ObjectId wrapped) => Wrappers.Find(wrapped)?.Id;
 
-    /// <summary>Includes every certified blob of a window. Order, duplicates and uncertified blobs may differ between replicas.</summary>
+    /// <summary>
+    /// Returns at least every certified blob in a window. The order, duplicates and extra uncertified blobs may differ between replicas.
+    /// </summary>
     public IEnumerable<BlobId> CertifiedWithin(ChallengeWindow window) => Indexes?.CertifiedWithin(window)
         ?? Blobs.ChangedKeys.Where(blob => window.Contains(blob.Bytes)).Concat(Parent?.CertifiedWithin(window) ?? []);
 
-    /// <summary>A layer on top of this one.</summary>
+    /// <summary>Creates a layer on top of this one.</summary>
     public LedgerState Fork() => new(this);
 
-    /// <summary>Hands every change to the layer below; the layer can be used again.</summary>
+    /// <summary>Applies all changes to the parent layer. This layer can then be reused.</summary>
     public void Commit() => _parts.ForEach(static part => part.Commit());
 
-    /// <summary>Undoes every change; the layer can be used again.</summary>
+    /// <summary>Discards all changes. This layer can then be reused.</summary>
     public void Clear() => _parts.ForEach(static part => part.Clear());
 
     private T Own<T>(T part) where T : ILayer
@@ -157,5 +161,5 @@ internal sealed class LedgerState
     }
 }
 
-/// <summary>The shared blob around a blob object.</summary>
+/// <summary>The id of the shared blob that wraps a blob object.</summary>
 internal sealed record Wrapper(ObjectId Id);

@@ -9,7 +9,7 @@ using Walrus.Ledger.Subsidies;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>The serialized state of markets and governance: single values, then table by table in key order.</summary>
+/// <summary>Serializes the state of markets and governance. Single values come first, followed by each table in key order.</summary>
 internal static class MarketFormat
 {
     public static void Write(MarketState markets, BcsWriter writer)
@@ -36,7 +36,7 @@ internal static class MarketFormat
         });
     }
 
-    /// <summary>The bottom layer of what was written.</summary>
+    /// <summary>Reads the serialized state into a new bottom layer.</summary>
     public static MarketState Read(ref BcsReader reader)
     {
         MarketState markets = new();

@@ -8,12 +8,12 @@ using Walrus.Ledger.Subsidies;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>The part of the state that markets and governance keep, layered like the rest of it.</summary>
+/// <summary>The part of the state that belongs to markets and governance. It is layered like the rest of the state.</summary>
 internal sealed class MarketState(MarketState? parent = null) : ILayer
 {
     private ILayer[]? _parts;
 
-    /// <summary>Which storage pools end when.</summary>
+    /// <summary>The storage pools that expire in each epoch.</summary>
     public Table<Epoch, PoolSchedule> PoolEnds { get; } = new(parent?.PoolEnds);
 
     public PoolChanges PoolChanges { get; } = new(parent?.PoolChanges);
@@ -23,10 +23,10 @@ internal sealed class MarketState(MarketState? parent = null) : ILayer
 
     public Table<ChannelParties, ReadChannel> Channels { get; } = new(parent?.Channels);
 
-    /// <summary>Open proposals, by id.</summary>
+    /// <summary>The open proposals, by id.</summary>
     public Table<ObjectId, Proposal> Proposals { get; } = new(parent?.Proposals);
 
-    /// <summary>Principal staked, by node.</summary>
+    /// <summary>The staked principal, by node.</summary>
     public Table<ObjectId, NodePrincipal> Principals { get; } = new(parent?.Principals);
 
     public Cell<EventBlobState> EventBlobs { get; } =

@@ -3,7 +3,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>Which node has which name. Follows from the nodes, and so is in no hash; kept because scanning them takes long.</summary>
+/// <summary>An index of nodes by name, which avoids a slow scan. It is derived from the nodes and is not hashed.</summary>
 internal sealed class NodeNames(NodeNames? parent = null) : ILayer
 {
     private readonly Table<string, Holder> _holders = new(parent?._holders);
@@ -12,7 +12,7 @@ internal sealed class NodeNames(NodeNames? parent = null) : ILayer
 
     public ObjectId? Find(string name) => _holders.Find(name)?.Node;
 
-    /// <summary>Follows a node that is new, or whose profile changes.</summary>
+    /// <summary>Updates the index after a node is registered or its profile changes.</summary>
     public void Follow(StorageNode? before, StorageNode after)
     {
         if (before is not null)

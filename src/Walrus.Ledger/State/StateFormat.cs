@@ -16,14 +16,14 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Everything the ledger remembers as bytes: single values, then table by table in key order. Hashes and snapshots are made of
-/// them. They come in frames, so that a large state is never in one buffer.
+/// Serializes the entire ledger state for hashes and snapshots. Single values come first, followed by each table in key order. The output
+/// is split into frames, so that a large state never has to fit in one buffer.
 /// </summary>
 internal static class StateFormat
 {
     private const int FrameBytes = 1 << 20;
 
-    /// <summary>The bytes; each frame is of use until the next is asked for.</summary>
+    /// <summary>Serializes the state in frames. Each frame is valid only until the next one is requested.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Write(LedgerState state)
     {
         BcsWriter writer = new(1 << 16);
@@ -39,8 +39,8 @@ internal static class StateFormat
             yield return writer.Written;
     }
 
-    /// <summary>The bottom layer of a state that was written.</summary>
-    /// <param name="source">Its values.</param>
+    /// <summary>Reads a serialized state into a new bottom layer.</summary>
+    /// <param name="source">The serialized values.</param>
     /// <param name="rules">The network's rules.</param>
     /// <param name="hasChallenge">Whether a storage challenge follows the tables. The bytes have no flag for it.</param>
     /// <param name="session">The empty store to fill; null to keep the state in memory.</param>
@@ -90,7 +90,7 @@ internal static class StateFormat
         return state;
     }
 
-    /// <summary>Appends value by value, and says after each how many bytes there are.</summary>
+    /// <summary>Writes the values one at a time, and yields the writer's length after each one.</summary>
     private static IEnumerable<int> WriteValues(LedgerState state, BcsWriter writer)
     {
         state.System.Value.Write(writer);
@@ -118,7 +118,7 @@ internal static class StateFormat
             .Concat(state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Write(writer) : []);
     }
 
-    // Networks without challenges keep the bytes that they had before there were any.
+    // Networks without challenges keep the format that they had before challenges were introduced.
     private static IEnumerable<int> WriteChallenge(EpochChallenge challenge, BcsWriter writer)
     {
         if (challenge.IsNone)

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>Hash of everything the ledger remembers: for snapshots and tests.</summary>
+/// <summary>Hashes the entire ledger state for snapshots and tests.</summary>
 internal static class StateHasher
 {
     private static ReadOnlySpan<byte> Tag => "walrus-cloud/state/1"u8;

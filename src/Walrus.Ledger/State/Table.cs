@@ -3,15 +3,15 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Keyed part of the state. A child sees its parent through its own changes, and hands them over whole or not at all;
-/// values are immutable, so a reader of the parent never sees half a change. The bottom layer is in memory, or in a store.
+/// A keyed part of the state. A child table overlays its changes on its parent, and commits all of them or none. Values are immutable, so a
+/// reader of the parent never sees a partial change. The bottom layer is in memory or in a store.
 /// </summary>
 internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : ILayer
     where TKey : notnull, IComparable<TKey>
     where TValue : class
 {
-    // Clearing a dictionary costs time in proportion to its capacity: what one large transaction filled would slow each small one
-    // after it. One that is about as full as it can be serves again.
+    // Clearing a dictionary takes time proportional to its capacity, so one large transaction would slow down every small one after it. A
+    // large dictionary is therefore reused only if it was reasonably full.
     private const int AlwaysKept = 256;
     private const int SparsestKept = 8;
 
@@ -19,7 +19,7 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
     private StoredTable<TKey, TValue>? _stored;
     private bool _hidesParent;
 
-    /// <summary>Keys this layer wrote or removed, in no order: sort before anything depends on it.</summary>
+    /// <summary>The keys that this layer wrote or removed, in no particular order. Sort them if the order matters.</summary>
     public IReadOnlyCollection<TKey> ChangedKeys => _own?.Keys ?? (IReadOnlyCollection<TKey>)[];
 
     public Table<TKey, TValue>? Parent { get; } = parent;
@@ -54,7 +54,7 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
         _hidesParent = true;
     }
 
-    /// <summary>From now on, this bottom layer keeps its entries in a store.</summary>
+    /// <summary>Moves this bottom layer's entries to a store, which holds them from then on.</summary>
     public void MoveTo(StoredTable<TKey, TValue> stored)
     {
         foreach ((TKey key, TValue? value) in _own ?? [])
@@ -62,7 +62,7 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
         (_own, _stored) = (null, stored);
     }
 
-    /// <summary>Hands this layer's changes to the parent, and is as new afterwards.</summary>
+    /// <summary>Applies this layer's changes to the parent and resets this layer.</summary>
     public void Commit()
     {
         if (_hidesParent)
@@ -87,10 +87,10 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
             _own.Clear();
     }
 
-    /// <summary>Only the bottom layer knows it without counting.</summary>
+    /// <summary>Returns the number of entries. All layers except the bottom one have to enumerate them.</summary>
     public long Count() => Parent is null ? _stored?.Count ?? _own?.Count ?? 0 : Unordered().LongCount();
 
-    /// <summary>Every entry, in no order: for sums and the like, in which none shows.</summary>
+    /// <summary>Enumerates all entries in no particular order. Use it only if the order cannot affect the result, as in a sum.</summary>
     public IEnumerable<KeyValuePair<TKey, TValue>> Unordered()
     {
         if (_own is not null)
@@ -109,10 +109,10 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
         }
     }
 
-    /// <summary>Every entry in ascending order of keys. A bottom layer in a store streams them.</summary>
+    /// <summary>Enumerates all entries in key order. A bottom layer in a store streams them.</summary>
     public IEnumerable<KeyValuePair<TKey, TValue>> Ascending() => _stored?.Ascending() ?? Sorted();
 
-    /// <summary>A copy of every entry in ascending order of keys: for small tables.</summary>
+    /// <summary>Returns a copy of all entries in key order. Use it only for small tables.</summary>
     public IReadOnlyList<KeyValuePair<TKey, TValue>> Sorted()
     {
         List<KeyValuePair<TKey, TValue>> entries = [.. Unordered()];

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>Values one after another out of frames, none of which a value straddles.</summary>
+/// <summary>Reads consecutive values from a sequence of frames. A value never spans two frames.</summary>
 internal sealed class ValueSource(IEnumerator<ReadOnlyMemory<byte>> frames)
 {
     private readonly Blake2b256Hasher _hasher = StateHasher.Begin();
@@ -12,8 +12,8 @@ internal sealed class ValueSource(IEnumerator<ReadOnlyMemory<byte>> frames)
     private ReadOnlyMemory<byte> _frame;
     private int _position;
 
-    /// <summary>The next value.</summary>
-    /// <exception cref="BcsException">There is none, or it is not in its canonical form.</exception>
+    /// <summary>Reads the next value.</summary>
+    /// <exception cref="BcsException">No value is left, or the value is not in canonical form.</exception>
     public T Next<T>(BcsReader.ElementReader<T> read)
     {
         if (IsAtEnd())
@@ -26,7 +26,7 @@ internal sealed class ValueSource(IEnumerator<ReadOnlyMemory<byte>> frames)
         return value;
     }
 
-    /// <summary>As many values as their count, which comes first, says.</summary>
+    /// <summary>Reads a count, followed by that many values.</summary>
     public IEnumerable<T> Table<T>(BcsReader.ElementReader<T> read)
     {
         for (uint left = Next(static (ref BcsReader r) => r.U32()); left > 0; left--)
@@ -47,6 +47,6 @@ internal sealed class ValueSource(IEnumerator<ReadOnlyMemory<byte>> frames)
         return false;
     }
 
-    /// <summary>Hash of the state whose values were read so far; what is read afterwards does not count.</summary>
+    /// <summary>Returns the state hash of the values read so far. Values that are read afterwards are not hashed.</summary>
     public Bytes32 StateHash() => _hash ??= _hasher.Finish();
 }

@@ -1,23 +1,23 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>Reads keys that are ordered bytewise. Thread-safe. A read that fails throws: it never looks like a missing key.</summary>
+/// <summary>A thread-safe reader of keys in bytewise order. A failed read throws, and is never reported as a missing key.</summary>
 internal interface IStateReader
 {
     /// <summary>The value, which may be empty; null if the key does not exist.</summary>
     byte[]? Find(ReadOnlySpan<byte> key);
 
-    /// <summary>Streams the entries from <paramref name="first"/> up to, but without, <paramref name="end"/>.</summary>
+    /// <summary>Streams the entries from <paramref name="first"/> (inclusive) to <paramref name="end"/> (exclusive).</summary>
     /// <remarks>Callers often stop early, and may write to other ranges meanwhile.</remarks>
     IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending);
 }
 
-/// <summary>A store as it was at one moment.</summary>
+/// <summary>A point-in-time view of a store.</summary>
 internal interface IStateView : IStateReader, IDisposable;
 
-/// <summary>Where a ledger keeps its state instead of in memory. The ledger uses no key that starts with 0xFF.</summary>
+/// <summary>A key-value store that holds a ledger's state instead of memory. The ledger does not use keys that start with 0xFF.</summary>
 internal interface IStateStore : IStateReader
 {
-    /// <summary>Applies the changes in order, all or none. A crash may lose a batch only along with all later ones.</summary>
+    /// <summary>Applies the changes atomically and in order. If a crash loses a batch, it must also lose all later batches.</summary>
     void Write(IReadOnlyList<StateChange> batch);
 
     IStateView OpenView();
@@ -26,7 +26,7 @@ internal interface IStateStore : IStateReader
 internal readonly record struct StateEntry(byte[] Key, byte[] Value);
 
 /// <summary>Sets a key, deletes it, or deletes a range of keys.</summary>
-/// <param name="Key">The key, or the first of the range.</param>
+/// <param name="Key">The key, or the first key of the range.</param>
 /// <param name="Value">The new value; null to delete.</param>
-/// <param name="End">The key before which the range ends; null for a single key.</param>
+/// <param name="End">The exclusive end of the range, or null for a single key.</param>
 internal readonly record struct StateChange(byte[] Key, byte[]? Value, byte[]? End = null);

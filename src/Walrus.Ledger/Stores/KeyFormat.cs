@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Stores;
 
-/// <summary>Writes keys as bytes of a fixed length, which sort as the keys do.</summary>
+/// <summary>Encodes keys as fixed-length bytes that sort in the same order as the keys.</summary>
 internal sealed record KeyFormat<T>(int Length, Action<Span<byte>, T> Write, Func<ReadOnlySpan<byte>, T> Read)
 {
     /// <summary>The highest key.</summary>
@@ -17,7 +17,7 @@ internal sealed record KeyFormat<T>(int Length, Action<Span<byte>, T> Write, Fun
         return bytes;
     }
 
-    /// <summary>Pairs, which sort by this key first.</summary>
+    /// <summary>Returns the format of a pair of keys, which sorts by this key first.</summary>
     public KeyFormat<(T, TNext)> Then<TNext>(KeyFormat<TNext> next) => new(
         Length + next.Length,
         (bytes, pair) =>

@@ -16,7 +16,7 @@ internal sealed class SortedKeys<T>(StoreSession? session, Section section, KeyF
             Set(added, isPresent: true);
     }
 
-    /// <summary>The keys between two bounds, both included. Only what is read costs time.</summary>
+    /// <summary>Lazily enumerates the keys between two inclusive bounds.</summary>
     public IEnumerable<T> Between(T first, T last, bool descending = false)
     {
         if (first.CompareTo(last) > 0)

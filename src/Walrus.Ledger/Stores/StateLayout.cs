@@ -24,7 +24,7 @@ internal static class StateLayout
     private static readonly KeyFormat<ChannelParties> ByParties = KeyFormats.Address.Then(KeyFormats.Address)
         .As<ChannelParties>(static parties => (parties.Reader, parties.Gateway), static pair => new(pair.Item1, pair.Item2));
 
-    /// <summary>The state that a store holds. <paramref name="sibling"/> is any state of the same network.</summary>
+    /// <summary>Opens the state in a store. <paramref name="sibling"/> can be any state of the same network.</summary>
     public static LedgerState Open(StoreSession session, LedgerState sibling)
     {
         LedgerState state = new(sibling.Rules, sibling.System.Value, sibling.Epochs.Value);

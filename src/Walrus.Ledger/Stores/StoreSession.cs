@@ -3,8 +3,8 @@ using Walrus.Core.Bcs;
 namespace Walrus.Ledger.Stores;
 
 /// <summary>
-/// One ledger's use of its store. It gathers a block's changes into one batch, and turns every failure into a
-/// <see cref="StateStoreException"/>. Reads may run side by side, but not beside changes. They do not see unsaved changes.
+/// A ledger's access to its store. It collects a block's changes into one batch, and wraps every failure in a
+/// <see cref="StateStoreException"/>. Reads may run concurrently with each other, but not with changes. Reads do not see unsaved changes.
 /// </summary>
 internal sealed class StoreSession(StoreOptions options, IStateView? view = null)
 {
@@ -18,15 +18,19 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
     private long _restoreEntries;
     private Exception? _failure;
 
-    /// <summary>Asks tables and cells to add what they have changed to the batch.</summary>
+    /// <summary>Raised before a save, so that tables and cells can add their changes to the batch.</summary>
     public event Action? Saving;
 
     public event Action? EpochBegan;
 
-    /// <summary>Whether the store began empty. If so, tables bring their contents; if not, they load them.</summary>
+    /// <summary>
+    /// Whether the store was empty. If so, tables write their contents to it. Otherwise, they load their contents from it.
+    /// </summary>
     public bool IsNew { get; init; }
 
-    /// <summary>While a snapshot is restored, changes are saved whenever there are many, and before each scan.</summary>
+    /// <summary>
+    /// Whether a snapshot is being restored. If so, changes are saved whenever many have accumulated, and before each scan.
+    /// </summary>
     public bool IsRestoring { get; set; }
 
     public StoreOptions Options => options;
@@ -45,7 +49,7 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
     public IEnumerable<(TKey Key, byte[] Value)> Scan<TKey>(Section section, KeyFormat<TKey> keys) =>
         Scan(section, keys, default!, keys.Last);
 
-    /// <summary>The entries between two keys, both included.</summary>
+    /// <summary>Streams the entries between two inclusive bounds.</summary>
     public IEnumerable<(TKey Key, byte[] Value)> Scan<TKey>(
         Section section, KeyFormat<TKey> keys, TKey first, TKey last, bool descending = false)
     {
@@ -100,7 +104,7 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
 
     public void DeleteRange(byte[] first, byte[] end) => _batch.Add(new StateChange(first, Value: null, end));
 
-    /// <summary>Call it after each change, so that a restore needs little memory.</summary>
+    /// <summary>Counts a change, and saves periodically during a restore to limit its memory use. Call it after each change.</summary>
     public void CountChange()
     {
         CountProgress();
@@ -125,7 +129,9 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
 
     public void BeginEpoch() => EpochBegan?.Invoke();
 
-    /// <summary>A block was not saved, so memory and store disagree. Nothing can be read or written from now on.</summary>
+    /// <summary>
+    /// Fails all further reads and writes. It is called when a block was not saved, so that memory and the store disagree.
+    /// </summary>
     public void Abandon(Exception cause) => _failure ??= cause;
 
     public void RequireIntact()
@@ -134,7 +140,7 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
             throw new StateStoreException($"The ledger must be reopened, because a block was not saved. {cause.Message}", cause);
     }
 
-    /// <summary>Reports that the contents are at fault, and returns the exception to throw.</summary>
+    /// <summary>Reports that the store's contents are unusable, and returns the exception to throw.</summary>
     public StateStoreException Unusable(string reason, Exception? cause = null) => Report(StateStoreException.Unusable(reason, cause));
 
     private void CountProgress()

@@ -7,7 +7,9 @@ namespace Walrus.Ledger.Stores;
 /// <summary>The last block of a store. A store without one is empty, or its restore did not finish.</summary>
 internal static class StoredHead
 {
-    /// <summary>Raise it when a section, a value's format or an index's rule changes. Stores of other versions are rebuilt.</summary>
+    /// <summary>
+    /// The layout version. Increment it when a section, a value format or an index rule changes. Stores with other versions are rebuilt.
+    /// </summary>
     public const byte LayoutVersion = 1;
 
     private static readonly byte[] Key = [(byte)Section.Head];
@@ -30,7 +32,9 @@ internal static class StoredHead
         return header.Network == network ? header : throw session.Unusable($"it belongs to network {header.Network}, not {network}");
     }
 
-    /// <summary>Begins to fill a store. Every first batch has row counts, so they show whether it was used before.</summary>
+    /// <summary>
+    /// Starts filling an empty store. The first batch always contains row counts, so they reveal a store that was used before.
+    /// </summary>
     public static StoreSession BeginNew(StoreOptions options)
     {
         StoreSession session = new(options) { IsNew = true };

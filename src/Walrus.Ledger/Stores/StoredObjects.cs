@@ -24,7 +24,7 @@ internal sealed class StoredObjects(StoreSession session)
         });
         state.Markets.PoolChanges.Committed = Put;
 
-        // The schedule lists exactly the pools that have not ended. Saving it as it is would rewrite many ids for each new pool.
+        // The schedule is rebuilt from the unexpired pools. Saving it directly would rewrite many ids for each new pool.
         foreach ((Epoch end, ObjectId pool) in session.IsNew ? [] : _poolsByEnd.From((state.Now.Plus(1), default)))
             PoolSchedule.Add(state, end, pool);
     }

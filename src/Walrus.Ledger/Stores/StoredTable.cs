@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>The sixteenths of the cache that a table gets. There are three large shares and four small ones.</summary>
+/// <summary>A table's share of the cache, in sixteenths. There are three large shares and four small ones.</summary>
 internal enum CacheShare
 {
     Small = 1,
@@ -39,7 +39,7 @@ internal sealed class StoredTable<TKey, TValue>
     /// <summary>Called with the old and the new value of each row that is set or removed.</summary>
     public Action<TValue?, TValue?>? Follow { get; init; }
 
-    /// <summary>The size of a value that can grow without limit: the blobs of a pool, or the copies of a blob.</summary>
+    /// <summary>Counts the items in a value that can grow without limit, such as the blobs of a pool or the copies of a blob.</summary>
     public Func<TValue, int>? CountItems { get; init; }
 
     private byte[] CountKey => [(byte)Section.RowCounts, (byte)_section];
@@ -54,7 +54,7 @@ internal sealed class StoredTable<TKey, TValue>
         return value;
     }
 
-    /// <summary>Removes the row if the value is null.</summary>
+    /// <summary>Sets a row, or removes it if the value is null.</summary>
     public void Set(TKey key, TValue? value)
     {
         Follow?.Invoke(Find(key), value);
@@ -66,7 +66,7 @@ internal sealed class StoredTable<TKey, TValue>
         _session.CountChange();
     }
 
-    /// <summary>Visits no row, and so does not call <see cref="Follow"/>.</summary>
+    /// <summary>Removes all rows without visiting them, so <see cref="Follow"/> is not called.</summary>
     public void RemoveAll()
     {
         if (Count == 0)

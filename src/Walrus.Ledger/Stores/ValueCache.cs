@@ -1,11 +1,9 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>
-/// Remembers recently used values, and keys that have none. When the young half is full, the old half is dropped. Thread-safe.
-/// </summary>
+/// <summary>A thread-safe cache of recently used values and missing keys. When the young half is full, the old half is dropped.</summary>
 /// <remarks>
-/// A value with many items is pinned outside the capacity, until an epoch passes without a use. Otherwise cheap requests that alternate
-/// between a few such values would stall the ledger by decoding them again and again.
+/// A value with many items is pinned outside the capacity until it goes unused for an epoch. Otherwise, cheap requests that alternate
+/// between a few such values would stall the ledger by decoding them repeatedly.
 /// </remarks>
 internal sealed class ValueCache<TKey, TValue>(long capacityBytes)
     where TKey : notnull

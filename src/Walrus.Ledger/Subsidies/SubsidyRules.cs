@@ -13,7 +13,7 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Subsidies;
 
-/// <summary>Money that is added to what users pay (control plane 2.9).</summary>
+/// <summary>The rules for subsidies, which supplement what users pay (control plane 2.9).</summary>
 internal static class SubsidyRules
 {
     private const uint MaxUsageBp = 1_000_000;
@@ -50,7 +50,7 @@ internal static class SubsidyRules
         UpgradeRules.RequireRole(context, command.Capability, CapabilityRole.SubsidyAdmin);
         SubsidyRates rates = command.Rates;
         LedgerException.Require(rates.UsageBp <= MaxUsageBp, Reason.EInvalidSubsidyRate);
-        // Within what every member of any committee could be owed.
+        // The largest possible payment to a member must fit in 64 bits.
         LedgerException.Require((UInt128)rates.Base + (UInt128)rates.PerShard * MaxShards <= ulong.MaxValue, Reason.EInvalidSubsidyRate);
         context.State.Markets.Subsidies.Value = context.State.Markets.Subsidies.Value with { Rates = rates };
         context.Emit(new SubsidyRatesSet(context.Now, rates));
@@ -65,7 +65,7 @@ internal static class SubsidyRules
         context.Emit(new SubsidiesProcessed(context.Now, fixedPaid, usagePaid));
     }
 
-    // Once per epoch, to the committee of the one before; what is not claimed in time is lost.
+    // The fixed subsidy is paid once per epoch to the previous committee. It is lost if it is not claimed in time.
     private static ulong PayFixed(TransactionContext context)
     {
         SubsidyState module = context.State.Markets.Subsidies.Value;
@@ -86,7 +86,7 @@ internal static class SubsidyRules
         return paid;
     }
 
-    // Everything that raised a bucket since the last run counts as usage.
+    // Everything that was added to a bucket since the last run counts as usage.
     private static ulong PayUsage(TransactionContext context)
     {
         SubsidyState module = context.State.Markets.Subsidies.Value;

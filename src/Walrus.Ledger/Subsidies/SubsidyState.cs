@@ -5,19 +5,19 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Subsidies;
 
-/// <summary>How much the subsidy pool adds to what users pay.</summary>
-/// <param name="UsageBp">Of everything paid into a bucket, in basis points.</param>
-/// <param name="Base">FROST to each member for each epoch.</param>
-/// <param name="PerShard">FROST to each member for each shard and epoch.</param>
+/// <summary>The rates at which the subsidy pool supplements what users pay.</summary>
+/// <param name="UsageBp">The subsidy on all payments into a bucket, in basis points.</param>
+/// <param name="Base">The FROST paid to each member per epoch.</param>
+/// <param name="PerShard">The FROST paid to each member per shard and epoch.</param>
 [BcsRecord]
 public sealed partial record SubsidyRates(uint UsageBp, ulong Base, ulong PerShard) : IBcs<SubsidyRates>;
 
-/// <summary>The subsidy module. Immutable.</summary>
-/// <param name="Pool">FROST it can pay from.</param>
-/// <param name="Rates">What it pays.</param>
-/// <param name="LatestEpoch">Last epoch whose committee got the fixed part.</param>
-/// <param name="Counted">FROST in each bucket that the usage part was paid for already; an epoch without an entry has none.</param>
-/// <param name="LastRunMs">When it last paid, in milliseconds; 0 if never.</param>
+/// <summary>The immutable state of the subsidy pool.</summary>
+/// <param name="Pool">The available funds in FROST.</param>
+/// <param name="Rates">The subsidy rates.</param>
+/// <param name="LatestEpoch">The last epoch whose committee received the fixed subsidy.</param>
+/// <param name="Counted">The FROST in each bucket for which the usage subsidy has already been paid. A missing entry means zero.</param>
+/// <param name="LastRunMs">The time of the last payment in milliseconds, or 0 if there has been none.</param>
 public sealed record SubsidyState(
     ulong Pool, SubsidyRates Rates, Epoch LatestEpoch, ImmutableSortedDictionary<Epoch, ulong> Counted, ulong LastRunMs)
 {

@@ -5,8 +5,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>
-/// An object that a command works on: one that exists, or one that an earlier command of the same transaction creates.
-/// The latter goes by its counter, because its id depends on the digest of the whole transaction.
+/// Identifies an object that a command operates on. It is either an existing object, or one that an earlier command in the same transaction
+/// creates. A new object is identified by its index, because its id depends on the digest of the whole transaction.
 /// </summary>
 public readonly record struct ObjectArgument : IBcs<ObjectArgument>
 {
@@ -19,19 +19,19 @@ public readonly record struct ObjectArgument : IBcs<ObjectArgument>
         _counter = counter;
     }
 
-    /// <summary>An object that exists.</summary>
+    /// <summary>Refers to an existing object.</summary>
     public static implicit operator ObjectArgument(ObjectId id) => FromObjectId(id);
 
-    /// <summary>An object that exists.</summary>
+    /// <summary>Refers to an existing object.</summary>
     public static ObjectArgument FromObjectId(ObjectId id) => new(id, null);
 
-    /// <summary>The object that this transaction creates as number <paramref name="counter"/>, from 0.</summary>
+    /// <summary>Refers to the object that this transaction creates at the zero-based index <paramref name="counter"/>.</summary>
     public static ObjectArgument Created(ushort counter) => new(default, counter);
 
-    /// <summary>The id, given the digest of the transaction that the argument belongs to.</summary>
+    /// <summary>Returns the object's id, given the digest of the transaction that contains the argument.</summary>
     public ObjectId Resolve(TransactionDigest digest) => _counter is { } counter ? ObjectIds.Derive(digest.Bytes, counter) : _id;
 
-    /// <summary>The id, or <c>created:</c> and the counter.</summary>
+    /// <summary>Returns the id, or <c>created:</c> followed by the index.</summary>
     public override string ToString() =>
         _counter is { } counter ? string.Create(CultureInfo.InvariantCulture, $"created:{counter}") : _id.ToString();
 

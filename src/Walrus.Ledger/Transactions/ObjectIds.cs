@@ -4,12 +4,12 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Ids of the objects that a transaction, an epoch change or the genesis creates.</summary>
+/// <summary>Derives the ids of the objects that a transaction, an epoch change or the genesis creates.</summary>
 public static class ObjectIds
 {
     private const byte Flag = 0xF1;
 
-    /// <summary>Id of object number <paramref name="counter"/> of the transaction with this digest.</summary>
+    /// <summary>Derives the id of object number <paramref name="counter"/> of the transaction with this digest.</summary>
     public static ObjectId Derive(Bytes32 digest, ulong counter)
     {
         Span<byte> preimage = stackalloc byte[1 + Bytes32.Length + sizeof(ulong)];
@@ -19,7 +19,9 @@ public static class ObjectIds
         return new ObjectId(LedgerHash.Of(preimage));
     }
 
-    /// <summary>The substitute for the digest in ids of objects that the change into <paramref name="epoch"/> creates.</summary>
+    /// <summary>
+    /// Returns the value that replaces the digest in the ids of objects created by the change to <paramref name="epoch"/>.
+    /// </summary>
     public static Bytes32 EpochSeed(Epoch epoch)
     {
         Span<byte> number = stackalloc byte[sizeof(uint)];

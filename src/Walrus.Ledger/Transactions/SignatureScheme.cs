@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>How a transaction is signed; also the flag byte that an address is derived with.</summary>
+/// <summary>The signature scheme of a transaction. Its value is also the flag byte that is used to derive an address.</summary>
 public enum SignatureScheme : byte
 {
     /// <summary>Ed25519, the only scheme so far.</summary>

@@ -9,13 +9,13 @@ namespace Walrus.Ledger.Transactions;
 /// <summary>A transaction with its sender's signature: <c>BCS(Transaction) ‖ scheme ‖ signature 64 ‖ public key 32</c>.</summary>
 public sealed class SignedTransaction : IBcs<SignedTransaction>
 {
-    /// <summary>Bytes that the signature adds to a transaction.</summary>
+    /// <summary>The number of bytes that the signature adds to a transaction.</summary>
     public const int SignatureOverhead = 1 + SignatureLength + PublicKeyLength;
 
     private const int SignatureLength = 64;
     private const int PublicKeyLength = 32;
 
-    // Scheme, signature and public key, as they follow the transaction.
+    // The scheme, signature and public key, exactly as they are serialized after the transaction.
     private readonly byte[] _proof;
     private volatile Check _check;
 
@@ -38,7 +38,7 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     /// <summary>The transaction that was signed.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>Hash that names the transaction.</summary>
+    /// <summary>The hash that identifies the transaction.</summary>
     public TransactionDigest Digest => Transaction.Digest;
 
     /// <summary>The signature scheme.</summary>
@@ -51,14 +51,14 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     public ReadOnlyMemory<byte> PublicKey => _proof.AsMemory(1 + SignatureLength);
 
     /// <summary>
-    /// Whether the sender's key signed the digest. Pure, remembered, and safe to ask on any thread: check many
-    /// transactions in parallel before they are ordered, and ordering them costs no cryptography.
+    /// Whether the sender's key signed the digest. The result is cached and the property is thread-safe, so transactions can be checked in
+    /// parallel before they are ordered, and ordering then needs no cryptography.
     /// </summary>
     public bool HasValidSignature
     {
         get
         {
-            // Two threads that ask at once may both compute it, and come to the same.
+            // Two threads may both run the check, which is harmless because they get the same result.
             if (_check == Check.Outstanding)
                 _check = CheckSignature() ? Check.Good : Check.Bad;
             return _check == Check.Good;
@@ -66,8 +66,8 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     }
 
     /// <summary>
-    /// Takes over that the signature of <paramref name="same"/> was checked and is good, if it is this transaction with this signature and
-    /// key: a caller that reads back what it has already checked need not check it again.
+    /// Reuses the successful signature check of <paramref name="same"/> if it has the same digest, signature and key. A caller that reads
+    /// back a transaction that it has already checked can then skip the check.
     /// </summary>
     public void TakeSignatureCheck(SignedTransaction same)
     {
@@ -85,7 +85,7 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
         return BcsFormat.FromBytes<SignedTransaction>(bytes);
     }
 
-    /// <summary>Bytes of the signed transaction.</summary>
+    /// <summary>The length of the signed transaction in bytes.</summary>
     public int Length => Transaction.Bytes.Length + SignatureOverhead;
 
     /// <summary>The bytes of the signed transaction.</summary>

@@ -7,22 +7,22 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Commands of one account that take effect together or not at all.</summary>
+/// <summary>A list of commands from one account that are applied atomically.</summary>
 public sealed class Transaction : IBcs<Transaction>
 {
-    /// <summary>Version of the layout.</summary>
+    /// <summary>The version of the transaction format.</summary>
     public const byte FormatVersion = 1;
 
-    // The same layout, with the highest fee after the commands.
+    // This version has the same layout, with the maximum fee appended after the commands.
     private const byte VersionWithMaxFee = 2;
 
     private readonly byte[] _bytes;
 
-    /// <summary>A transaction of <paramref name="sender"/>.</summary>
+    /// <summary>Creates a transaction from <paramref name="sender"/>.</summary>
     public Transaction(NetworkId network, Address sender, ulong nonce, Epoch expiry, IEnumerable<Command> commands)
         : this(network, sender, nonce, expiry, commands, maxFee: null) { }
 
-    /// <summary>A transaction of <paramref name="sender"/> that pays a fee of at most <paramref name="maxFee"/> FROST.</summary>
+    /// <summary>Creates a transaction from <paramref name="sender"/> that pays a fee of at most <paramref name="maxFee"/> FROST.</summary>
     public Transaction(NetworkId network, Address sender, ulong nonce, Epoch expiry, IEnumerable<Command> commands, ulong? maxFee)
     {
         Network = network;
@@ -35,7 +35,7 @@ public sealed class Transaction : IBcs<Transaction>
         Digest = TransactionDigest.Of(_bytes);
     }
 
-    // What was read is the canonical form: it need not be written again.
+    // The bytes that were read are already canonical, so they do not have to be serialized again.
     private Transaction(ref BcsReader reader, int start, bool hasMaxFee)
     {
         Network = NetworkId.Read(ref reader);
@@ -48,34 +48,34 @@ public sealed class Transaction : IBcs<Transaction>
         Digest = TransactionDigest.Of(_bytes);
     }
 
-    /// <summary>The network it is meant for.</summary>
+    /// <summary>The network that the transaction is meant for.</summary>
     public NetworkId Network { get; }
 
     /// <summary>The account that pays and that must sign.</summary>
     public Address Sender { get; }
 
-    /// <summary>Position among the sender's transactions, gapless from 0.</summary>
+    /// <summary>The zero-based sequence number among the sender's transactions. Nonces have no gaps.</summary>
     public ulong Nonce { get; }
 
-    /// <summary>Last epoch in which it may be executed; at most one past the current.</summary>
+    /// <summary>The last epoch in which the transaction may be executed. It can be at most one epoch after the current epoch.</summary>
     public Epoch Expiry { get; }
 
     /// <summary>The commands to execute, in order.</summary>
     public ImmutableArray<Command> Commands { get; }
 
     /// <summary>
-    /// The highest fee that it pays, in FROST; null for the network's <see cref="GovernedParameter.DefaultMaxFeeFrost"/>. A network
-    /// without <see cref="Feature.OpenNetwork"/> refuses a transaction that names one.
+    /// The maximum fee in FROST, or null to use the network's <see cref="GovernedParameter.DefaultMaxFeeFrost"/>. A network without
+    /// <see cref="Feature.OpenNetwork"/> refuses a transaction that specifies a maximum fee.
     /// </summary>
     public ulong? MaxFee { get; }
 
-    /// <summary>Whether a command rests on a certificate, which takes milliseconds to check.</summary>
+    /// <summary>Whether any command contains a certificate, which takes milliseconds to verify.</summary>
     public bool HasCertificates => Commands.Any(static command => command.Evidence is not null);
 
     /// <summary>The canonical bytes.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 
-    /// <summary>Hash that names the transaction.</summary>
+    /// <summary>The hash that identifies the transaction.</summary>
     public TransactionDigest Digest { get; }
 
     /// <inheritdoc/>
@@ -101,8 +101,8 @@ public sealed class Transaction : IBcs<Transaction>
         return new Transaction(ref reader, start, hasMaxFee: version == VersionWithMaxFee);
     }
 
-    /// <summary>The sender that these bytes name, without decoding the commands.</summary>
-    /// <exception cref="BcsException">They are too short.</exception>
+    /// <summary>Reads the sender from a serialized transaction without decoding the commands.</summary>
+    /// <exception cref="BcsException">The data is too short.</exception>
     internal static Address ReadSender(ReadOnlySpan<byte> bytes)
     {
         BcsReader reader = new(bytes);

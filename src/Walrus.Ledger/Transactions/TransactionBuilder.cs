@@ -14,7 +14,7 @@ public sealed class TransactionBuilder
     /// <inheritdoc cref="Transaction.MaxFee"/>
     public ulong? MaxFee { get; set; }
 
-    /// <summary>Adds a command that creates no object, or whose objects nothing refers to.</summary>
+    /// <summary>Adds a command whose created objects, if any, are not used by later commands.</summary>
     public TransactionBuilder Add(Command command)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -23,7 +23,7 @@ public sealed class TransactionBuilder
         return this;
     }
 
-    /// <summary>Adds a command and says how later commands of this transaction refer to the object it creates.</summary>
+    /// <summary>Adds a command, and returns an argument with which later commands can refer to the object that it creates.</summary>
     /// <exception cref="ArgumentException">The command creates no object.</exception>
     public TransactionBuilder Add(Command command, out ObjectArgument created)
     {
@@ -34,11 +34,11 @@ public sealed class TransactionBuilder
         return Add(command);
     }
 
-    /// <summary>The transaction, unsigned.</summary>
+    /// <summary>Builds the unsigned transaction.</summary>
     public Transaction Build(NetworkId network, Address sender, ulong nonce, Epoch expiry) =>
         new(network, sender, nonce, expiry, _commands, MaxFee);
 
-    /// <summary>The transaction, signed.</summary>
+    /// <summary>Builds and signs the transaction.</summary>
     public SignedTransaction Sign(NetworkId network, Ed25519Account account, ulong nonce, Epoch expiry)
     {
         ArgumentNullException.ThrowIfNull(account);

@@ -3,12 +3,12 @@ using Walrus.Core.Bcs;
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>The cost of a transaction to its sender, in FROST.</summary>
-/// <param name="Storage">For space.</param>
-/// <param name="Write">Write fees.</param>
-/// <param name="Other">Given away, burned, or put in funds; and the transaction's fee, which it also pays when it aborts.</param>
+/// <param name="Storage">The cost of storage space.</param>
+/// <param name="Write">The write fees.</param>
+/// <param name="Other">The amounts transferred, burned or deposited, plus the transaction fee, which is charged even on an abort.</param>
 public sealed record TransactionCost(ulong Storage, ulong Write, ulong Other) : IBcs<TransactionCost>
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>A cost of zero.</summary>
     public static readonly TransactionCost None = new(0, 0, 0);
 
     void IBcs<TransactionCost>.Write(BcsWriter writer)

@@ -7,17 +7,17 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Hash that names a transaction and is what its sender signs; text form base58.</summary>
+/// <summary>The hash that identifies a transaction and that its sender signs. Its text form is Base58.</summary>
 [JsonConverter(typeof(IdJsonConverter<TransactionDigest>)), TypeConverter(typeof(IdTypeConverter<TransactionDigest>))]
 public readonly record struct TransactionDigest(Bytes32 Bytes)
     : IComparable<TransactionDigest>, IBcs<TransactionDigest>, IParsable<TransactionDigest>
 {
     private const string Tag = "walrus-cloud/tx/1";
 
-    /// <summary>Digest of the canonical bytes of a transaction.</summary>
+    /// <summary>Computes the digest of a transaction's canonical bytes.</summary>
     public static TransactionDigest Of(ReadOnlySpan<byte> transactionBytes) => new(LedgerHash.Tagged(Tag, transactionBytes));
 
-    /// <summary>Parses base58 text of exactly 32 bytes.</summary>
+    /// <summary>Parses a Base58 string that encodes exactly 32 bytes.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out TransactionDigest digest)
     {
         bool ok = Base58.TryParse(text, out Bytes32 bytes);
@@ -39,7 +39,7 @@ public readonly record struct TransactionDigest(Bytes32 Bytes)
     /// <inheritdoc/>
     public int CompareTo(TransactionDigest other) => Bytes.CompareTo(other.Bytes);
 
-    /// <summary>Base58 text.</summary>
+    /// <summary>Formats the digest as Base58.</summary>
     public override string ToString() => Base58.Format(Bytes);
 
     /// <inheritdoc/>
@@ -48,15 +48,15 @@ public readonly record struct TransactionDigest(Bytes32 Bytes)
     /// <inheritdoc/>
     public static TransactionDigest Read(ref BcsReader reader) => new(reader.Bytes32());
 
-    /// <summary>Whether <paramref name="left"/> comes first bytewise.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand, bytewise.</summary>
     public static bool operator <(TransactionDigest left, TransactionDigest right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last bytewise.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand, bytewise.</summary>
     public static bool operator >(TransactionDigest left, TransactionDigest right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts before the right operand or is equal to it.</summary>
     public static bool operator <=(TransactionDigest left, TransactionDigest right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Whether <paramref name="left"/> sorts after the right operand or is equal to it.</summary>
     public static bool operator >=(TransactionDigest left, TransactionDigest right) => left.CompareTo(right) >= 0;
 }

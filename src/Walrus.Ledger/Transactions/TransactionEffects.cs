@@ -7,13 +7,13 @@ namespace Walrus.Ledger.Transactions;
 
 /// <summary>The effects of an executed transaction.</summary>
 /// <param name="Digest">The transaction.</param>
-/// <param name="Height">The block that holds it.</param>
-/// <param name="Status">Whether it took effect; if not, the rest is empty but for its fee.</param>
-/// <param name="Cost">What it took from its sender.</param>
-/// <param name="Created">Objects that are there since, in order of creation; among them what was unwrapped.</param>
-/// <param name="Mutated">Objects that changed, in the order in which they were used.</param>
-/// <param name="Deleted">Objects that are gone, in the order in which they were used; among them what was wrapped.</param>
-/// <param name="Events">What it emitted.</param>
+/// <param name="Height">The height of the block that contains the transaction.</param>
+/// <param name="Status">Whether the transaction succeeded. If it aborted, the remaining fields are empty except for the fee.</param>
+/// <param name="Cost">The cost to the sender.</param>
+/// <param name="Created">The objects that were created or unwrapped, in the order of creation.</param>
+/// <param name="Mutated">The objects that were changed, in the order in which they were used.</param>
+/// <param name="Deleted">The objects that were deleted or wrapped, in the order in which they were used.</param>
+/// <param name="Events">The events that the transaction emitted.</param>
 [BcsRecord]
 public sealed partial record TransactionEffects(
     TransactionDigest Digest,

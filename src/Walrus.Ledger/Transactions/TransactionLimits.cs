@@ -1,17 +1,17 @@
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Bounds of a transaction.</summary>
+/// <summary>The limits that apply to transactions.</summary>
 public static class TransactionLimits
 {
-    /// <summary>Most bytes of a transaction, without its signature.</summary>
+    /// <summary>The maximum size of a transaction in bytes, excluding its signature.</summary>
     public const int MaxBytes = 128 * 1024;
 
-    /// <summary>Most commands of a transaction.</summary>
+    /// <summary>The maximum number of commands in a transaction.</summary>
     public const int MaxCommands = 64;
 
-    /// <summary>Most transactions of one account that may wait to be ordered.</summary>
+    /// <summary>The maximum number of transactions per account that may be waiting to be ordered.</summary>
     public const int MaxPendingPerAccount = 64;
 
-    /// <summary>How many epochs past the current one a transaction may remain valid.</summary>
+    /// <summary>The maximum number of epochs after the current epoch for which a transaction may remain valid.</summary>
     public const uint MaxExpiryAhead = 1;
 }

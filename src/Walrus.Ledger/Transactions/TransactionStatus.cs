@@ -2,18 +2,18 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Whether a transaction took effect: <c>00</c>, or <c>01 ‖ reason ‖ command index u16</c>.</summary>
-/// <param name="AbortReason">Reason name when it did not, see <see cref="Errors.Reason"/>.</param>
-/// <param name="CommandIndex">The command that aborted it.</param>
+/// <summary>Whether a transaction succeeded. BCS: <c>00</c>, or <c>01 ‖ reason ‖ command index u16</c>.</summary>
+/// <param name="AbortReason">The name of the <see cref="Errors.Reason"/> if the transaction aborted, and otherwise null.</param>
+/// <param name="CommandIndex">The index of the command that aborted the transaction.</param>
 public sealed record TransactionStatus(string? AbortReason, ushort CommandIndex) : IBcs<TransactionStatus>
 {
-    /// <summary>It took effect.</summary>
+    /// <summary>The status of a successful transaction.</summary>
     public static readonly TransactionStatus Ok = new(null, 0);
 
-    /// <summary>Whether it took effect.</summary>
+    /// <summary>Whether the transaction succeeded.</summary>
     public bool IsOk => AbortReason is null;
 
-    /// <summary>It had no effect but to use up its nonce, and to pay its fee.</summary>
+    /// <summary>Creates the status of an aborted transaction, which only consumes its nonce and pays its fee.</summary>
     public static TransactionStatus Abort(string reason, ushort commandIndex) => new(reason, commandIndex);
 
     /// <inheritdoc/>
