@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Generators.Tests;
 /// <summary>A small ledger with some commands, compiled with the generator.</summary>
 internal sealed class Compiled
 {
-    /// <summary>What the generator finds in the ledger.</summary>
+    /// <summary>A minimal version of the ledger types that the generator depends on.</summary>
     private const string Ledger = """
         using System;
         using Walrus.Core.Bcs;
@@ -74,24 +74,24 @@ internal sealed class Compiled
         _driver = driver.RunGeneratorsAndUpdateCompilation(sources, out _result, out _);
     }
 
-    /// <summary>Everything that is wrong, as the compiler prints it, but for the place.</summary>
+    /// <summary>All warnings and errors, formatted as the compiler prints them but without their locations.</summary>
     public IEnumerable<string> Errors =>
         from problem in _result.GetDiagnostics().Concat(_driver.GetRunResult().Diagnostics)
         where problem.Severity >= DiagnosticSeverity.Warning
         select $"{problem.Id}: {problem.GetMessage(null)}";
 
-    /// <summary>Whether each result was made anew, or left as it was.</summary>
+    /// <summary>For each output, whether it was regenerated or taken from the cache.</summary>
     public IEnumerable<IncrementalStepRunReason> Outputs =>
         from step in _driver.GetRunResult().Results.Single().TrackedOutputSteps.Values
         from run in step
         from output in run.Outputs
         select output.Reason;
 
-    /// <summary>The file that was generated with this name.</summary>
+    /// <summary>Returns the generated file with this name.</summary>
     public string Source(string name) =>
         _driver.GetRunResult().Results.Single().GeneratedSources.Single(source => source.HintName == name).SourceText.ToString();
 
-    /// <summary>Compiles again, after another file was added.</summary>
+    /// <summary>Adds another file and compiles again.</summary>
     public Compiled With(string file) => new(_sources.AddSyntaxTrees(Parse(file)), _driver);
 
     private static SyntaxTree Parse(string source) =>

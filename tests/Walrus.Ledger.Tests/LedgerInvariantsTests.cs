@@ -10,7 +10,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 
-/// <summary>A checker that finds nothing proves nothing: each invariant is broken on purpose, and seen to be.</summary>
+/// <summary>Tests the invariant checker by deliberately violating each invariant.</summary>
 public sealed class LedgerInvariantsTests
 {
     private readonly TestLedger _ledger = new();
@@ -81,7 +81,7 @@ public sealed class LedgerInvariantsTests
     [Fact]
     public void An_aggregate_that_counts_wrong() => Finds("5.6", state =>
     {
-        // What expires as one object was counted as two.
+        // The tally counts two objects although only one exists.
         BlobInfo info = state.Blobs.Find(_blob.BlobId)!;
         state.Blobs.Set(info.BlobId, WithTally(info));
     });
@@ -132,7 +132,7 @@ public sealed class LedgerInvariantsTests
         Core.Bcs.BcsWriter writer = new();
         info.Write(writer);
         byte[] bytes = writer.ToArray();
-        // The count of the tally of all permanent objects follows id, two options, and the epoch and position of certification.
+        // The count of permanent objects comes after the id, the flags, the optional certification epoch and position, and its own tag.
         int count = 32 + 1 + 1 + 4 + 1 + 8 + 1;
         Assert.Equal(1, bytes[count]);
         bytes[count] = 2;

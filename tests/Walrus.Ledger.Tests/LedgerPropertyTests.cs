@@ -15,7 +15,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 
-/// <summary>Whatever accounts do, the invariants of control plane 9.1 hold, and replicas come to the same state.</summary>
+/// <summary>Checks that random transactions preserve the invariants of control plane 9.1, and that replicas reach the same state.</summary>
 public sealed class LedgerPropertyTests
 {
     private static readonly Gen<RandomOperation> Operations = Gen.Select(
@@ -91,7 +91,7 @@ public sealed class LedgerPropertyTests
         Assert.Equal(ledger.Machine.Head, replica.Head);
     }
 
-    /// <summary>S2 kept apart: bytes ever bought for each epoch, from purchases alone.</summary>
+    /// <summary>Checks S2 by independently counting the bytes bought for each epoch, using only the purchase events.</summary>
     private sealed class SoldSpace
     {
         private readonly Dictionary<uint, ulong> _bytes = [];

@@ -7,8 +7,9 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests;
 
 /// <summary>
-/// Random transactions, 30 000 in the gate and 200 000 in the campaign: WAL is conserved after each of them, every invariant holds again
-/// and again, and another ledger that executes the blocks, and is put back from a snapshot now and then, comes to the same state.
+/// Runs random transactions: 10,000 in the regular suite and 200,000 in the simulation suite. WAL must be conserved after each one, and all
+/// invariants are checked periodically. A replica that executes the blocks, and is restored from a snapshot once per run, must reach the
+/// same state.
 /// </summary>
 public sealed class LedgerScaleTests
 {
@@ -33,7 +34,7 @@ public sealed class LedgerScaleTests
 
     private static void Run(RandomOperation[] operations, int snapshotAt)
     {
-        // Small enough that space runs out now and then.
+        // The capacity is small enough that space occasionally runs out.
         TestLedger ledger = new(shards: 10, capacity: 60_000_000);
         LedgerMachine replica = Make.Machine(ledger.Machine.Genesis);
         Ed25519Account[] accounts = [ledger.Developer, ledger.Treasury, ledger.NodeAccounts[0]];
@@ -55,13 +56,13 @@ public sealed class LedgerScaleTests
         Assert.Equal(ledger.Machine.Head, replica.Head);
     }
 
-    /// <summary>One block: usually of one transaction, sometimes with a second one by somebody else.</summary>
+    /// <summary>Produces a block with one transaction, and sometimes with a second transaction from another account.</summary>
     private static void Step(TestLedger ledger, RandomOperation operation, Ed25519Account account)
     {
         SignedTransaction transaction = ledger.Sign(account, operation.CommandsFor(ledger, account));
         if (operation.Third % 10 == 0)
         {
-            // What the first of two leaves behind is seen before the second is run.
+            // Check the state after the first transaction, before the second one runs.
             Assert.Empty(LedgerInvariants.Conservation(ledger.Machine.Prepare([transaction], ledger.NowMs).Draft.State));
             Ed25519Account other = account == ledger.Treasury ? ledger.Developer : ledger.Treasury;
             ledger.Produce(transaction, ledger.Sign(other, operation.CommandsFor(ledger, other)));

@@ -11,7 +11,7 @@ using Walrus.Ledger.Tests.Support;
 
 namespace Walrus.Ledger.Tests.Accounting;
 
-/// <summary>What the ledger bills, derives and reads in messages.</summary>
+/// <summary>Checks encoded sizes, blob ids and message formats against the test vectors.</summary>
 public sealed class SizesAndIdsTests
 {
     private const string Topic = "sizes-ids-messages";

@@ -151,7 +151,7 @@ public sealed class StorageAccountingTests
         Assert.Equal(entries, bench.State.System.Value.Ring.Entries.Take(step.Int("first")));
     }
 
-    // The scripts take the burned part out by a step of its own, if at all.
+    // The scripts apply the burn in a separate step, if they apply it at all.
     private static void Burn(RuleBench bench, JsonElement expected)
     {
         SystemState system = bench.State.System.Value;
@@ -168,7 +168,7 @@ public sealed class StorageAccountingTests
         bench.State.System.Value = system with { Ring = ring, Burned = system.Burned + burned };
     }
 
-    // The change of an epoch but for the burn, which the scripts list apart.
+    // Performs an epoch change without the burn, which is a separate step in the scripts.
     private static void Advance(RuleBench bench, JsonElement step, JsonElement expected)
     {
         SystemState system = bench.State.System.Value;

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Tests.Availability;
 
 public sealed class SparseMerkleMapTests
 {
-    // Keys from few bytes share long prefixes, so that deep trees and collapses occur.
+    // Keys with few distinct byte values share long prefixes, which produces deep trees and collapsing subtrees.
     private static readonly Gen<Bytes32> Keys = Gen.Byte[0, 3].Array[32].Select(bytes => new Bytes32(bytes));
     private static readonly Gen<(Bytes32 Key, byte Value)[]> Changes = Gen.Select(
         Gen.OneOf(Keys, Gen.Byte.Array[32].Select(bytes => new Bytes32(bytes)), Gen.ULong[0, 7].Select(Make.Bytes)),
@@ -76,7 +76,7 @@ public sealed class SparseMerkleMapTests
 
     private static AvailabilityValue Value(byte number) => new(false, new Epoch(number), []);
 
-    // The definition, word by word.
+    // A direct implementation of the definition.
     private static Bytes32 NaiveRoot(KeyValuePair<Bytes32, AvailabilityValue>[] contents, int depth)
     {
         if (contents.Length == 0)

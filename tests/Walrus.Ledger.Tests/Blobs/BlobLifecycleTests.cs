@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Blobs;
 
-/// <summary>The lifecycle vectors, run through the ledger's commands.</summary>
+/// <summary>Runs the blob lifecycle test vectors through the ledger's commands.</summary>
 public sealed class BlobLifecycleTests
 {
     private const string Topic = "blob-lifecycle";
@@ -107,7 +107,7 @@ public sealed class BlobLifecycleTests
     private static string Describe(JsonElement item) =>
         string.Join(' ', item.EnumerateObject().Select(field => $"{field.Name}={field.Value}"));
 
-    // Kinds beyond the table of 1.9 are not compared.
+    // Events that are not in the table of control plane 1.9 are not compared.
     private static string? Describe(EventBody body) => body switch
     {
         BlobRegistered e => $"name=BlobRegistered epoch={e.Epoch} endEpoch={e.EndEpoch} deletable={e.Deletable}",

@@ -6,7 +6,10 @@ using Walrus.Ledger.Tests.Support;
 
 namespace Walrus.Ledger.Tests.Challenges;
 
-/// <summary>Times, weights, chain, seeds and challenged blobs of the vectors; the answers are the nodes'.</summary>
+/// <summary>
+/// Checks schedules, weights, the hash chain, seeds and blob selection against the test vectors. Computing the answers is the nodes' job,
+/// and is not covered here.
+/// </summary>
 public sealed class ChallengeRoundVectorTests
 {
     private static readonly JsonElement _vectors = Vectors.File("challenge-answers.json");

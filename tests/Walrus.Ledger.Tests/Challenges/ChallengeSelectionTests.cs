@@ -58,7 +58,7 @@ public sealed class ChallengeSelectionTests
         Assert.NotEqual(seed, ChallengeSeed.OfRound(Make.Bytes(2), [first, second]));
     }
 
-#pragma warning disable CS0618 // What programs may still use of the challenges that never ran.
+#pragma warning disable CS0618 // These obsolete members are still public, so programs may use them.
     [Fact]
     public void Earlier_forms_give_what_they_gave()
     {

@@ -2,7 +2,10 @@ using Walrus.Ledger.Tests.Support;
 
 namespace Walrus.Ledger.Tests.Challenges;
 
-/// <summary>Who holds the data is paid, whatever f shards do; who lacks some is found out as often as the protocol computes.</summary>
+/// <summary>
+/// Checks that nodes with all their data are paid regardless of f faulty shards, and that nodes with missing data are detected as often as
+/// the protocol predicts.
+/// </summary>
 public sealed class ChallengeSimulationTests(ITestOutputHelper output)
 {
     private const int Shards = 10;

@@ -80,7 +80,7 @@ public sealed class ChallengeVectorTests
         ChallengeStrength expected = new(
             vector.Expect.Int("freezeAckWeight"), vector.Expect.Int("certificateWeight"),
             vector.Expect.Int("symbolsNeededToRebuildPrimarySliver"), vector.Expect.Int("maxSymbolsReachableByAdversary"));
-#pragma warning disable CS0618 // What the numbers were is still true of the code, and so of the vectors.
+#pragma warning disable CS0618 // The method is obsolete, but the thresholds in the test vectors still hold.
         Assert.Equal(expected, ChallengeStrength.Of(vector.Given.Int("nShards")));
 #pragma warning restore CS0618
         Assert.True(expected.SymbolsInReach < expected.SymbolsToRebuild);

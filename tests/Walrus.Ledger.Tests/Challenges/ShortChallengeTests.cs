@@ -5,7 +5,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Challenges;
 
-/// <summary>Epochs that are too short for the usual challenge.</summary>
+/// <summary>Tests epochs that are too short for the regular challenge.</summary>
 public sealed class ShortChallengeTests
 {
     [Theory]

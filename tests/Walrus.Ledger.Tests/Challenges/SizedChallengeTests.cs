@@ -15,13 +15,13 @@ public sealed class SizedChallengeTests
     private const ulong S3Blob = 26_500_000;
     private const ulong LargestBlob = 101UL * 201 * 65_534;
 
-    // Five seconds, and the lookups of sixteen windows.
+    // Five seconds plus the lookup time for sixteen windows.
     private const ulong FixedMs = 6600;
 
-    // 76 shards hold 29,975,312 bytes of it. With 32 seeks, a hard disk needs 519.8 ms.
+    // A node with 76 shards holds 29,975,312 bytes of this blob. With 32 seeks, a hard disk reads them in 519.8 ms.
     private const ulong S3DeadlineMs = FixedMs + 1039;
 
-    // Without time for each window, a deadline shows the time for reading alone.
+    // The time per window is set to its minimum, so that the deadlines depend only on the read time.
     private static readonly Genesis Old = Make.Genesis(nodes: 4, shards: 301, TestLedger.DayMs, capacity: 1UL << 40)
         .With(GovernedParameter.ChallengeCommitMicros, 10)
         .With(GovernedParameter.ChallengeRounds, 3);
@@ -107,7 +107,7 @@ public sealed class SizedChallengeTests
         ledger.Adopt(new GovernedChange.Activate(Feature.SizedChallenges), new GovernedChange.Activate(Feature.DeclaredRepairs));
         ledger.Adopt(settings);
 
-        // The blob was burned before the adoption, so it counts as one of the largest.
+        // The blob was burned before the feature was adopted, so it is assumed to have the maximum size.
         Assert.Equal(FixedMs + 24_407, Hold(bench).AllowedMs);
         bench.Ok(node, new DeclareRepair(node, bench.Machine.Epoch));
         Assert.Equal(bench.Machine.Epoch.Plus(5), bench.Machine.FindNode(node)!.Repair!.Until);

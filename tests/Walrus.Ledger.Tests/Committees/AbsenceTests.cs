@@ -11,7 +11,7 @@ using static Walrus.Ledger.Tests.Support.OpenLedger;
 
 namespace Walrus.Ledger.Tests.Committees;
 
-/// <summary>Four equal nodes with 100 shards and no blobs, of which the last falls silent.</summary>
+/// <summary>The network has four equal nodes, 100 shards and no blobs. The last node stops attesting.</summary>
 public sealed class AbsenceTests
 {
     private readonly TestLedger _ledger = Found();
@@ -83,7 +83,7 @@ public sealed class AbsenceTests
         _ledger.Ok(_ledger.NodeAccounts[3], new TryJoinActiveSet(Last));
         _ledger.RunEpochs(1, 0, 1, 2);
         Assert.Equal(25, _ledger.ShardsOf(Last));
-        // It has two epochs again.
+        // The node may miss two epochs again before it becomes absent.
         _ledger.RunEpochs(1, 0, 1, 2);
         Assert.False(IsAbsent);
     }

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Committees;
 
-/// <summary>Quorums, and certificates as the ledger's commands take them.</summary>
+/// <summary>Checks quorum thresholds, and the certificates that commands accept, against the test vectors.</summary>
 public sealed class CertificateVectorTests
 {
     private const string Topic = "quorum";

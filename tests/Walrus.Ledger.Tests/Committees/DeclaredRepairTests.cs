@@ -167,7 +167,7 @@ public sealed class DeclaredRepairTests
         }
     }
 
-    /// <summary>Returns the node's reward. All other members do their duties.</summary>
+    /// <summary>Runs one epoch in which all other members do their duties, and returns the node's reward.</summary>
     private ulong PassEpoch(bool attests = true, bool proves = true)
     {
         ObjectId[] members = [.. Machine.CurrentCommittee.Members.Select(static member => member.Node)];

@@ -93,7 +93,7 @@ public sealed class NodeRulesTests
         Assert.Equal(before, Machine.CurrentCommittee.Find(GenesisNode)!.Key);
         Announce(61);
         _ledger.NextEpoch();
-        // The committee signs with the key that was frozen, the node's own record is ahead.
+        // The committee signs with the key that was fixed at selection, while the node's record already has the newer key.
         Assert.Equal(Make.Key(60), Machine.CurrentCommittee.Find(GenesisNode)!.Key);
         Assert.Equal(Make.Key(61), Machine.FindNode(GenesisNode)!.BlsKey);
         Assert.Null(Machine.FindNode(GenesisNode)!.NextBlsKey);

@@ -10,10 +10,10 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Committees;
 
-/// <summary>Under the rules for an open network, shards follow stake.</summary>
+/// <summary>Checks that shards are proportional to stake in an open network.</summary>
 public sealed class OpenShardsTests
 {
-    // Small numbers make ties; large ones beside them make dust.
+    // Small stakes produce ties, and are negligible next to large stakes.
     private static readonly Gen<ulong> Stake = Gen.OneOf(Gen.ULong[1, 12], Gen.ULong[1, 100_000], Gen.ULong[1, Genesis.Supply / 150]);
     private static readonly Gen<ulong[]> Stakes = Gen.OneOf(Gen.ULong[1, 12].Array[1, 8], Stake.Array[1, 75]);
     private static readonly Gen<int> Shards = Gen.OneOf(Gen.Int[4, 20], Gen.Int[4, 1000]);
@@ -29,7 +29,7 @@ public sealed class OpenShardsTests
         },
         iter: 3000);
 
-    /// <summary>The whole has the worst place in the order, and its parts have the best.</summary>
+    /// <summary>The whole stake gets the worst position for breaking ties, and its parts get the best positions.</summary>
     [Fact]
     public void Splitting_a_stake_never_gains_a_shard() => Gen.Select(Stakes, Stakes, Shards).Where(static draw => draw.Item1.Length > 1)
         .ForAll(

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Epochs;
 
-/// <summary>The timeline vectors, every step a signed transaction.</summary>
+/// <summary>Runs the epoch timeline test vectors, with a signed transaction for each step.</summary>
 public sealed class EpochTimelineTests
 {
     private const string Topic = "epoch-timeline";
@@ -105,7 +105,7 @@ public sealed class EpochTimelineTests
                 Assert.Equal(expected.Value.U64(), effects.Cost.Storage);
                 break;
             case "events":
-                // Kinds beyond the table of 1.9 are not compared.
+                // Events that are not in the table of control plane 1.9 are not compared.
                 Assert.Equal(expected.Value.EnumerateArray().Select(Describe), events.Select(Describe).OfType<string>());
                 break;
             case "burned":

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Epochs;
 
-/// <summary>A sync that takes longer than it may (control plane 4.4).</summary>
+/// <summary>Tests forcing the end of an overdue shard sync (control plane 4.4).</summary>
 public sealed class ForcedSyncTests
 {
     private readonly TestLedger _ledger = new(nodes: 4, shards: 13);
@@ -34,7 +34,7 @@ public sealed class ForcedSyncTests
         Assert.Equal(_ledger.NowMs, Machine.EpochStatus.StartMs);
         Assert.Null(Machine.SyncTimeoutMs);
         _ledger.Aborts(Reason.EWrongEpochState, _ledger.Treasury, new ForceSyncDone());
-        // The others may still say that they hold their shards, which changes nothing.
+        // The other members can still attest, which does not change the phase.
         effects = _ledger.Ok(_ledger.NodeAccounts[2], new EpochSyncDone(Node(2), new Epoch(2)));
         Assert.IsType<ShardsReceived>(Assert.Single(effects.Events).Body);
         _ledger.NextEpoch();

@@ -10,7 +10,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.EventBlobs;
 
-/// <summary>The event-blob vectors, run through the ledger's commands.</summary>
+/// <summary>Runs the event blob test vectors through the ledger's commands.</summary>
 public sealed class EventBlobVectorTests
 {
     private const string Topic = "event-blob-certification";

@@ -13,7 +13,9 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Execution;
 
-/// <summary>What commands are refused for, by the names of the specification; nothing of the transaction stays but its nonce.</summary>
+/// <summary>
+/// Checks that invalid commands abort with the specified reasons, and that an aborted transaction only consumes its nonce.
+/// </summary>
 public sealed class RefusalTests
 {
     private readonly TestLedger _ledger = new();

@@ -93,7 +93,7 @@ public sealed class TransactionGateTests
         other.TakeSignatureCheck(signed);
         Assert.False(other.HasValidSignature);
         SignedTransaction same = SignedTransaction.FromBytes(signed.ToBytes());
-        // What was not checked, or found bad, says nothing.
+        // A failed or missing check must not be copied.
         same.TakeSignatureCheck(other);
         same.TakeSignatureCheck(SignedTransaction.FromBytes(signed.ToBytes()));
         Assert.True(same.HasValidSignature);

@@ -16,8 +16,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Fees;
 
 /// <summary>
-/// Fills blocks with the most expensive commands. A replica with real pairings decodes and executes each, and its processor time is
-/// reported.
+/// Fills blocks with the most expensive commands, and reports the processor time that a replica with real pairings needs to decode and
+/// execute each block.
 /// </summary>
 [Suite(Suite.Scale)]
 [Collection(nameof(BlockTimeTests))]
@@ -74,7 +74,7 @@ public sealed class BlockTimeTests
         Fill("extension of a pool of 30,000 blobs", 1, _ => new ExtendPool(pools[0], 1));
     }
 
-    /// <summary>Pools that each hold the same certified blobs.</summary>
+    /// <summary>Creates pools that all contain the same certified blobs.</summary>
     private List<PoolArgument> FillPools(int count, int blobs)
     {
         List<PoolArgument> pools = [.. RunAll(Enumerable.Repeat(new CreatePool(100_000 * (ulong)blobs, 20), count))
@@ -114,7 +114,7 @@ public sealed class BlockTimeTests
         _ledger.Blocks.Clear();
     }
 
-    /// <summary>Takes the tests' quick signatures, and computes a pairing for every other.</summary>
+    /// <summary>Accepts the tests' fake signatures, and computes a real pairing for any other signature.</summary>
     private sealed class FakeOrReal : IAggregateVerifier, IPossessionVerifier
     {
         public bool IsSignedBy(

@@ -45,7 +45,7 @@ public sealed class FeeTests
 
         TransactionEffects effects = ledger.Outcome(signed).Effects!;
 
-        // 216 bytes, a signature, a command and a new account, at 0.04 FROST each.
+        // The fee covers 216 bytes, a signature, a command and a new account, at 0.04 FROST per unit.
         Assert.Equal(17UL, fee);
         Assert.Equal(succeeds, effects.Status.IsOk);
         Assert.Equal(new TransactionCost(0, 0, fee + (succeeds ? 7UL : 0)), effects.Cost);

@@ -14,8 +14,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Fees;
 
 /// <summary>
-/// A stranger with a quarter of all WAL offers several times what the targets allow. It makes its money last for the day, and bids all
-/// that is left in the last hour.
+/// An attacker with a quarter of all WAL submits several times the load that the targets allow. It spreads its money over the day, and bids
+/// everything that is left in the last hour.
 /// </summary>
 public sealed class GrowthTests
 {

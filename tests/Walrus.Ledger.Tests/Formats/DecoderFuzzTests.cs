@@ -15,7 +15,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>Bytes from outside decode to a value that writes the same bytes, or are refused with a protocol error.</summary>
+/// <summary>Checks that untrusted bytes either decode to a value that serializes to the same bytes, or cause a protocol error.</summary>
 public sealed class DecoderFuzzTests
 {
     private static readonly byte[] SignedBytes = Make.Account(3).Sign(
@@ -74,7 +74,7 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void A_clock_that_is_millennia_ahead_is_written_as_it_was_read()
     {
-        // So many milliseconds, as a floating-point number, are one less.
+        // Converting this many milliseconds to a floating-point number and back would lose one millisecond.
         byte[] entry = [2, .. BitConverter.GetBytes(61_485_989_860_020L)];
 
         Assert.Equal(entry, BcsFormat.ToBytes(BcsFormat.FromBytes<JournalEntry>(entry)));
@@ -104,7 +104,7 @@ public sealed class DecoderFuzzTests
             }
             catch (ProtocolException)
             {
-                // Refused, which is what damaged bytes deserve.
+                // Rejecting corrupt bytes is a valid outcome.
             }
         }, iter: 2000);
     }

@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>The tables of docs/spec/ledger-format.md, which are the golden bytes of every format.</summary>
+/// <summary>Reads the tables in docs/spec/ledger-format.md, which contain the expected bytes of every format.</summary>
 internal static class FormatDocument
 {
-    /// <summary>Rows of the table under a heading, given without its number: the cells.</summary>
+    /// <summary>Returns the cells of each row in the table under a heading. The heading is given without its number.</summary>
     public static IReadOnlyList<string[]> Rows(string heading, [CallerFilePath] string source = "")
     {
         string document =
@@ -18,7 +18,7 @@ internal static class FormatDocument
         return rows;
     }
 
-    /// <summary>Bytes written as hexadecimal groups, where <c>xx*n</c> repeats a byte.</summary>
+    /// <summary>Parses groups of hexadecimal digits, where <c>xx*n</c> repeats a byte.</summary>
     public static byte[] Bytes(string example) => [.. example.Split(' ').SelectMany(static group =>
     {
         string[] parts = group.Split('*');

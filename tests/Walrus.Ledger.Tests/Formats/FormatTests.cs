@@ -16,7 +16,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>The bytes that others rely on are those of docs/spec/ledger-format.md, in both directions.</summary>
+/// <summary>Checks that the public formats are written and read as docs/spec/ledger-format.md specifies.</summary>
 public sealed class FormatTests
 {
     private static readonly NetworkId Network = new(Samples.Repeated(0x77));
@@ -140,7 +140,7 @@ public sealed class FormatTests
     [Fact]
     public void Digests_and_ids_are_made_as_written()
     {
-        // Computed apart from this program, with another BLAKE2b.
+        // The expected values were computed independently, with another BLAKE2b implementation.
         Transaction transaction = new(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)]);
         Assert.Equal("48q2W1z4qFfU3aYoKfGgwVskNCMJosg3yL9kVJnoTfgx", transaction.Digest.ToString());
         Assert.Equal(

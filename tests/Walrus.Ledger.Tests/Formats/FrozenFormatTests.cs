@@ -8,8 +8,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Formats;
 
 /// <summary>
-/// Formats never change: random values of every command and event have the bytes that they always had. frozen-formats.txt holds one hash
-/// for each kind, and gets a line for a new one.
+/// Checks that the serialized form of commands and events never changes, using random values. frozen-formats.txt contains one hash for each
+/// kind. Add a line to it for each new kind.
 /// </summary>
 public sealed class FrozenFormatTests
 {

@@ -12,7 +12,7 @@ using static Walrus.Ledger.Tests.Formats.Samples;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>One value of every command and event of markets and governance: those of the examples in docs/spec/ledger-format.md.</summary>
+/// <summary>A sample of every market and governance command and event, matching the examples in docs/spec/ledger-format.md.</summary>
 internal static class MarketSamples
 {
     private static readonly SignedVoucher Voucher = BcsFormat.FromBytes<SignedVoucher>(

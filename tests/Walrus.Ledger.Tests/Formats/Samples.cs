@@ -14,7 +14,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>One value of every command and event: those of the examples in docs/spec/ledger-format.md.</summary>
+/// <summary>A sample of every command and event, matching the examples in docs/spec/ledger-format.md.</summary>
 internal static class Samples
 {
     public static readonly ObjectId First = new(Repeated(0x11));

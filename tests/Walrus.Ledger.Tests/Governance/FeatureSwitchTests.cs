@@ -13,7 +13,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Governance;
 
-/// <summary>A network runs across the switch of a protocol version that changes what it does.</summary>
+/// <summary>Runs a network across the activation of a feature that changes its rules.</summary>
 public sealed class FeatureSwitchTests
 {
     private readonly TestLedger _ledger = new();

@@ -13,7 +13,7 @@ public sealed class ProposalTests
 {
     private static readonly GovernedChange Windows = new GovernedChange.SetParameter(GovernedParameter.ChallengeWindows, 64);
 
-    // Four nodes with the same stake, each of its own account: 4, 3, 3 and 3 shards; the quorum is 9.
+    // Four nodes with equal stakes and separate accounts hold 4, 3, 3 and 3 shards. The quorum is 9.
     private readonly TestLedger _ledger = new();
 
     private LedgerMachine Machine => _ledger.Machine;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Governance;
 
-/// <summary>The slashing vectors, by signed transactions.</summary>
+/// <summary>Runs the slashing test vectors as signed transactions.</summary>
 public sealed class SlashingVectorTests
 {
     private const string Topic = "governance";

@@ -7,7 +7,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Governance;
 
-/// <summary>The upgrade vectors, by signed transactions.</summary>
+/// <summary>Runs the upgrade test vectors as signed transactions.</summary>
 public sealed class UpgradeVectorTests
 {
     private const string Topic = "governance";

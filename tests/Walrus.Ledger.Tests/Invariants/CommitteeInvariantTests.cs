@@ -8,7 +8,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>A fault planted against each invariant of committees is found.</summary>
+/// <summary>Injects a fault for each committee invariant, and checks that it is detected.</summary>
 public sealed class CommitteeInvariantTests
 {
     private readonly LedgerState _state;

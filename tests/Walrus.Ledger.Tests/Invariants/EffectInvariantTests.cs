@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>A fault planted against each invariant of transactions and of the order of events is found.</summary>
+/// <summary>Injects a fault for each invariant of transactions and event order, and checks that it is detected.</summary>
 public sealed class EffectInvariantTests
 {
     private static readonly Epoch First = new(1);

@@ -4,10 +4,10 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>Invariants of single transactions, from their effects: K2 and T2 to T4 of control plane 9.1.</summary>
+/// <summary>Checks the invariants K2 and T2 to T4 of control plane 9.1 against the effects of a single transaction.</summary>
 internal static class EffectInvariants
 {
-    /// <summary>A sentence for every violation of K2 and T3.</summary>
+    /// <summary>Returns a message for each violation of K2 and T3.</summary>
     public static IEnumerable<string> Check(IEnumerable<EventBody> events)
     {
         foreach (EventBody body in events)
@@ -19,14 +19,14 @@ internal static class EffectInvariants
         }
     }
 
-    /// <summary>T2.</summary>
+    /// <summary>Checks T2: the supply never increases.</summary>
     public static IEnumerable<string> CheckSupply(ulong before, ulong after)
     {
         if (after > before)
             yield return $"T2: the supply rose from {before} to {after} FROST";
     }
 
-    /// <summary>T4; both hashes are of states with the same nonce of the sender.</summary>
+    /// <summary>Checks T4: an aborted transaction has no effects. Both hashes must be computed with the same sender nonce.</summary>
     public static IEnumerable<string> CheckAbort(TransactionEffects effects, Bytes32 stateBefore, Bytes32 stateAfter)
     {
         if (effects.Status.IsOk)
@@ -40,7 +40,7 @@ internal static class EffectInvariants
     private static bool Differs(EpochRewardsPaid paid)
     {
         UInt128 rewards = paid.Rewards.Aggregate(UInt128.Zero, static (sum, reward) => sum + reward.Amount);
-        // The remainder of the division is below the number of members, unless no member earned anything.
+        // The remainder of the division is less than the number of members, unless no member earned anything.
         bool carriesTooMuch = rewards > 0 && paid.Carried >= (ulong)paid.Rewards.Length;
         return carriesTooMuch || paid.Burned + rewards + paid.Carried != paid.Bucket;
     }

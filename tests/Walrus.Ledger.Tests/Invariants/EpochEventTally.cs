@@ -3,7 +3,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>Follows the events of a ledger from its first: C6 of control plane 9.1, and that epochs come one by one (C5).</summary>
+/// <summary>Checks a ledger's events, starting with the first, for C6 of control plane 9.1 and for consecutive epochs (C5).</summary>
 internal sealed class EpochEventTally
 {
     private readonly HashSet<ShardIndex> _received = [];
@@ -11,7 +11,7 @@ internal sealed class EpochEventTally
     private bool _selected;
     private bool _done;
 
-    /// <summary>A sentence if the event must not come here, else null.</summary>
+    /// <summary>Returns a message if the event is not allowed at this point, and otherwise null.</summary>
     public string? Add(EventBody body) => body switch
     {
         EpochParametersSelected selection => Select(selection),
@@ -44,7 +44,7 @@ internal sealed class EpochEventTally
         return expected ? null : $"C6: the sync of epoch {done.Epoch} ended again, or in epoch {_epoch}";
     }
 
-    // Members share no shards, so that a member that attests twice names one twice.
+    // Members have disjoint shards, so a repeated shard means that a member has attested twice.
     private string? Receive(ShardsReceived received)
     {
         bool expected = received.Epoch == _epoch && received.Shards.All(_received.Add);

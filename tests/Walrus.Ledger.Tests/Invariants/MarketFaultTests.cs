@@ -11,7 +11,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>A fault in what markets and governance keep is detected.</summary>
+/// <summary>Injects faults into the market and governance state, and checks that they are detected.</summary>
 public sealed class MarketFaultTests
 {
     private readonly TestLedger _ledger = new();

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 
-/// <summary>A fault planted against each invariant of stake is found.</summary>
+/// <summary>Injects a fault for each staking invariant, and checks that it is detected.</summary>
 public sealed class StakeInvariantTests
 {
     private const ulong Wal = 1_000_000_000;

@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Nodes;
 
-/// <summary>What the vectors do not say of a node's status (control plane 5.5).</summary>
+/// <summary>Tests the parts of a node's status that the test vectors do not cover (control plane 5.5).</summary>
 public sealed class NodeStatusTests
 {
     private static readonly ObjectId _node = Make.Id(1);

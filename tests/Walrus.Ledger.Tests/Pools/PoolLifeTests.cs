@@ -12,7 +12,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Pools;
 
-/// <summary>Pools on a whole ledger: aggregates, availability and what pools leave behind.</summary>
+/// <summary>Tests storage pools on a complete ledger, including blob summaries, availability proofs and cleanup.</summary>
 public sealed class PoolLifeTests
 {
     private readonly TestLedger _ledger = new();

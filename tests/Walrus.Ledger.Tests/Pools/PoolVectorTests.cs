@@ -10,7 +10,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Pools;
 
-/// <summary>The storage-pool vectors, run through the ledger's commands.</summary>
+/// <summary>Runs the storage pool test vectors through the ledger's commands.</summary>
 public sealed class PoolVectorTests
 {
     private const string Topic = "storage-pool-blobs";

@@ -37,7 +37,7 @@ public sealed class AvailabilityProofTests
         BlobId blob = Certified(epochs: 9);
         for (int i = 0; i < 4; i++)
             _bench.NextEpoch();
-        // The block that changes the epoch is itself of the epoch before.
+        // The block that changes the epoch still belongs to the previous epoch.
         Assert.Equal(new Epoch(4), _bench.Verifier.RequireCertified(_bench.Prove(blob), blob).Statement.Epoch);
         Ledger.Produce();
         AvailabilityProof proof = _bench.Prove(blob);
@@ -64,7 +64,7 @@ public sealed class AvailabilityProofTests
             Assert.Throws<BlobNotCertifiedException>(() => _bench.Verifier.RequireCertified(_bench.Prove(blob.BlobId), blob.BlobId));
         Assert.Equal(BlobAvailability.Absent, gone.Statement.Availability);
 
-        // The old proof is as good as ever: only its age tells, and it cannot be put under the newer header.
+        // The old proof is still valid and can be rejected only for its age. Its path does not match the newer header.
         StaleProofException stale = Assert.Throws<StaleProofException>(
             () => _bench.Verifier.RequireCertified(before, blob.BlobId, new ProofDemand(MinHeight: Ledger.Machine.Head.Height)));
         Assert.Equal(before.Checkpoint.Header.Height, stale.Statement.Height);

@@ -10,7 +10,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Proofs;
 
-/// <summary>The example that other implementations are checked with is a proof, and is the one that this program makes.</summary>
+/// <summary>Checks that the example proof for other implementations is valid, and matches the proof that this program produces.</summary>
 public sealed class ProofExampleTests
 {
     private static readonly JsonElement Example = JsonDocument.Parse(File.ReadAllText(ExampleFile())).RootElement;
@@ -38,7 +38,7 @@ public sealed class ProofExampleTests
         AvailabilityVerifier verifier = new(genesis.ComputeNetworkId(), CommitteeRoster.First(genesis), new CertificateVerifier());
         BlobId blob = BlobId.Parse(Example.GetProperty("blobId").GetString()!);
         byte[] proof = Bytes("proof");
-        // Every 17th byte: each field is met, and the pairings do not take all day.
+        // Changing every 17th byte samples the whole proof without spending too much time on pairings.
         for (int i = 0; i < proof.Length; i += 17)
         {
             byte[] forged = [.. proof];

@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Queries;
 
-/// <summary>An account's unused reservations are found without a look at its other objects.</summary>
+/// <summary>Tests the index that finds an account's unused reservations without scanning its other objects.</summary>
 public sealed class OwnedReservationsTests
 {
     private readonly TestLedger _ledger = new();

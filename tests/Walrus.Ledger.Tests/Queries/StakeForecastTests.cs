@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Queries;
 
-/// <summary>What is forecast of a stake is what comes of it.</summary>
+/// <summary>Checks that a stake forecast matches the actual result of staking.</summary>
 public sealed class StakeForecastTests
 {
     private readonly TestLedger _ledger = new(nodes: 10, shards: 100);

@@ -23,7 +23,7 @@ public sealed class ReadChannelTests
 
     private Ed25519Account Gateway => _ledger.Treasury;
 
-    /// <summary>A ledger whose nodes voted for a price of reading.</summary>
+    /// <summary>Creates a ledger whose nodes have voted for a nonzero read price.</summary>
     public static TestLedger Paid()
     {
         Genesis genesis = Make.Genesis();
@@ -40,7 +40,7 @@ public sealed class ReadChannelTests
         TransactionEffects effects = Settle(Sign(2 * MiB + 1), served);
         Assert.Equal(TransactionStatus.Ok, effects.Status);
         ReadsPaid paid = Assert.IsType<ReadsPaid>(effects.Events[^1].Body);
-        // Three started MiB at 10 FROST; the floors of 20 and 10 leave nothing.
+        // The bytes round up to 3 MiB at 10 FROST each. The nodes get 20 and 10 FROST, so there is no remainder.
         Assert.Equal((30ul, 0ul), (paid.Total, paid.Remainder));
         Assert.Equal(served.Select(claim => new NodeReward(claim.Node, claim.Bytes / MiB * 10)), paid.Nodes);
         Assert.Equal(bucket, Machine.FutureAccounting.Entries[0].Rewards);

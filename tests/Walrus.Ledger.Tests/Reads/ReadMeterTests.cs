@@ -8,7 +8,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Reads;
 
-/// <summary>A gateway that follows its meter is owed for one batch at most, whatever readers do.</summary>
+/// <summary>Checks that a gateway that obeys its meter is never owed more than one batch, regardless of what readers do.</summary>
 public sealed class ReadMeterTests
 {
     private const ulong MiB = 1 << 20;
@@ -140,7 +140,7 @@ public sealed class ReadMeterTests
                         break;
                 }
 
-                // If the reader stops here and the last voucher cannot be settled, this is what was served for nothing.
+                // This bounds the gateway's loss if the reader stops here and the last voucher cannot be settled.
                 Assert.True(meter.DeliveredBytes <= channel.SettledBytes + Batch);
             }
         }, iter: 200);

@@ -101,7 +101,7 @@ public sealed class CapacityTests
                 TakeRandomStep(ledger, random);
                 highest = Math.Max(highest, ledger.Machine.State.Nodes.Sorted()[0].Value.Votes.NodeCapacity);
 
-                // These records are what the nodes go by.
+                // The nodes use these records to decide which blobs to store.
                 int copies = ledger.Machine.State.Blobs.Sorted().Sum(static blob => blob.Value.Objects.Count + blob.Value.Pooled.Count);
                 Assert.InRange((ulong)copies * Encoded, 0UL, highest);
                 Assert.Equal((ulong)copies * Encoded, ledger.Machine.State.Renewals.Space.Value.Bytes);
@@ -113,7 +113,7 @@ public sealed class CapacityTests
 
     private static RegisterBlob Registration(ObjectArgument space) => new(space, Make.Blob(1, Size), Make.Bytes(1), Size, 1, true);
 
-    /// <summary>Space is bought ahead while it is free, and blobs are then extended into it.</summary>
+    /// <summary>Takes a random step. The steps buy future space while it is available, and then extend blobs into those epochs.</summary>
     private static void TakeRandomStep(TestLedger ledger, Random random)
     {
         Epoch now = ledger.Machine.Epoch, start = now.Plus((uint)random.Next(4));

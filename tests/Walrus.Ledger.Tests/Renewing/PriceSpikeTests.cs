@@ -22,7 +22,7 @@ public sealed class PriceSpikeTests
         ObjectId shared = _ledger.Share(root: 1, left, Funds);
         _ledger.VotePrice(5000);
 
-        // It begins and ends in the middle of an epoch.
+        // The spike begins and ends in the middle of an epoch, so it touches four epochs.
         for (int epoch = 0; epoch < 4; epoch++)
         {
             _ledger.Aborts(Reason.EPriceSpike, _ledger.Treasury, new ExtendSharedBlob(shared, 4));

@@ -47,7 +47,7 @@ public sealed class LedgerSnapshotTests
         Machine.EndSnapshot();
         int before = _ledger.Blocks.Count;
         Fill();
-        // Long enough that what was certified before the snapshot expires.
+        // Run enough epochs for the blobs that were certified before the snapshot to expire.
         for (int i = 0; i < 4; i++)
             _ledger.NextEpoch();
         foreach (Block block in _ledger.Blocks[before..])
@@ -132,7 +132,7 @@ public sealed class LedgerSnapshotTests
         Bytes32 hash = Machine.StateHash();
         var damages = Gen.Select(Gen.Int[0, frames.Length - 1], Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 2]);
         damages.ForAll(Restore, iter: 1000);
-        // These seeds once found a duplicate key, and a count that overflows.
+        // These seeds once exposed a duplicate key and an overflowing count.
         damages.Sample(Restore, seed: "b0CubXufTwy2", iter: 1);
         damages.Sample(Restore, seed: "63fJGZU9pZY1", iter: 1);
 
@@ -148,17 +148,17 @@ public sealed class LedgerSnapshotTests
             };
             try
             {
-                // The effects that are remembered are no part of the state.
+                // The restore can succeed if only the recent effects are corrupt, because they are not part of the state hash.
                 Assert.Equal(hash, Make.Restored(Machine.Genesis, [.. frames[..frame], damaged, .. frames[(frame + 1)..]]).StateHash());
             }
             catch (ProtocolException)
             {
-                // Refused, which is what damaged bytes deserve.
+                // Rejecting corrupt bytes is a valid outcome.
             }
         }
     }
 
-    /// <summary>The change of epoch that a block made, by executing all up to it.</summary>
+    /// <summary>Replays the ledger up to a block, and returns the epoch change in that block, if any.</summary>
     private EpochTurn? Turn(ulong height)
     {
         LedgerMachine machine = Make.Machine(Machine.Genesis);

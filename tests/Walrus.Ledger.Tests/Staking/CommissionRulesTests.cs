@@ -28,7 +28,7 @@ public sealed class CommissionRulesTests
         Assert.Equal(0, Pool.CommissionBp);
         _ledger.NextEpoch();
         Assert.Equal(1000, Pool.CommissionBp);
-        // What epoch 2 earned was still shared at the old rate.
+        // The rewards of epoch 2 were still divided at the old rate.
         Assert.Equal(0ul, Pool.Commission);
     }
 
@@ -61,7 +61,7 @@ public sealed class CommissionRulesTests
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 70));
         Assert.Equal((70ul, 70ul), (Pool.Commission, Pool.BlockedCommission));
         _ledger.NextEpoch();
-        // The committee of epoch 1 steps down at this change, and only then is it the one that voting end lets go.
+        // The end of voting unblocks the commissions of the previous committee, and the committee of epoch 1 has only now become that.
         _ledger.EndVoting();
         Assert.Equal((70ul, 0ul), (Pool.Commission, Pool.BlockedCommission));
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 30));

@@ -6,12 +6,12 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 
-/// <summary>Stake that comes to a pool between two of its steps enters at the rate with which the pool goes on.</summary>
+/// <summary>Checks that stake added while a pool is not advancing enters at the rate at which the pool resumes.</summary>
 public sealed class PoolThatStandsStillTests
 {
     private const ulong Wal = 1_000_000_000;
 
-    /// <summary>A pool whose stakers quadrupled their stake, and of whom nobody is left.</summary>
+    /// <summary>Creates a pool whose only staker has quadrupled its stake and then withdrawn it.</summary>
     private static StakingPool Deserted()
     {
         StakeMoment serving = new(new Epoch(2), Selected: false, InCurrent: true, InNext: false);
@@ -34,7 +34,7 @@ public sealed class PoolThatStandsStillTests
         StakedWal second = Position(8 * Wal, 6);
         StakingPool pool = Deserted().Stake(new StakeMoment(new Epoch(5), false, false, false), second.Principal);
         Assert.Equal(8 * Wal, pool.BalanceAt(new Epoch(7)));
-        // Not chosen for epoch 6, but for 9: the old rate of 4 : 1 must not cut the stake into a quarter of the shares.
+        // The node is not selected until epoch 9. The old rate of 4:1 must not reduce the stake to a quarter of the shares.
         pool = pool.Advance(new Epoch(9), 0);
         Assert.Equal((8 * Wal, 8 * Wal), (pool.WalBalance, pool.Shares));
         StakeMoment serving = new(new Epoch(9), Selected: false, InCurrent: true, InNext: false);

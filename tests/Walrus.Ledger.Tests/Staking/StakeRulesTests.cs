@@ -84,7 +84,7 @@ public sealed class StakeRulesTests
         _ledger.EndVoting();
         StakedWal late = _ledger.Stake(_ledger.Developer, Node, 2 * Wal);
         Assert.Equal((new Epoch(2), new Epoch(3)), (early.ActivationEpoch, late.ActivationEpoch));
-        // The first counts in the chosen committee, so that it serves one epoch.
+        // The first stake is counted in the selected committee, so it stays active for one epoch.
         _ledger.Ok(_ledger.Developer, new RequestWithdrawal(early.Id));
         Assert.Equal(new Epoch(3), ((StakedWal)Machine.FindObject(early.Id)!).WithdrawEpoch);
         _ledger.Ok(_ledger.Developer, new WithdrawStake(late.Id));

@@ -63,7 +63,7 @@ public sealed class StakeTimingTests
         Assert.Equal(Amount, payout);
     }
 
-    // A pool in which the position lies where its activation epoch puts it.
+    // Creates a pool in which the position is pending or active, depending on its activation epoch.
     private static StakingPool Pool(Epoch now, Epoch activation)
     {
         StakingPool pool = StakingPool.Create(new Epoch(0), selected: false, commissionBp: 0);

@@ -7,7 +7,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 
-/// <summary>Stakers that come and go over many epochs: the invariants K1 to K5 and K8 of control plane 9.1.</summary>
+/// <summary>Checks the invariants K1 to K5 and K8 of control plane 9.1 while stakers join and leave over many epochs.</summary>
 public sealed class StakingPropertyTests
 {
     private static readonly Gen<(int Kind, int Which, ulong Amount)[]> Histories =

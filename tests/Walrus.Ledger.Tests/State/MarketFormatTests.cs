@@ -8,7 +8,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.State;
 
-/// <summary>What markets and governance keep is read back from its bytes, whatever happened before.</summary>
+/// <summary>Checks that the market and governance state round-trips through serialization after random transactions.</summary>
 public sealed class MarketFormatTests
 {
     private static readonly Gen<RandomOperation> Operations = Gen.Select(

@@ -7,7 +7,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.State;
 
-/// <summary>Records of the state are read as they were written.</summary>
+/// <summary>Checks that the records of the state round-trip through serialization.</summary>
 public sealed class StateRecordTests
 {
     private delegate T Reader<out T>(ref BcsReader reader);

@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Stores;
 
-/// <summary>Counts the work of a store at two sizes that differ by a factor of ten.</summary>
+/// <summary>Counts a store's reads and writes at two sizes that differ by a factor of ten.</summary>
 public sealed class StoreCostTests
 {
     [Fact]

@@ -31,7 +31,7 @@ public sealed class StoreFailureTests
             MemoryStateStore store = _store.Copy();
             LedgerMachine machine = _ledger.OpenOn(store);
             int left = failing;
-            // Rules turn this exception into an abort, unless it is wrapped.
+            // The rules would turn this exception into an abort if the store session did not wrap it.
             store.BeforeAccess = () => _ = left-- == 0 ? throw new OverflowException() : 0;
 
             Exception? failure = Record.Exception(() => machine.Produce([deletion], _ledger.NowMs));

@@ -10,7 +10,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Stores;
 
-/// <summary>A ledger on a store says exactly what one in memory says.</summary>
+/// <summary>Checks that a ledger in a store gives exactly the same results as a ledger in memory.</summary>
 public sealed class StoredLedgerTests
 {
     [Fact]
@@ -89,7 +89,7 @@ public sealed class StoredLedgerTests
         }
     }
 
-    /// <summary>Returns the sections that held entries at a crash.</summary>
+    /// <summary>Compares the two ledgers across simulated crashes, and returns the sections that had entries at a crash.</summary>
     private static HashSet<Section> Compare(TestLedger history, int seed)
     {
         HashSet<Section> reached = [];

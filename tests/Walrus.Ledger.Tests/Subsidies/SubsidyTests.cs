@@ -58,7 +58,7 @@ public sealed class SubsidyTests
         _ledger.NextEpoch();
         _ledger.Ok(_ledger.Treasury, new FundSubsidyPool(800));
         _ledger.Ok(_ledger.Developer, new ProcessSubsidies());
-        // What nobody asked for in the epoch between is lost.
+        // The subsidy that was not claimed in the skipped epoch is lost.
         Assert.Equal(400ul, Machine.Subsidies.Pool);
         Assert.Empty(LedgerInvariants.Check(Machine));
     }

@@ -11,7 +11,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Subsidies;
 
-/// <summary>The subsidy vectors, by signed transactions: ten nodes with 100 of 1000 shards each.</summary>
+/// <summary>Runs the subsidy test vectors as signed transactions, on ten nodes with 100 of 1000 shards each.</summary>
 public sealed class SubsidyVectorTests
 {
     private const string Topic = "subsidies";

@@ -11,19 +11,21 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>What a simulated node is like.</summary>
-/// <param name="Lacking">The part of the blobs that it threw away.</param>
-/// <param name="IsSilent">Whether it takes no part at all.</param>
-/// <param name="DisputesAll">Whether it says of everybody's answers that they are wrong.</param>
+/// <summary>The behavior of a simulated node.</summary>
+/// <param name="Lacking">The fraction of the blobs that the node has discarded.</param>
+/// <param name="IsSilent">Whether the node does not participate at all.</param>
+/// <param name="DisputesAll">Whether the node disputes the answers of all other nodes.</param>
 internal sealed record SimulatedNode(double Lacking = 0, bool IsSilent = false, bool DisputesAll = false)
 {
     public bool IsHonest => Lacking == 0 && !IsSilent && !DisputesAll;
 }
 
-/// <summary>How often a node that lacks data was challenged, and passed; and how often it had to by the protocol.</summary>
+/// <summary>
+/// Counts how often a node with missing data was challenged and passed, and how often the protocol predicts that it passes.
+/// </summary>
 internal sealed record PassTally(int Challenges, int Passed, double Expected, double Variance)
 {
-    /// <summary>How far off it is, in standard deviations.</summary>
+    /// <summary>The difference between the actual and the predicted passes, in standard deviations.</summary>
     public double Deviation => Variance == 0 ? 0 : Math.Abs(Passed - Expected) / Math.Sqrt(Variance);
 
     public PassTally With(double probability, bool passed) =>
@@ -31,8 +33,8 @@ internal sealed record PassTally(int Challenges, int Passed, double Expected, do
 }
 
 /// <summary>
-/// Epochs of storage challenges on the ledger's own rules, with clocks that are off by up to σ and honest nodes that are away now and
-/// then: never in all rounds of an epoch, and with those who are silent never more than f shards at once.
+/// Simulates epochs of storage challenges with the real ledger rules, clock skews of up to σ, and occasional outages of honest nodes. No
+/// node is offline in all rounds of an epoch, and offline and silent nodes together never hold more than f shards.
 /// </summary>
 internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushort shards, int blobs, uint epochsAhead)
 {
@@ -40,10 +42,10 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private readonly Random _random = new(seed);
     private readonly SortedDictionary<ObjectId, PassTally> _passes = [];
 
-    /// <summary>How often an honest node was a member.</summary>
+    /// <summary>The number of epochs that honest nodes spent in the committee, summed over the nodes.</summary>
     public int HonestEpochs { get; private set; }
 
-    /// <summary>How often one of its shards was not proven.</summary>
+    /// <summary>The number of those epochs in which an honest node had an unproven shard.</summary>
     public int Unpaid { get; private set; }
 
     public LedgerMachine Machine => _bench.Machine;
@@ -72,7 +74,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
         return bench;
     }
 
-    /// <summary>Who is away in which round: everybody is there in one that he was drawn.</summary>
+    /// <summary>Chooses the offline nodes for each round. Every node that is not silent is online in one randomly chosen round.</summary>
     private HashSet<ObjectId>[] Outages()
     {
         Committee committee = _bench.Committee;
@@ -99,7 +101,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private void Hold(int round, HashSet<ObjectId> away)
     {
         ulong reveal = _bench.Schedule.RevealMs(round);
-        // Each reveals when its own clock shows the time.
+        // Each node reveals its nonce when its own clock reaches the reveal time.
         (ulong AtMs, ObjectId Node)[] present = [.. _bench.Committee.Members.Where(member => !away.Contains(member.Node))
             .Select(member => (reveal - ChallengeBench.SkewMs + (ulong)_random.Next(2 * (int)ChallengeBench.SkewMs + 1), member.Node))
             .Order()];
@@ -125,7 +127,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private bool HasQuorum() => ShardWeights.IsQuorum(
         _bench.Machine.RunningRound!.Nonces.Keys.Sum(node => _bench.Committee.Find(node)!.Weight), _bench.Committee.Weight);
 
-    /// <summary>Everybody disputes whose answers are wrong, and liars those of all.</summary>
+    /// <summary>Submits the disputes. Honest nodes dispute wrong answers, and liars dispute all answers.</summary>
     private void Compare()
     {
         ObjectId[] wrong = [.. _bench.Machine.Challenge.Answered.Where(answered => LacksOne(answered.Key, answered.Value))
@@ -139,7 +141,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
         }
     }
 
-    /// <summary>Who was passed over wants to be a member again.</summary>
+    /// <summary>Lets the nodes that were skipped in the selection rejoin the active set.</summary>
     private void Rejoin()
     {
         foreach (ObjectId node in Enumerable.Range(0, nodes.Length).Select(_bench.Ledger.NodeId)
@@ -161,7 +163,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private bool Lacks(ObjectId node, BlobId blob) =>
         Blake2b256.Hash([.. node.Bytes.ToArray(), .. blob.Bytes.ToArray()]).ModuloBigEndian(10_000) < Kind(node).Lacking * 10_000;
 
-    /// <summary>The part of the ring from which a window that begins there reaches one of these blobs.</summary>
+    /// <summary>Returns the fraction of start positions on the ring for which a window contains one of these blobs.</summary>
     private static double PartBefore(BlobId[] ascending, int eligible)
     {
         double length = 1.0 / eligible;

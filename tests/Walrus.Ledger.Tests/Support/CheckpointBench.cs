@@ -7,7 +7,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>A ledger whose committees sign what they are asked to.</summary>
+/// <summary>A ledger whose committees sign checkpoints on request.</summary>
 public sealed class CheckpointBench
 {
     public TestLedger Ledger { get; } = new();
@@ -28,7 +28,7 @@ public sealed class CheckpointBench
             new CommitteeHandover(Sign(Ledger.Machine.Head.Header, outgoing), CommitteeRoster.Of(Ledger.Machine.CurrentCommittee)));
     }
 
-    /// <summary>The committee of the head's epoch signs; only some members, if they are named.</summary>
+    /// <summary>Signs the head with the committee of its epoch, or only with the given members if any are specified.</summary>
     public Checkpoint SignHead(params IEnumerable<ushort> signers)
     {
         Epoch epoch = Ledger.Machine.Head.Header.Epoch;

@@ -13,8 +13,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Support;
 
 /// <summary>
-/// A ledger that is still in epoch 0, without nodes, as control plane 4.6 begins; a genesis always opens epoch 1. One account owns
-/// everything and signs every transaction.
+/// A ledger that is still in epoch 0 and has no nodes, as at the start of control plane 4.6. A real genesis always begins epoch 1. One
+/// account owns everything and signs every transaction.
 /// </summary>
 internal sealed class EpochZeroLedger
 {
@@ -36,7 +36,7 @@ internal sealed class EpochZeroLedger
 
     public Address Owner => _account.Address;
 
-    /// <summary>Runs commands in a signed transaction of their own.</summary>
+    /// <summary>Runs the commands in a separate signed transaction.</summary>
     public TransactionEffects Run(params IEnumerable<Command> commands)
     {
         BlockDraft draft = new(State.Fork(), Network, parent: null, NowMs, FakeBls.Verifiers, capacity: 1);
@@ -54,7 +54,7 @@ internal sealed class EpochZeroLedger
         return effects;
     }
 
-    /// <summary>Goes on to the next epoch, and to the end of its sync.</summary>
+    /// <summary>Advances to the next epoch and completes its sync.</summary>
     public void ChangeEpoch()
     {
         NowMs += State.Rules.EpochDurationMs;

@@ -12,7 +12,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>Ledgers that the committee orders, and a stranger who holds a quarter of all WAL.</summary>
+/// <summary>Helpers for ledgers that the committee orders, with an attacker (<c>Stranger</c>) who holds a quarter of all WAL.</summary>
 internal static class FeeBench
 {
     public const ulong DayMs = 86_400_000;
@@ -20,7 +20,7 @@ internal static class FeeBench
     public static readonly GenesisParameter ByCommittee = new(GovernedParameter.CommitteeOrdering, 1);
     public static readonly Ed25519Account Stranger = Make.Account(666);
 
-    /// <summary>A ledger that would charge fees once it had the feature.</summary>
+    /// <summary>Creates a ledger that will charge fees once <c>OpenNetwork</c> is activated.</summary>
     public static TestLedger Closed()
     {
         TestLedger ledger = new(Make.Genesis(epochMs: DayMs, capacity: 1UL << 50) with { Parameters = [ByCommittee] });
@@ -45,10 +45,10 @@ internal static class FeeBench
         return account;
     }
 
-    /// <summary>A command of about this length that aborts.</summary>
+    /// <summary>Creates a command of about this size that aborts.</summary>
     public static Command Junk(int bytes) => new RemoveAttribute(Make.Id(9), new string('x', bytes));
 
-    /// <summary>Transactions with the account's next nonces, which name this highest fee.</summary>
+    /// <summary>Signs transactions with the account's next nonces and the given maximum fee.</summary>
     public static SignedTransaction[] SignAll(this TestLedger ledger, Ed25519Account account, ulong? maxFee, IEnumerable<Command[]> all)
     {
         LedgerMachine machine = ledger.Machine;
@@ -60,11 +60,11 @@ internal static class FeeBench
     public static SignedTransaction Offer(this TestLedger ledger, Ed25519Account account, ulong maxFee, params Command[] commands) =>
         ledger.SignAll(account, maxFee, [commands])[0];
 
-    /// <summary>Two transactions that leave less than 100 units of the room for paying ones.</summary>
+    /// <summary>Creates two transactions that leave less than 100 units of a block's budget for paying transactions.</summary>
     public static SignedTransaction[] Filling(this TestLedger ledger) =>
         ledger.SignAll(Stranger, ulong.MaxValue, Enumerable.Repeat<Command[]>([Junk((int)BlockBudget.PaidUnits / 2 - 320)], 2));
 
-    /// <summary>The stranger fills blocks until even the smallest transaction costs more than one that names no fee will pay.</summary>
+    /// <summary>Fills blocks until even the smallest transaction costs more than the default maximum fee.</summary>
     public static void Outbid(this TestLedger ledger)
     {
         while (!ledger.BidOf(ledger.Sign(ledger.Developer)).IsUnderpriced)
@@ -76,7 +76,7 @@ internal static class FeeBench
     public static BlobObject Store(this TestLedger ledger, Ed25519Account owner, ulong root, uint epochs) =>
         ledger.Certify(owner, ledger.Register(owner, root, deletable: true, epochs));
 
-    /// <summary>Certified, deletable objects of the stranger for the blobs with these roots. Blocks must not have a budget yet.</summary>
+    /// <summary>Creates certified, deletable blobs with these roots, owned by the attacker. Block budgets must not be active yet.</summary>
     public static List<ObjectId> StoreAll(this TestLedger ledger, IEnumerable<ulong> roots, uint epochs)
     {
         List<ObjectId> stored = [];
@@ -99,7 +99,7 @@ internal static class FeeBench
         ];
     }
 
-    /// <summary>The block leaves the transaction out for this reason, and its sender's account stays as it was.</summary>
+    /// <summary>Asserts that the block omits the transaction for this reason, and that the sender's account is unchanged.</summary>
     public static TransactionOutcome LeavesOut(this TestLedger ledger, string reason, SignedTransaction signed)
     {
         Account? before = ledger.Machine.FindAccount(signed.Transaction.Sender);
@@ -109,7 +109,7 @@ internal static class FeeBench
         return outcome;
     }
 
-    /// <summary>The invariants hold, and a replica that executes the blocks comes to the same state.</summary>
+    /// <summary>Asserts that the invariants hold, and that a replica that executes the blocks reaches the same state.</summary>
     public static void CheckReplay(this TestLedger ledger)
     {
         Assert.Empty(LedgerInvariants.Check(ledger.Machine));

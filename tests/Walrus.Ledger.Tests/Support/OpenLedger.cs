@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>Steps for the tests of releases, and of the rules for an open network.</summary>
+/// <summary>Helpers for the tests of releases and of the open network rules.</summary>
 internal static class OpenLedger
 {
     public const ulong Wal = 1_000_000_000;
@@ -38,7 +38,7 @@ internal static class OpenLedger
             ledger.Ok(ledger.NodeAccounts[node], new EpochSyncDone(ledger.NodeId(node), ledger.Machine.Epoch));
     }
 
-    /// <summary>Runs to the selection with the attestations so far, and forces the sync if they are too few.</summary>
+    /// <summary>Advances to the committee selection, and forces the sync to end if too few nodes have attested.</summary>
     public static void Select(this TestLedger ledger)
     {
         ledger.NowMs += ledger.Machine.Genesis.EpochDurationMs;
@@ -55,7 +55,7 @@ internal static class OpenLedger
         return events.Select(static item => item.Body);
     }
 
-    /// <summary>Runs through epochs that only these nodes attest.</summary>
+    /// <summary>Runs epochs in which only these nodes attest.</summary>
     public static void RunEpochs(this TestLedger ledger, int count, params int[] attesting)
     {
         for (int i = 0; i < count; i++)

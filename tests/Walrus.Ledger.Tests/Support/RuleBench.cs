@@ -16,7 +16,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>The ledger's own transition functions on a state built by hand, for vectors that real commands cannot reach.</summary>
+/// <summary>Runs the ledger's rules on a manually built state, for test vectors whose state real commands cannot reach.</summary>
 internal sealed class RuleBench
 {
     public static readonly Address User = Make.Address(0xAA);
@@ -57,7 +57,7 @@ internal sealed class RuleBench
 
     public void SetCapacity(ulong capacity) => State.System.Value = State.System.Value with { TotalCapacity = capacity };
 
-    /// <summary>Nodes with an empty pool each, without a committee.</summary>
+    /// <summary>Adds nodes with empty staking pools, without adding them to a committee.</summary>
     public void AddNodes(params IEnumerable<StorageNode> nodes)
     {
         foreach (StorageNode node in nodes)

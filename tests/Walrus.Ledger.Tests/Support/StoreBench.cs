@@ -3,7 +3,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>Replicas of a test's ledger on a store, with next to no cache.</summary>
+/// <summary>Creates store-backed replicas of a test ledger, with a minimal cache.</summary>
 internal static class StoreBench
 {
     public static LedgerMachine CopyTo(this TestLedger ledger, IStateStore store) => LedgerMachine.Restore(

@@ -5,7 +5,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>Follows a ledger's events, and looks at each selection before the candidates move on.</summary>
+/// <summary>Checks a ledger's events, and checks each committee selection before the candidates change.</summary>
 internal sealed class TransitionCheck(TestLedger ledger)
 {
     private readonly EpochEventTally _tally = new();

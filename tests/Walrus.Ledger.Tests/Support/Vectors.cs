@@ -33,7 +33,7 @@ public static class Vectors
         return cases;
     }
 
-    /// <summary>A file that has no cases of this form.</summary>
+    /// <summary>Reads a vector file that does not use the common case format.</summary>
     public static JsonElement File(string name)
     {
         using JsonDocument document = JsonDocument.Parse(System.IO.File.ReadAllText(Path.Combine(Folder(), name)));
@@ -45,7 +45,7 @@ public static class Vectors
 
     public static VectorCase Case(string topic, string id) => Load(topic).Single(item => item.Id == id);
 
-    /// <summary>Numbers come as numbers or as decimal strings.</summary>
+    /// <summary>Reads a number, which the vectors store either as a JSON number or as a decimal string.</summary>
     public static ulong U64(this JsonElement element) => element.ValueKind == JsonValueKind.String
         ? ulong.Parse(element.GetString()!, CultureInfo.InvariantCulture)
         : element.GetUInt64();

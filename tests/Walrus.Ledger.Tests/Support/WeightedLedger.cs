@@ -8,7 +8,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>A ledger whose nodes hold the shards that a vector gives them, by stakes in proportion; one more node holds none.</summary>
+/// <summary>A ledger whose stakes give each node the shard count from a test vector. One additional node holds no shards.</summary>
 public sealed class WeightedLedger
 {
     private const ulong StakePerShard = 1_000_000_000_000_000;
@@ -41,14 +41,14 @@ public sealed class WeightedLedger
 
     public TestLedger Ledger { get; }
 
-    /// <summary>Index of the node without shards, which stands for every one that the vector did not name.</summary>
+    /// <summary>The index of the node without shards, which represents any node that the vector does not list.</summary>
     public int Outsider { get; }
 
     public ObjectId Id(ulong node) => Genesis.NodeId(Ledger.Machine.Network, Index(node));
 
     public Ed25519Account AccountOf(ulong node) => Ledger.NodeAccounts[Index(node)];
 
-    /// <summary>Runs a command of the step's node, by its account unless the step says that it is not authorised.</summary>
+    /// <summary>Runs a command for the step's node. The node's account sends it, unless the step is marked as unauthorized.</summary>
     public TransactionEffects RunAs(JsonElement step, Func<ObjectId, Command> command)
     {
         bool authorized = !step.Has("authorized") || step.GetProperty("authorized").GetBoolean();
