@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Generators.Tests;
 public sealed class RecordGeneratorTests
 {
     [Fact]
-    public void The_constructor_is_the_format()
+    public void Serialization_code_is_generated_from_the_constructor()
     {
         Compiled ledger = new("[Command(7)] public sealed partial record Pay(Address To, ulong Amount, Epoch? Until) : Command;");
 
@@ -53,7 +53,7 @@ public sealed class RecordGeneratorTests
         """).Errors);
 
     [Fact]
-    public void A_record_of_its_own_is_a_value_for_others() => Assert.Empty(new Compiled("""
+    public void A_standalone_record_can_be_a_field_of_another_record() => Assert.Empty(new Compiled("""
         [BcsRecord] public readonly partial record struct Share(ObjectId Node, ulong Amount) : IBcs<Share>;
         [BcsRecord] public readonly partial record struct Shares(ImmutableArray<Share> All) : IBcs<Shares>;
         [BcsRecord] public sealed partial record Batch(ImmutableArray<Share> Shares, Certificate Certificate) : IBcs<Batch>;
@@ -65,13 +65,13 @@ public sealed class RecordGeneratorTests
     [InlineData("string?", "string?")]
     [InlineData("byte[]", "byte[]")]
     [InlineData("ImmutableArray<decimal>", "System.Collections.Immutable.ImmutableArray<decimal>")]
-    public void A_field_without_a_form_is_named(string type, string named) => Assert.Equal(
+    public void A_field_of_an_unsupported_type_is_reported(string type, string named) => Assert.Equal(
         [$"WAL001: 'Price' of Pay is a {named}, which has no form in BCS; use a number, a bool, a string, "
             + "bytes, a type that implements IBcs, or an ImmutableArray or optional value of these"],
         new Compiled($"[Command(7)] public sealed partial record Pay(ulong Amount, {type} Price) : Command;").Errors);
 
     [Fact]
-    public void A_number_belongs_to_one_kind() => Assert.Equal(
+    public void A_duplicate_command_number_is_reported() => Assert.Equal(
         ["WAL002: Command 7 is Pay; give Burn a number of its own"],
         new Compiled("""
             [Command(7)] public sealed partial record Pay(ulong Amount) : Command;
@@ -84,7 +84,7 @@ public sealed class RecordGeneratorTests
         new Compiled("[Command(7)] public sealed record Pay(ulong Amount) : Command;").Errors);
 
     [Fact]
-    public void Work_elsewhere_makes_nothing_anew()
+    public void Unrelated_changes_do_not_regenerate_the_output()
     {
         Compiled ledger = new("[Command(7)] public sealed partial record Pay(ulong Amount) : Command;");
 

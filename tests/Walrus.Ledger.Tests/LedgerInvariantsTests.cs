@@ -23,63 +23,63 @@ public sealed class LedgerInvariantsTests
     }
 
     [Fact]
-    public void Wal_out_of_nothing() => Finds("T1", state => Pay(state, _ledger.Developer, 1));
+    public void Detects_extra_WAL_in_an_account() => Finds("T1", state => Pay(state, _ledger.Developer, 1));
 
     [Fact]
-    public void Wal_lost_by_an_account() => Finds("T1", state => Pay(state, _ledger.Treasury, -1));
+    public void Detects_missing_WAL_in_an_account() => Finds("T1", state => Pay(state, _ledger.Treasury, -1));
 
     [Fact]
-    public void Wal_lost_from_a_bucket() =>
+    public void Detects_extra_WAL_in_a_bucket() =>
         Finds("T1", state => ChangeSystem(state, system => system with { Ring = system.Ring.AddNow(5) }));
 
     [Fact]
-    public void Wal_burned_that_nobody_had() =>
+    public void Detects_a_burn_without_a_matching_debit() =>
         Finds("T1", state => ChangeSystem(state, system => system with { Burned = system.Burned + 1 }));
 
     [Fact]
-    public void Wal_in_a_stake_out_of_nothing() => Finds("T1", state =>
+    public void Detects_extra_WAL_in_a_stake() => Finds("T1", state =>
     {
         StakedWal stake = state.Objects.Sorted().Select(entry => entry.Value).OfType<StakedWal>().First();
         state.Objects.Set(stake.Id, stake with { Principal = stake.Principal + 1 });
     });
 
     [Fact]
-    public void Wal_in_a_pool_out_of_nothing() => Finds("T1", state =>
+    public void Detects_extra_WAL_in_a_staking_pool() => Finds("T1", state =>
     {
         (ObjectId node, StakingPool pool) = state.Pools.Sorted()[0];
         state.Pools.Set(node, pool with { RewardsPool = pool.RewardsPool + 1 });
     });
 
     [Fact]
-    public void A_ring_that_is_too_short() => Finds("S1: the ring has", state =>
+    public void Detects_a_ring_that_is_too_short() => Finds("S1: the ring has", state =>
         ChangeSystem(state, system => system with { Ring = FutureAccounting.Create(state.Now, state.Rules.MaxEpochsAhead - 1) }));
 
     [Fact]
-    public void A_ring_of_other_epochs() =>
+    public void Detects_a_ring_with_the_wrong_epochs() =>
         Finds("S1: entry 0", state => ChangeSystem(state, system => system with { Ring = system.Ring.Pop().Ahead }));
 
     [Fact]
-    public void More_space_sold_than_there_is() =>
+    public void Detects_sales_beyond_the_capacity() =>
         Finds("S3", state => ChangeSystem(state, system => system with { TotalCapacity = system.UsedCapacity - 1 }));
 
     [Fact]
-    public void A_blob_in_too_little_space() => Finds("S6", state =>
+    public void Detects_a_blob_that_is_larger_than_its_reservation() => Finds("S6", state =>
         state.Objects.Set(_blob.Id, _blob with { Storage = _blob.Storage with { Size = 1 } }));
 
     [Fact]
-    public void A_blob_certified_before_it_was_registered() => Finds("S6", state =>
+    public void Detects_a_blob_certified_before_it_was_registered() => Finds("S6", state =>
         state.Objects.Set(_blob.Id, _blob with { CertifiedEpoch = new Epoch(0) }));
 
     [Fact]
-    public void A_blob_certified_after_its_end() =>
+    public void Detects_a_blob_certified_after_it_expired() =>
         Finds("S6", state => state.Objects.Set(_blob.Id, _blob with { CertifiedEpoch = _blob.End }));
 
     [Fact]
-    public void An_aggregate_that_counts_an_object_that_has_ended() => Finds("5.6", state =>
+    public void Detects_a_blob_entry_with_an_expired_object() => Finds("5.6", state =>
         state.Epochs.Value = state.Epochs.Value with { Current = new Committee(_blob.End, state.Epochs.Value.Current.Members) });
 
     [Fact]
-    public void An_aggregate_that_counts_wrong() => Finds("5.6", state =>
+    public void Detects_a_blob_entry_with_a_wrong_count() => Finds("5.6", state =>
     {
         // The tally counts two objects although only one exists.
         BlobInfo info = state.Blobs.Find(_blob.BlobId)!;
@@ -87,19 +87,19 @@ public sealed class LedgerInvariantsTests
     });
 
     [Fact]
-    public void A_shard_that_nobody_holds() => Finds("C1", state => ChangeCommittee(state, static members =>
+    public void Detects_a_shard_without_an_owner() => Finds("C1", state => ChangeCommittee(state, static members =>
         [members[0] with { Shards = members[0].Shards.RemoveAt(0) }, .. members[1..]]));
 
     [Fact]
-    public void A_shard_that_two_hold() => Finds("C1", state => ChangeCommittee(state, static members =>
+    public void Detects_a_shard_with_two_owners() => Finds("C1", state => ChangeCommittee(state, static members =>
         [members[0] with { Shards = members[0].Shards.Add(members[1].Shards[0]) }, .. members[1..]]));
 
     [Fact]
-    public void A_member_without_shards() => Finds("without shards", state => ChangeCommittee(state, static members =>
+    public void Detects_a_member_without_shards() => Finds("without shards", state => ChangeCommittee(state, static members =>
         [members[0] with { Shards = [] }, members[1] with { Shards = members[1].Shards.AddRange(members[0].Shards) }, .. members[2..]]));
 
     [Fact]
-    public void A_next_committee_for_another_epoch() => Finds("C5", state => state.Epochs.Value = state.Epochs.Value with
+    public void Detects_a_next_committee_for_the_wrong_epoch() => Finds("C5", state => state.Epochs.Value = state.Epochs.Value with
     {
         Next = new Committee(state.Now.Plus(2), state.Epochs.Value.Current.Members),
     });

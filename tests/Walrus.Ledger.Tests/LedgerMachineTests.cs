@@ -56,7 +56,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void Effects_say_what_was_wrapped_and_what_it_cost()
+    public void Effects_report_wrapped_objects_and_costs()
     {
         TransactionEffects reserve = _ledger.Ok(_ledger.Developer, new ReserveSpace(1 << 20, 2));
         Assert.Equal(new TransactionCost(200, 0, 0), reserve.Cost);
@@ -88,11 +88,11 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void Amounts_beyond_64_bits_abort() =>
+    public void Amounts_that_overflow_64_bits_abort() =>
         _ledger.Aborts(Reason.EOverflow, _ledger.Developer, new ReserveSpace(1, 1), new ReserveSpace(ulong.MaxValue, 1));
 
     [Fact]
-    public void The_same_transaction_twice_is_applied_once()
+    public void A_transaction_that_is_sent_twice_is_applied_once()
     {
         SignedTransaction transfer = _ledger.Sign(_ledger.Developer, new TransferWal(Make.Address(5), 7));
         ProducedBlock first = _ledger.Produce(transfer, transfer);
@@ -105,7 +105,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void A_transaction_is_answered_until_it_expires_and_refused_afterwards()
+    public void A_resent_transaction_returns_its_effects_until_it_expires()
     {
         SignedTransaction transfer = _ledger.Sign(_ledger.Developer, new TransferWal(Make.Address(5), 7));
         _ledger.Produce(transfer);
@@ -117,7 +117,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void Simulation_tells_the_effects_and_changes_nothing()
+    public void Simulation_returns_the_effects_without_changing_the_state()
     {
         Bytes32 before = Machine.StateHash();
         Transaction transaction = new(
@@ -131,7 +131,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void A_replica_follows_block_by_block()
+    public void A_replica_that_applies_the_blocks_reaches_the_same_state()
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 7));
         _ledger.Run(_ledger.Developer, new DeleteBlob(blob.Id));
@@ -146,7 +146,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void A_block_that_does_not_follow_is_refused_whole()
+    public void A_forged_block_is_rejected_without_changing_the_state()
     {
         _ledger.Register(_ledger.Developer, root: 7);
         Block block = _ledger.Blocks[0];
@@ -174,7 +174,7 @@ public sealed class LedgerMachineTests
     }
 
     [Fact]
-    public void Block_time_never_runs_back()
+    public void Block_timestamps_never_decrease()
     {
         _ledger.Produce();
         _ledger.NowMs -= 500;
@@ -191,7 +191,7 @@ public sealed class LedgerMachineTests
     [InlineData(100, 2, 2)]
     [InlineData(3, 4, 3)]
     [InlineData(100, 0, 1)]
-    public void Events_of_old_blocks_are_let_go(int blocks, int events, int kept)
+    public void Events_of_old_blocks_are_evicted(int blocks, int events, int kept)
     {
         LedgerMachine machine = Make.Machine(Machine.Genesis, blocks, events);
         ulong first = machine.NextEventPosition;

@@ -27,15 +27,15 @@ public sealed class LedgerPropertyTests
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000), operations), iter: 25);
 
     [Fact]
-    public void They_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].ForAll(
+    public void Invariants_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000, stake: 2_000_000_000), operations), iter: 25);
 
     [Fact]
-    public void They_hold_under_the_rules_for_an_open_network() => Operations.Array[1, 120].ForAll(
+    public void Invariants_hold_in_an_open_network() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).With(Feature.OpenNetwork)), operations), iter: 25);
 
     [Fact]
-    public void They_hold_with_assured_renewals() => Operations.Array[1, 120].ForAll(
+    public void Invariants_hold_with_assured_renewals() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).WithNewRules()), operations), iter: 25);
 
     private static void Run(TestLedger ledger, RandomOperation[] operations)

@@ -23,11 +23,11 @@ public sealed class LedgerScaleTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Nothing_is_lost_and_replicas_agree() => Sample(runs: 5);
+    public void WAL_is_conserved_and_replicas_agree() => Sample(runs: 5);
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Nothing_is_lost_in_a_hundred_runs() => Sample(runs: 100);
+    public void WAL_is_conserved_and_replicas_agree_in_a_hundred_runs() => Sample(runs: 100);
 
     private static void Sample(int runs) =>
         Gen.Select(Operations.Array[TransactionsPerRun], Gen.Int[1, TransactionsPerRun]).ForAll(Run, iter: runs);

@@ -15,7 +15,7 @@ public sealed class ReservationShapesTests
     public static TheoryData<string> All => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(All))]
-    public void Reservations_are_cut_and_joined(string id)
+    public void Splitting_and_fusing_reservations_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         if (vector.Abort is { } abort)

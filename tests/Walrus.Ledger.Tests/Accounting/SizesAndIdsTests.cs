@@ -36,7 +36,7 @@ public sealed class SizesAndIdsTests
     }
 
     [Theory, MemberData(nameof(Symbols))]
-    public void Source_symbols_follow_from_the_shards(string id)
+    public void Source_symbol_counts_are_derived_from_the_shard_count(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         RedStuffParameters encoding = new(vector.Given.Int("nShards"));
@@ -45,7 +45,7 @@ public sealed class SizesAndIdsTests
     }
 
     [Theory, MemberData(nameof(BlobIdCases))]
-    public void A_blob_id_follows_from_type_size_and_root(string id)
+    public void A_blob_id_is_derived_from_the_encoding_type_size_and_root(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Bytes32 root = new(Convert.FromHexString(vector.Given.Text("rootHashHexLE")));
@@ -55,7 +55,7 @@ public sealed class SizesAndIdsTests
     }
 
     [Theory, MemberData(nameof(Messages))]
-    public void Messages_have_their_bytes(string id)
+    public void Messages_serialize_to_the_expected_bytes(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         byte[] bytes = new ProtocolMessage(new Epoch((uint)vector.Given.U64("epoch")), Body(vector.Given)).ToBytes();
@@ -64,7 +64,7 @@ public sealed class SizesAndIdsTests
     }
 
     [Fact]
-    public void A_key_has_its_bytes()
+    public void A_BLS_public_key_serializes_to_the_expected_bytes()
     {
         VectorCase vector = Vectors.Load(Topic).Single(item => item.Kind == "blsKey");
         byte[] scalar = new byte[32];

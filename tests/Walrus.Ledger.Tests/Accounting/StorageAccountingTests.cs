@@ -23,7 +23,7 @@ public sealed class StorageAccountingTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Storage_accounting_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         RuleBench bench = Bench(vector.Given);

@@ -11,7 +11,7 @@ public sealed class TokenTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void The_supply_is_what_the_protocol_says()
+    public void The_initial_supply_matches_the_specification()
     {
         VectorCase vector = Vectors.Case("token", "supply");
         Assert.Equal(Genesis.Supply, vector.Expect.U64("initialSupply"));
@@ -28,7 +28,7 @@ public sealed class TokenTests
     }
 
     [Fact]
-    public void Nobody_spends_more_than_there_is()
+    public void Overdrafts_and_zero_amounts_are_rejected()
     {
         ulong all = _ledger.Balance(_ledger.Developer);
         _ledger.Aborts(Reason.EInsufficientBalance, _ledger.Developer, new TransferWal(Make.Address(5), all + 1));
@@ -39,7 +39,7 @@ public sealed class TokenTests
     }
 
     [Fact]
-    public void WAL_sent_to_oneself_stays() =>
+    public void A_transfer_to_the_same_account_keeps_the_balance() =>
         Assert.Equal(_ledger.Balance(_ledger.Developer), AfterSelfTransfer());
 
     private ulong AfterSelfTransfer()

@@ -13,7 +13,7 @@ public sealed class AvailabilityEvidenceTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void A_header_shows_until_when_a_blob_is_certified()
+    public void Evidence_proves_the_end_epoch_of_a_certified_blob()
     {
         BlobObject permanent = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 3));
         BlobObject deletable = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, deletable: true, epochs: 5));
@@ -27,7 +27,7 @@ public sealed class AvailabilityEvidenceTests
     }
 
     [Fact]
-    public void What_is_not_certified_is_shown_to_be_absent()
+    public void An_uncertified_blob_is_proven_absent()
     {
         BlobObject registered = _ledger.Register(_ledger.Developer, root: 1);
         _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 2));
@@ -35,7 +35,7 @@ public sealed class AvailabilityEvidenceTests
     }
 
     [Fact]
-    public void What_ends_leaves_with_the_epoch()
+    public void Expired_blobs_are_removed_from_the_map_at_the_epoch_change()
     {
         BlobObject first = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 1));
         BlobObject second = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 2, epochs: 2));

@@ -15,7 +15,7 @@ public sealed class SparseMerkleMapTests
         Gen.Byte[0, 3]).Array[0, 40];
 
     [Fact]
-    public void The_root_depends_on_the_contents_alone() => Changes.ForAll(changes =>
+    public void The_root_depends_only_on_the_contents() => Changes.ForAll(changes =>
     {
         SortedDictionary<Bytes32, AvailabilityValue> contents = [];
         SparseMerkleMap map = SparseMerkleMap.Empty;
@@ -37,7 +37,7 @@ public sealed class SparseMerkleMapTests
     }, iter: 300);
 
     [Fact]
-    public void Paths_show_what_is_there_and_what_is_not() => Gen.Select(Changes, Keys).ForAll((changes, stranger) =>
+    public void Paths_prove_the_presence_and_absence_of_keys() => Gen.Select(Changes, Keys).ForAll((changes, stranger) =>
     {
         Dictionary<Bytes32, AvailabilityValue> contents = [];
         SparseMerkleMap map = SparseMerkleMap.Empty;
@@ -64,7 +64,7 @@ public sealed class SparseMerkleMapTests
     }, iter: 300);
 
     [Fact]
-    public void A_leaf_elsewhere_shows_no_absence()
+    public void A_leaf_on_another_path_does_not_prove_absence()
     {
         SparseMerkleMap map = SparseMerkleMap.Empty.Set(Make.Bytes(1), Make.Bytes(9)).Set(Make.Bytes(2), Make.Bytes(9));
         SparseMerklePath other = map.Prove(Make.Bytes(2));

@@ -21,7 +21,7 @@ public sealed class BlobLifecycleTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void The_blob_lifecycle_matches_the_test_vectors(string id)
     {
         _bench.SetCommittee(0, (1ul, 100));
         _bench.SetPrices(5, 1);

@@ -18,7 +18,7 @@ public sealed class BlobRulesTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Only_the_owner_acts_on_a_blob()
+    public void Only_the_owner_can_modify_a_blob()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         Command[] commands =
@@ -35,7 +35,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void Objects_of_another_kind_are_told_apart()
+    public void An_object_of_the_wrong_kind_is_rejected()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         _ledger.Aborts(Reason.EWrongObjectKind, _ledger.Developer, new DestroyReservation(blob.Id));
@@ -44,7 +44,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void A_certificate_that_does_not_fit_certifies_nothing()
+    public void An_invalid_or_mismatched_certificate_is_rejected()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         BlobObject other = _ledger.Register(_ledger.Developer, root: 2, deletable: true);
@@ -67,7 +67,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void A_certificate_of_the_epoch_before_counts_no_more()
+    public void A_certificate_from_the_previous_epoch_is_rejected()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         CertifyBlob old = _ledger.Certification(blob);
@@ -77,7 +77,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void An_expired_blob_is_neither_certified_nor_prolonged()
+    public void An_expired_blob_cannot_be_certified_or_extended()
     {
         BlobObject certified = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 1));
         BlobObject registered = _ledger.Register(_ledger.Developer, root: 2, epochs: 1);
@@ -90,7 +90,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void Sizes_and_encodings_that_cannot_be_are_refused()
+    public void Invalid_sizes_and_encodings_are_rejected()
     {
         ObjectId storage = Assert.Single(_ledger.Ok(_ledger.Developer, new ReserveSpace(10_000_000, 2)).Created);
         _ledger.Aborts(
@@ -102,7 +102,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void Burning_leaves_the_data_with_the_nodes()
+    public void A_burned_blob_stays_certified()
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1));
         _ledger.Ok(_ledger.Developer, new BurnBlob(blob.Id));
@@ -111,7 +111,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void An_invalid_id_absorbs_everything_after_it()
+    public void An_invalid_blob_id_stays_invalid_after_later_operations()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         byte[] message = Make.Message(1, new InvalidBlobIdMessage(blob.BlobId));
@@ -132,7 +132,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void A_shared_blob_lives_on_its_funds()
+    public void A_shared_blob_is_extended_from_its_own_funds()
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 1));
         SharedBlob shared = Share(blob);
@@ -148,7 +148,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void A_blob_shared_before_it_is_certified_is_stuck()
+    public void A_blob_that_is_shared_before_certification_cannot_be_certified_or_extended()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         SharedBlob shared = Share(blob);
@@ -158,7 +158,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void Attributes_are_added_replaced_and_taken()
+    public void Attributes_can_be_added_replaced_and_removed()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         BlobAttributes two = BlobAttributes.Empty.With("a", "1").With("b", "2");
@@ -176,7 +176,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void Certified_blobs_are_followed_in_the_order_of_their_certification()
+    public void Certified_blobs_can_be_paged_by_certification_order_and_by_id()
     {
         BlobId[] blobs = [.. Enumerable.Range(1, 5)
             .Select(root => _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, (ulong)root)).BlobId)];

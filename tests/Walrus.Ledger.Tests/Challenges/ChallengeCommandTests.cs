@@ -20,7 +20,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void A_round_goes_from_nonces_to_commitments()
+    public void A_round_completes_after_nonces_opening_and_commitments()
     {
         _bench.PauseFor(0);
         Assert.Equal(5ul, _bench.Machine.EligibleBlobs);
@@ -39,7 +39,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Nonces_are_taken_once_from_members_while_the_round_runs()
+    public void Each_member_can_reveal_one_nonce_while_the_round_is_running()
     {
         RevealNonce early = _bench.Nonce(_nodes[0], 0);
         _bench.Aborts(Reason.EWrongChallengeStep, _nodes[0], early);
@@ -57,7 +57,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Only_the_chain_opens_a_round_and_only_after_a_quorum()
+    public void Opening_a_round_requires_the_preimage_and_a_quorum_of_nonces()
     {
         _bench.PauseFor(0);
         _bench.Ledger.Aborts(Reason.ENotEnoughStake, _bench.Ledger.Treasury, _bench.Opening(0));
@@ -71,7 +71,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Without_the_chain_anybody_opens_the_last_round()
+    public void Anyone_can_open_the_last_round_without_the_preimage_after_a_delay()
     {
         OpenChallenge zero = new(_bench.Machine.Epoch, 2, default);
         _bench.PauseFor(2);
@@ -99,7 +99,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void More_than_f_shards_refute_others()
+    public void A_shard_is_refuted_when_more_than_f_shards_dispute_it()
     {
         _bench.PauseFor(0);
         _bench.Aborts(Reason.EWrongChallengeStep, _nodes[0], new DisputeAnswers(_nodes[0], _bench.Machine.Epoch, []));
@@ -118,7 +118,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Who_missed_a_round_commits_in_the_next()
+    public void A_member_that_missed_a_round_can_commit_in_the_next_round()
     {
         _bench.Hold(0, _nodes[..3]);
         _bench.Hold(1);
@@ -130,7 +130,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Blobs_that_go_are_still_challenged()
+    public void Blobs_deleted_after_the_opening_are_still_challenged()
     {
         _bench.Hold(0);
         IReadOnlyList<BlobId> challenged = _bench.Machine.ChallengedBlobs(0)!;
@@ -147,7 +147,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Blobs_certified_after_the_selection_wait_for_the_next_epoch()
+    public void Blobs_certified_after_the_selection_become_eligible_in_the_next_epoch()
     {
         _bench.Ledger.EndVoting();
         BlobId late = _bench.Ledger.Certify(_bench.Ledger.Developer, _bench.Ledger.Register(_bench.Ledger.Developer, 99)).BlobId;

@@ -21,7 +21,7 @@ public sealed class ChallengeRoundVectorTests
     public static TheoryData<int> Cases => Indices("cases");
 
     [Theory, MemberData(nameof(Schedules))]
-    public void Rounds_begin_and_end_in_time(int index)
+    public void Round_times_match_the_test_vectors(int index)
     {
         JsonElement vector = _vectors.GetProperty("schedules")[index];
         ChallengeSettings settings = new(vector.Int("n_shards"), vector.U64("epoch_duration_ms"))
@@ -45,7 +45,7 @@ public sealed class ChallengeRoundVectorTests
     }
 
     [Theory, MemberData(nameof(Weights))]
-    public void More_than_may_be_faulty_refute_a_shard(int index)
+    public void Refuting_a_shard_requires_more_than_the_maximum_faulty_weight(int index)
     {
         JsonElement vector = _vectors.GetProperty("weights")[index];
         Assert.False(ChallengeStrength.IsRefuted(vector.Int("most_tolerated"), vector.Int("n_shards")));
@@ -66,7 +66,7 @@ public sealed class ChallengeRoundVectorTests
     }
 
     [Theory, MemberData(nameof(Cases))]
-    public void A_seed_selects_blobs(int index)
+    public void The_seed_and_the_selected_blobs_match_the_test_vectors(int index)
     {
         JsonElement vector = _vectors.GetProperty("cases")[index];
         Epoch epoch = new((uint)vector.U64("epoch"));

@@ -18,7 +18,7 @@ public sealed class ChallengeScheduleTests
         });
 
     [Fact]
-    public void A_round_is_over_before_the_next_and_before_the_end() =>
+    public void Each_round_ends_before_the_next_round_and_before_the_challenge_ends() =>
         Gen.Select(_settings, Gen.ULong[0, 1_000_000]).ForAll((settings, eligible) =>
         {
             ChallengeSchedule schedule = new(settings, 17);
@@ -33,7 +33,7 @@ public sealed class ChallengeScheduleTests
         });
 
     [Fact]
-    public void An_epoch_without_end_has_times_that_are_never_reached()
+    public void Times_saturate_instead_of_overflowing_in_a_very_long_epoch()
     {
         ChallengeSchedule schedule = new(new ChallengeSettings(10, long.MaxValue), ulong.MaxValue - 5);
         Assert.Equal(ChallengeSchedule.MostRounds, schedule.Rounds);
@@ -44,7 +44,7 @@ public sealed class ChallengeScheduleTests
     }
 
     [Fact]
-    public void There_are_as_many_rounds_as_governance_allows()
+    public void The_number_of_rounds_is_limited_by_the_governed_parameter()
     {
         ChallengeSettings settings = new(10, 3_600_000);
         Assert.Equal(3, new ChallengeSchedule(settings, 0).Rounds);
@@ -54,7 +54,7 @@ public sealed class ChallengeScheduleTests
     }
 
     [Fact]
-    public void A_chain_has_an_element_for_every_round_and_then_no_more()
+    public void A_chain_has_an_element_for_every_round_until_it_is_exhausted()
     {
         ChallengeChain chain = new(Make.Bytes(5), epochs: 1000);
         for (uint epoch = 0; epoch < 1000; epoch += 37)
@@ -71,7 +71,7 @@ public sealed class ChallengeScheduleTests
     }
 
     [Fact]
-    public void An_account_makes_the_same_chain_again()
+    public void The_same_account_and_network_derive_the_same_chain()
     {
         Bytes32 end = ChallengeChain.Of(Make.Account(1), "one").End;
         Assert.Equal(end, ChallengeChain.Of(Make.Account(1), "one").End);

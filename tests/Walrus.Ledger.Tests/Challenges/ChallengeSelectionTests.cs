@@ -13,7 +13,7 @@ public sealed class ChallengeSelectionTests
     private static readonly Gen<Bytes32> _ids = Gen.Byte.Array[32].Select(static bytes => new Bytes32(bytes));
 
     [Fact]
-    public void A_selection_is_what_lies_less_than_the_length_behind_a_start() =>
+    public void A_selection_contains_exactly_the_blobs_inside_its_windows() =>
         Gen.Select(_ids, Gen.Int[0, 60], Gen.Int[1, 12]).ForAll((seed, count, windows) =>
         {
             BlobId[] eligible = [.. Enumerable.Range(0, count).Select(static k => Make.Blob((ulong)k + 1, 1)).Order()];
@@ -22,7 +22,7 @@ public sealed class ChallengeSelectionTests
         });
 
     [Fact]
-    public void A_window_holds_as_many_ids_as_it_is_long() =>
+    public void A_window_contains_exactly_the_ids_within_its_length() =>
         Gen.Select(_ids, _ids, Gen.ULong[1, 1_000_000]).ForAll((start, id, eligible) =>
         {
             BigInteger length = ChallengeWindow.LengthFor(eligible);
@@ -36,11 +36,11 @@ public sealed class ChallengeSelectionTests
     [InlineData(1601, 17)]
     [InlineData(102_400, 1024)]
     [InlineData(ulong.MaxValue, 1024)]
-    public void Small_networks_lay_fewer_windows(ulong eligible, int windows) =>
+    public void Small_networks_use_fewer_windows(ulong eligible, int windows) =>
         Assert.Equal(windows, ChallengeWindow.CountFor(eligible, most: 1024));
 
     [Fact]
-    public void Blobs_out_of_order_are_refused()
+    public void Blobs_that_are_not_in_ascending_order_are_rejected()
     {
         ChallengeSelection selection = new(new ChallengeSeed(default), new Epoch(1), new ChallengeLane(0), 1);
         BlobId blob = Make.Blob(1, 1);
@@ -60,7 +60,7 @@ public sealed class ChallengeSelectionTests
 
 #pragma warning disable CS0618 // These obsolete members are still public, so programs may use them.
     [Fact]
-    public void Earlier_forms_give_what_they_gave()
+    public void Obsolete_members_keep_their_behavior()
     {
         Assert.Equal(new ChallengeLane(0), ChallengeLane.Of(new ShardIndex(999), 1));
         Assert.Equal(new ChallengeLane(2), ChallengeLane.Of(new ShardIndex(12), 10));
@@ -72,7 +72,7 @@ public sealed class ChallengeSelectionTests
 #pragma warning restore CS0618
 
     [Fact]
-    public void More_than_all_shards_cannot_be_proven()
+    public void A_member_cannot_prove_more_shards_than_it_holds()
     {
         ProvenShare boaster = new(new RewardShare(Make.Id(1), 10, 0), 11);
         Assert.Throws<ArgumentOutOfRangeException>(() => ChallengeForfeiture.Of(1000, 1000, [boaster]));

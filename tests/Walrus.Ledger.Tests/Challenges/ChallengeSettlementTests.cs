@@ -25,7 +25,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void Who_proves_everything_is_paid_as_without_a_challenge()
+    public void Members_that_prove_all_their_shards_are_paid_in_full()
     {
         _bench.Hold(0);
         ChallengeSettled settled = _bench.Settle()!;
@@ -36,7 +36,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void What_an_unproven_shard_would_have_earned_is_burned()
+    public void The_reward_for_an_unproven_shard_is_burned()
     {
         _bench.Hold(0, _nodes[..3]);
         ulong supply = _bench.Machine.Supply;
@@ -53,7 +53,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void A_failing_node_pays_from_its_commission()
+    public void A_failing_node_pays_the_penalty_from_its_commission()
     {
         _bench.Ledger.Ok(_bench.Ledger.Developer, new AddCommission(_nodes[3], 10 * Penalty));
         ulong principal = _bench.Machine.StakeOf(_nodes[3]);
@@ -66,7 +66,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void Stakers_pay_with_their_rewards_and_never_with_principal()
+    public void Penalties_are_taken_from_staker_rewards_but_never_from_principal()
     {
         StakingPool pool = StakingPool.Create(new Epoch(0), selected: false, commissionBp: 1000) with
         {
@@ -82,7 +82,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void Nothing_happens_when_half_of_the_network_is_away()
+    public void The_results_are_not_applied_when_less_than_half_of_the_shards_are_proven()
     {
         _bench.Hold(0);
         foreach (ObjectId node in _nodes[..2])
@@ -98,7 +98,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void A_round_that_nobody_opens_is_an_alarm_and_no_round_is_none()
+    public void An_unopened_round_is_reported_but_an_epoch_without_a_round_is_not()
     {
         _bench.PauseFor(0);
         Assert.False(_bench.Settle()!.Applied);
@@ -107,7 +107,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void Who_fails_twice_in_a_row_is_passed_over_once()
+    public void A_node_that_fails_twice_in_a_row_is_skipped_for_one_selection()
     {
         _bench.Hold(0, _nodes[..3]);
         _bench.Settle();
@@ -126,7 +126,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void A_snapshot_in_the_middle_of_a_round_goes_on()
+    public void A_ledger_restored_in_the_middle_of_a_round_reaches_the_same_state()
     {
         _bench.Hold(0, _nodes[..3]);
         _bench.PauseFor(1);
@@ -147,7 +147,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void A_network_without_challenges_keeps_its_bytes()
+    public void A_network_without_challenges_keeps_the_old_snapshot_format()
     {
         TestLedger old = new(Make.Genesis(epochMs: 3_600_000) with { Parameters = [] });
         old.Certify(old.Developer, old.Register(old.Developer, 1));
@@ -161,7 +161,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public async Task A_vote_brings_challenges_to_a_network_without_them()
+    public async Task A_vote_enables_challenges_on_a_network_without_them()
     {
         TestLedger old = new(Make.Genesis(epochMs: 3_600_000) with { Parameters = [] });
         old.Certify(old.Developer, old.Register(old.Developer, 1, epochs: 10));

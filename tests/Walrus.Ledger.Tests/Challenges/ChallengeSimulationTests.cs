@@ -23,11 +23,11 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Nodes_without_some_data_are_found_out() => RunLacking(networks: 1, epochs: 40);
+    public void Nodes_with_missing_data_are_detected() => RunLacking(networks: 1, epochs: 40);
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Of_a_hundred_thousand_honest_node_epochs_none_is_unpaid()
+    public void Honest_nodes_are_always_paid_over_100_000_node_epochs()
     {
         SimulatedNode[][] others = [[Liar, Liar, Liar], [Silent, Liar, Liar], [Silent, Silent, Honest], [Honest, Honest, Honest]];
         int honest = 0;
@@ -38,7 +38,7 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Nodes_without_some_data_are_found_out_as_often_as_computed() => RunLacking(networks: 5, epochs: 300);
+    public void Nodes_with_missing_data_are_detected_at_the_predicted_rate() => RunLacking(networks: 5, epochs: 300);
 
     private static int RunHonest(int seed, int epochs, SimulatedNode[] others)
     {

@@ -28,12 +28,12 @@ public sealed class ChallengeVectorTests
     public static TheoryData<string> Forfeitures => Vectors.Ids(Topic, "forfeiture");
 
     [Fact]
-    public void Every_case_is_of_a_kind_that_is_tested() => Assert.Equal(
+    public void Every_kind_of_test_vector_is_covered() => Assert.Equal(
         Vectors.Load(Topic).Count,
         Starts.Count + Lengths.Count + Selections.Count + Probabilities.Count + Thresholds.Count + Forfeitures.Count);
 
     [Theory, MemberData(nameof(Starts))]
-    public void Windows_begin_where_the_seed_says(string id)
+    public void Window_starts_are_derived_from_the_seed(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Bytes32 start = Seed(vector).WindowStart(EpochOf(vector), LaneOf(vector), (uint)vector.Given.U64("index"));
@@ -41,7 +41,7 @@ public sealed class ChallengeVectorTests
     }
 
     [Theory, MemberData(nameof(Lengths))]
-    public void Windows_span_the_ring_in_equal_parts(string id)
+    public void The_window_length_is_the_ring_size_divided_by_the_blob_count(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         BigInteger length = ChallengeWindow.LengthFor(vector.Given.U64("eligibleBlobs"));
@@ -64,7 +64,7 @@ public sealed class ChallengeVectorTests
     }
 
     [Theory, MemberData(nameof(Probabilities))]
-    public void Who_dropped_blobs_hardly_passes(string id)
+    public void The_pass_probability_with_missing_blobs_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(
@@ -74,7 +74,7 @@ public sealed class ChallengeVectorTests
     }
 
     [Theory, MemberData(nameof(Thresholds))]
-    public void More_symbols_are_needed_than_are_in_reach(string id)
+    public void A_cheater_cannot_obtain_enough_symbols_to_rebuild_a_sliver(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ChallengeStrength expected = new(
@@ -87,7 +87,7 @@ public sealed class ChallengeVectorTests
     }
 
     [Theory, MemberData(nameof(Forfeitures))]
-    public void The_part_of_unproven_shards_is_burned(string id)
+    public void Rewards_for_unproven_shards_are_burned(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ulong bucket = vector.Given.U64("bucket");

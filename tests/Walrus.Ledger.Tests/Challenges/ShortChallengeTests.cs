@@ -13,7 +13,7 @@ public sealed class ShortChallengeTests
     [InlineData(301, 10, true, 40, "at least 40s.")]
     [InlineData(1000, 10, true, 60, "at least 60s.")]
     [InlineData(301, 1000, false, 600, "at least 600s.")]
-    public void The_named_epoch_works_and_a_second_less_does_not(int shards, int skew, bool isShort, int seconds, string said)
+    public void The_reported_minimum_epoch_duration_is_exact(int shards, int skew, bool isShort, int seconds, string said)
     {
         ChallengeSettings enough = new(shards, (ulong)seconds * 1000) { SkewMs = (ulong)skew, AllowsShortEpochs = isShort };
         ChallengeSettings tooShort = enough with { EpochDurationMs = enough.EpochDurationMs - 1000 };
@@ -35,7 +35,7 @@ public sealed class ShortChallengeTests
     }
 
     [Fact]
-    public void Challenges_begin_with_the_epoch_that_switches_the_feature_on()
+    public void Challenges_begin_in_the_epoch_that_activates_the_feature()
     {
         Genesis genesis = Make.Genesis(epochMs: 60_000);
         TestLedger ledger = new(genesis with { Parameters = genesis.Parameters.Insert(0, new(GovernedParameter.ChallengeSkewMillis, 10)) });

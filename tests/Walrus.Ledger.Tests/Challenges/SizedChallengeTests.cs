@@ -35,7 +35,7 @@ public sealed class SizedChallengeTests
     [InlineData("burned")]
     [InlineData("pooled")]
     [InlineData("event")]
-    public void The_deadline_follows_the_size_whatever_became_of_the_object(string fate)
+    public void The_deadline_depends_on_the_blob_size_for_every_kind_of_object(string fate)
     {
         ChallengeBench bench = new(Old.WithNewRules());
         TestLedger ledger = bench.Ledger;
@@ -54,7 +54,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void The_opening_sees_a_blob_that_its_own_block_has_shared()
+    public void The_opening_finds_a_blob_that_was_shared_in_the_same_block()
     {
         ChallengeBench bench = new(Old.WithNewRules());
         TestLedger ledger = bench.Ledger;
@@ -67,7 +67,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void An_opening_is_alone_in_its_transaction()
+    public void An_opening_must_be_the_only_command_in_its_transaction()
     {
         ChallengeBench bench = new(Old.WithNewRules());
         Store(bench.Ledger);
@@ -77,7 +77,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_genesis_lowers_the_speed_by_a_mark_that_old_clients_ignore()
+    public void A_genesis_lowers_the_disk_speed_with_a_mark_that_old_clients_ignore()
     {
         Genesis genesis = Old.WithNewRules().WithNodesPerDisk(4);
         ChallengeBench bench = new(genesis);
@@ -89,7 +89,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_network_that_has_only_assured_renewals_keeps_the_old_rules_until_it_adopts_the_rest()
+    public void The_old_challenge_and_repair_rules_apply_until_their_features_are_adopted()
     {
         ChallengeBench bench = new(Old.With(Feature.AssuredRenewals));
         TestLedger ledger = bench.Ledger;
@@ -127,11 +127,11 @@ public sealed class SizedChallengeTests
         Assert.Equal(new RoundPlan(1, 6139), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
 
     [Fact]
-    public void Empty_windows_before_such_a_window_are_no_sample() =>
+    public void The_plan_is_empty_if_only_empty_windows_precede_an_oversized_window() =>
         Assert.Equal(new RoundPlan(0, 0), Budget.Fit(0, [[], Enumerable.Repeat(S3Blob, int.MaxValue)]));
 
     [Fact]
-    public void The_last_round_asks_only_for_what_it_has_time_to_read_sliver_by_sliver()
+    public void The_last_round_allows_time_for_one_seek_per_sliver()
     {
         ChallengeSettings hourly = new(301, 3_600_000) { BytesPerSecond = 150_000_000 };
         ChallengeBudget budget = new(new ChallengeSchedule(hourly, 0), weight: 76);
@@ -140,7 +140,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_round_without_room_for_any_blob_proves_nothing_and_fails_nobody()
+    public void A_round_with_no_time_for_any_blob_is_empty_and_has_no_penalties()
     {
         ChallengeBench bench = new(Old.WithNewRules().WithNodesPerDisk(100));
         BlobObject blob = Store(bench.Ledger, LargestBlob);

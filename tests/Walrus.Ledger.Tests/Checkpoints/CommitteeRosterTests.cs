@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Tests.Checkpoints;
 public sealed class CommitteeRosterTests
 {
     [Fact]
-    public void The_first_roster_follows_from_the_genesis_and_hashes_as_headers_say()
+    public void The_first_roster_is_derived_from_the_genesis_and_matches_the_header_hash()
     {
         Genesis genesis = Make.Genesis();
         CommitteeRoster first = CommitteeRoster.First(genesis, new LedgerOptions { Possession = new FakeBls() });
@@ -22,7 +22,7 @@ public sealed class CommitteeRosterTests
     }
 
     [Fact]
-    public void Rosters_that_could_not_certify_are_no_rosters()
+    public void Empty_unsorted_or_wrongly_weighted_rosters_are_rejected()
     {
         Refuse([]);
         Refuse([Member(2, 1), Member(1, 1)]);

@@ -21,7 +21,7 @@ public sealed class AbsenceTests
     private bool IsAbsent => _ledger.Machine.IsAbsent(Last);
 
     [Fact]
-    public void A_member_that_is_silent_for_two_epochs_is_not_chosen_again()
+    public void A_member_that_does_not_attest_for_two_epochs_is_not_selected_again()
     {
         _ledger.RunEpochs(1, 0, 1, 2);
         Assert.False(IsAbsent);
@@ -38,7 +38,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void Without_the_feature_it_keeps_its_shards()
+    public void Without_the_feature_a_silent_member_keeps_its_shards()
     {
         TestLedger old = new(shards: 100);
         old.RunEpochs(10, 0, 1, 2);
@@ -46,7 +46,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void An_attestation_in_the_last_moment_of_every_other_epoch_is_enough()
+    public void Attesting_at_the_end_of_every_other_epoch_prevents_absence()
     {
         for (int round = 0; round < 3; round++)
         {
@@ -60,7 +60,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void An_epoch_without_a_quorum_counts_against_nobody()
+    public void An_epoch_without_a_quorum_does_not_count_as_missed()
     {
         _ledger.RunEpochs(3, 0, 1);
         _ledger.RunEpochs(1, 0, 1, 2);
@@ -72,7 +72,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void Only_its_own_account_brings_it_back()
+    public void Only_its_own_account_can_bring_back_an_absent_node()
     {
         _ledger.RunEpochs(3, 0, 1, 2);
         _ledger.Stake(_ledger.Developer, Last, Wal);
@@ -89,7 +89,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_member_that_attests_before_the_selection_loses_nothing()
+    public void An_absent_member_that_attests_before_the_selection_keeps_its_shards()
     {
         _ledger.RunEpochs(2, 0, 1, 2);
         Assert.True(IsAbsent);
@@ -107,7 +107,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void The_warnings_name_it_and_the_node_that_gets_a_third_in_its_place()
+    public void Warnings_name_the_absent_node_and_the_node_that_gets_a_third_of_the_shards()
     {
         _ledger.RunEpochs(2, 0, 1, 2);
         Assert.Collection(
@@ -119,7 +119,7 @@ public sealed class AbsenceTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_snapshot_remembers_who_was_silent_and_who_is_absent(int epochs)
+    public void A_snapshot_preserves_the_silent_and_absent_nodes(int epochs)
     {
         _ledger.RunEpochs(epochs, 0, 1, 2);
         LedgerMachine restored = Make.Restored(_ledger.Machine.Genesis, _ledger.Machine.BeginSnapshot());
@@ -132,7 +132,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_node_that_challenges_dropped_before_the_vote_is_not_revived_by_the_feature_or_by_a_stranger()
+    public void A_node_dropped_by_challenges_is_not_revived_by_the_feature_or_by_new_stake()
     {
         ChallengeBench bench = new();
         TestLedger ledger = bench.Ledger;
@@ -156,7 +156,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_node_that_attests_but_keeps_failing_challenges_is_not_revived_by_a_stranger()
+    public void A_node_that_attests_but_keeps_failing_challenges_is_not_revived_by_new_stake()
     {
         ChallengeBench bench = new();
         TestLedger ledger = bench.Ledger;

@@ -13,7 +13,7 @@ public sealed class ActiveSetTests
     public static TheoryData<string> All => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(All))]
-    public void Candidates_come_and_go(string id)
+    public void Adding_and_removing_candidates_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ActiveSet set = ActiveSet.Empty;

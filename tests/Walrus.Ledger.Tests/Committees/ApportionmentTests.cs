@@ -15,7 +15,7 @@ public sealed class ApportionmentTests
     public static TheoryData<string> Caps => Vectors.Ids(Topic, "cap");
 
     [Theory, MemberData(nameof(Plain))]
-    public void Shards_follow_stakes(string id)
+    public void Shards_are_apportioned_by_stake(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ulong[] stakes = [.. vector.Given.GetProperty("stakes").EnumerateArray().Select(stake => stake.U64())];
@@ -43,7 +43,7 @@ public sealed class ApportionmentTests
     }
 
     [Theory, MemberData(nameof(Caps))]
-    public void A_node_is_capped(string id)
+    public void The_shard_cap_per_node_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.Int("maxShardsPerNode"), Apportionment.Cap(vector.Given.Int("nNodes"), vector.Given.Int("nShards")));

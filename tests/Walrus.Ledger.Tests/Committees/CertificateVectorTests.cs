@@ -19,7 +19,7 @@ public sealed class CertificateVectorTests
     public static TheoryData<string> Certificates => Vectors.Ids(Topic, "certificate");
 
     [Theory, MemberData(nameof(Thresholds))]
-    public void Quorums(string id)
+    public void Quorum_thresholds_match_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         int shards = vector.Given.Int("n");
@@ -33,7 +33,7 @@ public sealed class CertificateVectorTests
     }
 
     [Theory, MemberData(nameof(Certificates))]
-    public void A_certificate_needs_its_weight(string id)
+    public void A_certificate_is_accepted_only_with_enough_weight(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         int[] weights = [.. vector.Given.GetProperty("weights").EnumerateArray().Select(weight => weight.GetInt32())];

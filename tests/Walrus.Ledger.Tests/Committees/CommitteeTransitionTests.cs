@@ -42,7 +42,7 @@ public sealed class CommitteeTransitionTests
     }
 
     [Theory, MemberData(nameof(Diffs))]
-    public void Members_of_one_committee_only_are_told_apart(string id)
+    public void Except_returns_the_members_that_are_in_only_one_committee(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Committee first = Members(vector.Given.GetProperty("first"));

@@ -31,7 +31,7 @@ public sealed class DeclaredRepairTests
     private int Shards => Machine.CurrentCommittee.Find(_node)?.Weight ?? 0;
 
     [Fact]
-    public void Without_a_declaration_a_filling_node_loses_its_shards_after_three_epochs()
+    public void Without_a_declaration_a_repairing_node_loses_its_shards_after_three_epochs()
     {
         for (int i = 0; i < 3; i++)
             PassEpoch(attests: false, proves: false);
@@ -40,7 +40,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void A_repair_of_ten_epochs_keeps_the_shards_and_attests_nothing()
+    public void A_node_keeps_its_shards_during_a_ten_epoch_repair_without_attesting()
     {
         Repair(epochs: 10);
         Assert.Equal(new Epoch(0), Machine.FindNode(_node)!.LastSyncDone);
@@ -57,7 +57,7 @@ public sealed class DeclaredRepairTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_pretender_earns_nothing_and_loses_its_shards_three_epochs_after_its_time(bool attests)
+    public void A_node_that_never_finishes_its_repair_earns_nothing_and_loses_its_shards(bool attests)
     {
         Repair(epochs: 30);
 
@@ -108,7 +108,7 @@ public sealed class DeclaredRepairTests
     [InlineData(1, 3, true)]
     [InlineData(4, 7, false)]
     [InlineData(4, 8, true)]
-    public void Only_a_long_enough_pause_starts_the_time_again(int epochs, int pause, bool isNew)
+    public void The_repair_time_limit_resets_only_after_a_long_enough_pause(int epochs, int pause, bool isNew)
     {
         Epoch first = Machine.Epoch;
         Repair(epochs);
@@ -121,7 +121,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void Repairs_stay_below_a_third_and_one_under_way_keeps_its_place()
+    public void Repairs_are_limited_to_less_than_a_third_and_ongoing_repairs_have_priority()
     {
         ObjectId other = Ledger.NodeId(1);
         Declare(_node);
@@ -136,7 +136,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void Only_the_node_declares_and_once_for_the_current_epoch()
+    public void Only_the_node_can_declare_a_repair_and_only_once_per_epoch()
     {
         Ledger.Aborts(Reason.ENotOwner, Ledger.Developer, new DeclareRepair(_node, Machine.Epoch));
         _bench.Aborts(Reason.EObjectNotFound, _node, new DeclareRepair(Make.Id(9), Machine.Epoch));

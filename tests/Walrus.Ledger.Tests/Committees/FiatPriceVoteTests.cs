@@ -11,7 +11,7 @@ public sealed class FiatPriceVoteTests
     public static TheoryData<string> All => Vectors.Ids(Topic, "usdPrice");
 
     [Theory, MemberData(nameof(All))]
-    public void A_vote_follows_the_price_of_WAL(string id)
+    public void A_vote_is_derived_from_the_price_of_WAL(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ulong vote = FiatPriceVote.Of(vector.Given.U64("targetNanoUsd"), vector.Given.GetProperty("walUsd").GetDecimal());
@@ -31,7 +31,7 @@ public sealed class FiatPriceVoteTests
     }
 
     [Fact]
-    public void Every_kind_of_case_is_tested() => Assert.Equal(
+    public void Every_kind_of_test_vector_is_covered() => Assert.Equal(
         ["capacity", "price", "pricesFlow", "systemCapacity", "usdPrice"],
         Vectors.Load(Topic).Select(item => item.Kind).Distinct().Order());
 }

@@ -22,7 +22,7 @@ public sealed class NodeRulesTests
     private ObjectId GenesisNode => Genesis.NodeId(Machine.Network, 0);
 
     [Fact]
-    public void A_node_registers_with_a_proof_of_its_key_in_this_epoch()
+    public void Registration_requires_a_proof_of_possession_for_the_current_epoch()
     {
         _ledger.Aborts(Reason.EInvalidProofOfPossession, _ledger.Developer, Registration("new", proofEpoch: 0));
         _ledger.Aborts(Reason.EInvalidProofOfPossession, _ledger.Treasury, Registration("new"));
@@ -36,7 +36,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void A_node_and_its_stake_come_in_one_transaction()
+    public void A_node_can_be_registered_and_staked_in_one_transaction()
     {
         TransactionEffects effects = _ledger.Ok(
             _ledger.Developer, Registration("new"), new StakeWal(ObjectArgument.Created(0), 700_000_000_000_000_000));
@@ -47,7 +47,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void No_two_nodes_have_a_name()
+    public void Node_names_must_be_unique()
     {
         _ledger.Aborts(Reason.ENameTaken, _ledger.Developer, Registration("node-1"));
         ObjectId id = _ledger.RegisterNode(_ledger.Developer, key: 50);
@@ -60,7 +60,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void Profiles_keep_to_their_bounds()
+    public void Profiles_that_exceed_the_limits_are_rejected()
     {
         NodeProfile sound = Make.Profile("x");
         NodeMetadata large =
@@ -83,7 +83,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void A_key_is_frozen_at_selection_and_holds_from_the_change_on()
+    public void A_new_key_is_fixed_at_selection_and_used_after_the_epoch_change()
     {
         BlsPublicKey before = Machine.FindNode(GenesisNode)!.BlsKey;
         Announce(60);
@@ -104,7 +104,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void A_retired_node_takes_no_new_stake_and_leaves_with_the_old()
+    public void A_retired_node_rejects_new_stake_and_leaves_when_its_stake_is_withdrawn()
     {
         ObjectId id = _ledger.RegisterNode(_ledger.Developer, key: 50);
         StakedWal stake = _ledger.Stake(_ledger.Treasury, id, 700_000_000_000_000_000);
@@ -122,7 +122,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void Authorities_pass_on_to_accounts_and_to_owners_of_objects()
+    public void Authorities_can_be_transferred_to_accounts_and_to_object_owners()
     {
         ObjectId item = _ledger.Ok(_ledger.Treasury, new ReserveSpace(1, 1)).Created[0];
         _ledger.Aborts(Reason.ENotAuthorized, _ledger.Treasury, new SetCommissionReceiver(GenesisNode, Authority.Of(item)));
@@ -138,7 +138,7 @@ public sealed class NodeRulesTests
     }
 
     [Fact]
-    public void A_node_that_was_crowded_out_comes_back_by_asking()
+    public void An_evicted_node_can_rejoin_the_active_set()
     {
         ObjectId id = _ledger.RegisterNode(_ledger.Developer, key: 50);
         _ledger.Stake(_ledger.Developer, id, 5_000_000_000);

@@ -19,7 +19,7 @@ public sealed class OpenShardsTests
     private static readonly Gen<int> Shards = Gen.OneOf(Gen.Int[4, 20], Gen.Int[4, 1000]);
 
     [Fact]
-    public void A_share_of_the_stake_gets_at_most_that_share_of_shards_and_other_candidates() => Gen.Select(Stakes, Stakes, Shards).ForAll(
+    public void A_group_gets_at_most_its_proportional_share_of_shards_plus_rounding() => Gen.Select(Stakes, Stakes, Shards).ForAll(
         (own, others, shards) =>
         {
             int[] counts = Apportionment.ApportionWithoutCap([.. own, .. others], shards);
@@ -42,7 +42,7 @@ public sealed class OpenShardsTests
             iter: 3000);
 
     [Fact]
-    public void A_tie_goes_to_the_larger_stake_and_then_to_the_earlier()
+    public void A_tie_goes_to_the_larger_stake_and_then_to_the_earlier_position()
     {
         Assert.Equal([0, 2], Apportionment.ApportionWithoutCap([1, 2], shards: 2));
         Assert.Equal([2, 1, 1], Apportionment.ApportionWithoutCap([5, 5, 5], shards: 4));
@@ -68,7 +68,7 @@ public sealed class OpenShardsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Stakes_that_are_withdrawn_at_once_push_a_real_node_out_only_under_the_old_rules(bool isOpen)
+    public void Briefly_held_stakes_evict_a_real_node_only_under_the_old_rules(bool isOpen)
     {
         Genesis genesis = Make.WithStakes(Make.Genesis(shards: 100), 1000 * Wal);
         TestLedger ledger = new(isOpen ? genesis.With(Feature.OpenNetwork) : genesis);
@@ -87,7 +87,7 @@ public sealed class OpenShardsTests
     }
 
     [Fact]
-    public void Fewer_than_nine_shards_a_node_are_warned_of()
+    public void Fewer_than_nine_shards_per_node_cause_a_warning()
     {
         Assert.Empty(ShardWarnings.Of(Found(shards: 36).Machine));
         Assert.Null(ShardWarnings.Of(Found(shards: 36).Machine.Genesis));
@@ -100,7 +100,7 @@ public sealed class OpenShardsTests
     }
 
     [Fact]
-    public void A_stake_that_will_hold_a_third_is_warned_of_unless_the_committee_is_too_small_to_avoid_it()
+    public void A_node_with_a_third_of_the_shards_causes_a_warning_except_in_tiny_committees()
     {
         Assert.Empty(ShardWarnings.Of(Found(nodes: 3).Machine));
         TestLedger ledger = Found();

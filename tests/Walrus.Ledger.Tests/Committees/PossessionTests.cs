@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Tests;
 public sealed class PossessionTests
 {
     [Fact]
-    public void A_proof_that_was_accepted_vouches_for_nothing_else()
+    public void A_cached_proof_is_not_accepted_for_another_epoch_account_or_key()
     {
         KeyRing keys = new(folder: null, seed: 1);
         BlsSecretKey key = keys.Protocol("one"), other = keys.Protocol("other");

@@ -18,7 +18,7 @@ public sealed class WeightedVotesTests
     public static TheoryData<string> SystemCapacities => Vectors.Ids(Topic, "systemCapacity");
 
     [Theory, MemberData(nameof(Prices))]
-    public void A_price_has_a_quorum_at_or_below(string id)
+    public void The_price_is_the_lowest_that_a_quorum_accepts(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.U64("value"), WeightedVotes.Price(Votes(vector), vector.Given.Int("n")));
@@ -26,14 +26,14 @@ public sealed class WeightedVotesTests
     }
 
     [Theory, MemberData(nameof(Capacities))]
-    public void A_capacity_has_a_quorum_at_or_above(string id)
+    public void The_capacity_is_the_highest_that_a_quorum_offers(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.U64("value"), WeightedVotes.Capacity(Votes(vector), vector.Given.Int("n")));
     }
 
     [Theory, MemberData(nameof(SystemCapacities))]
-    public void What_is_sold_bounds_capacity_from_below(string id)
+    public void The_capacity_is_never_less_than_the_space_already_sold(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         int shards = vector.Given.Int("nShards");
@@ -46,7 +46,7 @@ public sealed class WeightedVotesTests
     }
 
     [Fact]
-    public void Prices_follow_votes_at_once()
+    public void Updating_the_prices_applies_new_votes_immediately()
     {
         VectorCase vector = Vectors.Case(Topic, "prices-immediate");
         EpochZeroLedger ledger = new(shards: 1000, epochMs: 1000, epochZeroMs: 0);

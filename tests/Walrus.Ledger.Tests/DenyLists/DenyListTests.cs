@@ -19,7 +19,7 @@ public sealed class DenyListTests
     private ObjectId Node => Genesis.NodeId(Machine.Network, 0);
 
     [Fact]
-    public void An_announcement_is_an_event_only()
+    public void An_announcement_only_emits_an_event()
     {
         LedgerEvent announced = Assert.Single(_ledger.Ok(_ledger.NodeAccounts[0], new AnnounceDenyList(Node, Make.Bytes(7), 1)).Events);
         Assert.Equal(new RegisterDenyListUpdate(new Epoch(1), Make.Bytes(7), 1, Node), announced.Body);
@@ -29,7 +29,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void A_certified_list_lowers_what_its_node_is_paid()
+    public void A_certified_deny_list_reduces_the_reward_of_its_node()
     {
         _ledger.Ok(_ledger.Developer, new ReserveSpace(100_000_000, 2));
         LedgerEvent updated = Assert.Single(_ledger.Ok(_ledger.NodeAccounts[0], Certification(Node, sequence: 3, size: 50_000_000)).Events);
@@ -43,7 +43,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void A_list_counts_once_and_for_its_own_node()
+    public void A_deny_list_certificate_is_accepted_once_and_only_for_its_own_node()
     {
         _ledger.Ok(_ledger.NodeAccounts[0], Certification(Node, sequence: 3));
         _ledger.Aborts(Reason.EIncorrectDenyListSequence, _ledger.NodeAccounts[0], Certification(Node, sequence: 3));
@@ -58,7 +58,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void Nodes_outside_the_committee_say_nothing()
+    public void Nodes_outside_the_committee_cannot_announce_deny_lists_or_versions()
     {
         Genesis genesis = Make.Genesis();
         GenesisNode idle = genesis.Nodes[3] with { Stake = 0 };
@@ -72,7 +72,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void Before_its_feature_the_deletion_of_a_denied_blob_is_an_event_only()
+    public void Without_the_feature_deleting_a_denied_blob_only_emits_an_event()
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1));
         byte[] message = Make.Message(1, new DenyListedBlobDeletedMessage(blob.BlobId));

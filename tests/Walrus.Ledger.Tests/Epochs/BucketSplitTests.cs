@@ -18,7 +18,7 @@ public sealed class BucketSplitTests
     public static TheoryData<string> Burns => Vectors.Ids("token", "epochBurn");
 
     [Theory, MemberData(nameof(Splits))]
-    public void A_bucket_is_burned_paid_and_carried(string id)
+    public void A_bucket_is_split_into_the_burn_the_rewards_and_the_remainder(string id)
     {
         VectorCase vector = Vectors.Case("reward-split", id);
         BucketSplit split = BucketSplit.Of(
@@ -32,7 +32,7 @@ public sealed class BucketSplitTests
     }
 
     [Theory, MemberData(nameof(Splits))]
-    public void The_change_of_epochs_brings_each_part_to_its_pool(string id)
+    public void The_epoch_change_adds_each_reward_to_its_staking_pool(string id)
     {
         VectorCase vector = Vectors.Case("reward-split", id);
         JsonElement[] members = [.. vector.Given.GetProperty("members").EnumerateArray()];
@@ -66,7 +66,7 @@ public sealed class BucketSplitTests
     }
 
     [Theory, MemberData(nameof(Burns))]
-    public void Three_percent_of_a_bucket_are_burned(string id)
+    public void Three_percent_of_a_bucket_is_burned(string id)
     {
         VectorCase vector = Vectors.Case("token", id);
         ulong bucket = vector.Given.U64("bucket");

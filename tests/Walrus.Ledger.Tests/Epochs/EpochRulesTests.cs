@@ -17,7 +17,7 @@ public sealed class EpochRulesTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Steps_out_of_order_are_refused()
+    public void Early_or_out_of_order_epoch_steps_are_rejected()
     {
         _ledger.Aborts(Reason.EWrongEpochState, _ledger.Treasury, new VotingEnd());
         _ledger.Aborts(Reason.ENextCommitteeIsEmpty, _ledger.Treasury, new InitiateEpochChange());
@@ -53,7 +53,7 @@ public sealed class EpochRulesTests
     }
 
     [Fact]
-    public void Only_the_node_attests_and_only_once()
+    public void Only_the_node_can_attest_and_only_once_per_epoch()
     {
         ObjectId node = Genesis.NodeId(Machine.Network, 0);
         _ledger.Aborts(Reason.ENotOwner, _ledger.Treasury, new EpochSyncDone(node, new Epoch(1)));
@@ -65,7 +65,7 @@ public sealed class EpochRulesTests
     }
 
     [Fact]
-    public void Fees_are_burned_paid_out_and_carried()
+    public void Storage_payments_are_burned_paid_out_or_carried_over()
     {
         _ledger.Ok(_ledger.Developer, new ReserveSpace(1_000_000_000, 2));
         ulong bucket = 954 * GenesisDefaults.StoragePrice;
@@ -83,7 +83,7 @@ public sealed class EpochRulesTests
     }
 
     [Fact]
-    public void Equal_stakes_keep_their_shards()
+    public void Nodes_with_unchanged_stakes_keep_their_shards()
     {
         Committee first = Machine.CurrentCommittee;
         _ledger.NextEpoch();

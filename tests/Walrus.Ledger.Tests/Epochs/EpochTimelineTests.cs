@@ -24,7 +24,7 @@ public sealed class EpochTimelineTests
     private EpochZeroLedger Ledger => _ledger!;
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void The_epoch_timeline_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         _ledger = new EpochZeroLedger(vector.Given.Int("nShards"), vector.Given.U64("epochMs"), vector.Given.U64("epochZeroMs"));

@@ -19,7 +19,7 @@ public sealed class ForcedSyncTests
     public ForcedSyncTests() => _ledger.NextEpoch();
 
     [Fact]
-    public void It_must_have_lasted_an_epoch()
+    public void A_sync_can_be_forced_only_after_it_has_lasted_an_epoch()
     {
         Attest(0);
         Attest(1);
@@ -42,7 +42,7 @@ public sealed class ForcedSyncTests
     }
 
     [Fact]
-    public void Without_a_correct_node_for_sure_there_is_only_the_alarm()
+    public void Forcing_a_sync_with_too_little_weight_only_raises_an_alarm()
     {
         Attest(0);
         _ledger.NowMs += 5000;
@@ -58,7 +58,7 @@ public sealed class ForcedSyncTests
     [InlineData(100, 1000)]
     [InlineData(2500, 2500)]
     [InlineData(100_000, 100_000)]
-    public void The_bound_is_governed_and_never_below_an_epoch(ulong permille, ulong timeoutMs)
+    public void The_timeout_is_governed_and_never_shorter_than_an_epoch(ulong permille, ulong timeoutMs)
     {
         Genesis genesis =
             Make.Genesis(epochMs: 1000) with { Parameters = [new GenesisParameter(GovernedParameter.SyncTimeoutPermille, permille)] };

@@ -14,7 +14,7 @@ public sealed class EventBlobTests
     private const ulong Size = 1000;
 
     [Fact]
-    public void A_quorum_stores_the_stream_whatever_the_capacity_is()
+    public void A_quorum_certifies_an_event_blob_even_without_free_capacity()
     {
         TestLedger ledger = new(capacity: 1_000_000);
         ulong free = ledger.Machine.TotalCapacity - ledger.Machine.UsedCapacity;
@@ -35,7 +35,7 @@ public sealed class EventBlobTests
     }
 
     [Fact]
-    public void What_does_not_fit_is_refused()
+    public void Invalid_attestations_are_rejected()
     {
         TestLedger ledger = new();
         ledger.Aborts(Reason.EInvalidIdEpoch, ledger.NodeAccounts[0], Attestation(ledger, 0) with { Epoch = new Epoch(2) });
@@ -47,7 +47,7 @@ public sealed class EventBlobTests
     }
 
     [Fact]
-    public void Objects_after_an_attestation_have_the_same_ids_whoever_attested_before()
+    public void Object_ids_after_an_attestation_do_not_depend_on_earlier_attestations()
     {
         TestLedger ledger = new();
         ledger.Ok(ledger.NodeAccounts[0], Attestation(ledger, 0));

@@ -21,7 +21,7 @@ public sealed class EventBlobVectorTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Event_blob_certification_matches_the_test_vectors(string id)
     {
         _bench.SetCommittee(0, Enumerable.Range(1, 10).Select(node => ((ulong)node, 100)));
         foreach (ulong node in Enumerable.Range(1, 11).Select(node => (ulong)node))

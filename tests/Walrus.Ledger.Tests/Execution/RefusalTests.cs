@@ -34,7 +34,7 @@ public sealed class RefusalTests
     private Committee Members => _ledger.Machine.CurrentCommittee;
 
     [Fact]
-    public void Money()
+    public void Invalid_amounts_abort()
     {
         Refused(Reason.EInvalidAmount, new TransferWal(Make.Address(4), 0));
         Refused(Reason.EInvalidAmount, new BurnWal(0));
@@ -43,7 +43,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Objects()
+    public void Missing_foreign_and_wrongly_typed_objects_abort()
     {
         Refused(Reason.EObjectNotFound, new BurnBlob(Make.Id(404)));
         Refused(Reason.EObjectNotFound, new BurnBlob(ObjectArgument.Created(0)));
@@ -52,7 +52,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Reservations()
+    public void Invalid_reservation_commands_abort()
     {
         Refused(Reason.EInvalidEpochsAhead, new ReserveSpace(1, 0));
         Refused(Reason.EInvalidEpochsAhead, new ReserveSpace(1, 54));
@@ -66,7 +66,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Registrations()
+    public void Invalid_blob_registrations_abort()
     {
         Refused(Reason.EResourceSize, Registration(_space.Id));
         Refused(Reason.EInvalidEncodingType, Registration(_space.Id) with { EncodingType = 0 });
@@ -77,7 +77,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Blobs()
+    public void Invalid_blob_commands_abort()
     {
         Refused(Reason.EBlobNotDeletable, new DeleteBlob(_permanent.Id));
         Refused(Reason.ENotCertified, new ExtendBlob(_deletable.Id, 1));
@@ -92,7 +92,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Certificates_that_equivocate()
+    public void Invalid_certificates_abort()
     {
         uint now = _ledger.Machine.Epoch.Value;
         byte[] right = Make.Confirmation(now, _deletable.BlobId, _deletable.Id);
@@ -113,7 +113,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void A_certificate_of_a_committee_that_is_no_more()
+    public void A_certificate_from_a_former_committee_aborts()
     {
         Certificate old = Make.Certificate(Members, Make.Confirmation(_ledger.Machine.Epoch.Value, _deletable.BlobId, _deletable.Id));
         _ledger.NextEpoch();
@@ -121,7 +121,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Epochs()
+    public void Invalid_epoch_commands_abort()
     {
         Refused(Reason.EWrongEpochState, new VotingEnd());
         ObjectId node = Genesis.NodeId(_ledger.Machine.Network, 0);

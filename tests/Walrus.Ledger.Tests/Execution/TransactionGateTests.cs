@@ -15,11 +15,11 @@ public sealed class TransactionGateTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void Another_network_is_refused() =>
+    public void A_transaction_for_another_network_is_refused() =>
         Refused(Reason.EWrongNetwork, new Transaction(new NetworkId(Make.Bytes(1)), _ledger.Developer.Address, 0, new Epoch(1), []));
 
     [Fact]
-    public void The_nonce_must_be_the_next()
+    public void A_skipped_or_reused_nonce_is_refused()
     {
         Refused(Reason.EWrongNonce, Transfer(nonce: 1));
         _ledger.Ok(_ledger.Developer, new TransferWal(Make.Address(4), 1));
@@ -27,7 +27,7 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
-    public void It_must_expire_in_this_epoch_or_the_next()
+    public void A_transaction_must_expire_in_this_epoch_or_the_next()
     {
         Refused(Reason.EExpiredTransaction, Transfer(expiry: 0));
         Refused(Reason.EInvalidExpiry, Transfer(expiry: 3));
@@ -35,7 +35,7 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
-    public void Who_has_nothing_sends_nothing()
+    public void A_sender_without_a_balance_is_refused()
     {
         Ed25519Account stranger = Make.Account(77);
         Transaction transaction = new(_ledger.Machine.Network, stranger.Address, 0, new Epoch(1), []);
@@ -54,7 +54,7 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
-    public void Any_changed_bit_spoils_the_signature()
+    public void Any_changed_bit_invalidates_the_signature()
     {
         byte[] bytes = _ledger.Developer.Sign(Transfer()).ToBytes();
         for (int i = bytes.Length - 96; i < bytes.Length; i++)
@@ -68,11 +68,11 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
-    public void Another_account_cannot_sign() =>
+    public void A_signature_from_another_account_is_refused() =>
         Assert.Equal(Reason.EInvalidSignature, _ledger.Outcome(_ledger.Treasury.Sign(Transfer())).RefusalReason);
 
     [Fact]
-    public void Unknown_commands_versions_and_schemes_are_told_apart()
+    public void Unknown_commands_versions_and_schemes_fail_to_decode()
     {
         SignedTransaction signed = _ledger.Developer.Sign(Transfer());
         int command = signed.Transaction.Bytes.Length - 41;
@@ -83,7 +83,7 @@ public sealed class TransactionGateTests
     }
 
     [Fact]
-    public void A_check_is_taken_over_for_the_same_bytes_and_for_no_others()
+    public void A_signature_check_is_reused_only_for_identical_bytes()
     {
         SignedTransaction signed = _ledger.Sign(_ledger.Developer, new TransferWal(Make.Address(5), 7));
         Assert.True(signed.HasValidSignature);

@@ -30,7 +30,7 @@ public sealed class BlockTimeTests
     private LedgerMachine? _replica;
 
     [Fact]
-    public void Blocks_of_signatures_and_small_commands()
+    public void Measure_blocks_of_signature_checks_and_small_commands()
     {
         _ledger.SwitchOnOpenNetwork();
         ObjectId blob = _ledger.Register(FeeBench.Stranger, root: 1).Id;
@@ -49,7 +49,7 @@ public sealed class BlockTimeTests
     }
 
     [Fact]
-    public void Blocks_after_a_hundred_thousand_copies_of_one_blob()
+    public void Measure_blocks_that_change_a_blob_with_100_000_copies()
     {
         List<ObjectId> copies = _ledger.StoreAll(Enumerable.Repeat(1UL, 100_000), epochs: 20);
         _ledger.SwitchOnOpenNetwork();
@@ -59,7 +59,7 @@ public sealed class BlockTimeTests
     }
 
     [Fact]
-    public void Blocks_after_a_hundred_thousand_copies_in_pools()
+    public void Measure_blocks_that_change_a_blob_with_100_000_pooled_copies()
     {
         List<PoolArgument> pools = FillPools(count: 100_000, blobs: 1);
 
@@ -67,7 +67,7 @@ public sealed class BlockTimeTests
     }
 
     [Fact]
-    public void Blocks_that_extend_large_pools()
+    public void Measure_blocks_that_extend_large_pools()
     {
         List<PoolArgument> pools = FillPools(count: 1, blobs: 30_000);
 

@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class BudgetTests
 {
     [Fact]
-    public void A_block_leaves_out_what_does_not_fit_and_a_replica_rejects_a_block_that_has_it()
+    public void A_transaction_over_the_budget_is_omitted_and_replicas_reject_a_block_with_it()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction[] candidates = [.. ledger.Filling(), ledger.Sign(ledger.Developer)];
@@ -37,7 +37,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Wrong_proofs_of_possession_are_paid_for_and_few_fit_in_a_block()
+    public void Invalid_proofs_of_possession_are_charged_and_few_fit_in_a_block()
     {
         TestLedger ledger = FeeBench.Open();
         RegisterNode wrong = new(Make.Profile("new"), Make.Key(9), new byte[96], 0, new(1, 1, 1, 1));
@@ -51,7 +51,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void No_certificate_is_checked_ahead_for_a_transaction_that_has_to_wait()
+    public void Certificates_of_an_underpriced_transaction_are_not_checked_in_advance()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction signed = ledger.Sign(ledger.Developer, ledger.Certification(ledger.Register(ledger.Developer, root: 1)));
@@ -76,7 +76,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Changing_one_attribute_counts_the_others()
+    public void Changing_one_attribute_is_charged_for_copying_the_others()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Register(ledger.Developer, root: 1);
@@ -89,7 +89,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Extending_a_pool_counts_its_blobs()
+    public void Extending_a_pool_is_charged_for_each_of_its_blobs()
     {
         TestLedger ledger = FeeBench.Open();
         StoragePool pool = ledger.CreatePool(ledger.Developer, capacity: 10_000_000, epochs: 10);
@@ -118,7 +118,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void A_transaction_whose_highest_fee_does_not_cover_the_copies_aborts()
+    public void A_transaction_aborts_if_its_maximum_fee_does_not_cover_the_copies()
     {
         (TestLedger ledger, List<ObjectId> copies) = WithCopies();
         ulong fee = ledger.BidOf(ledger.Offer(FeeBench.Stranger, 0, new DeleteBlob(copies[0]))).Fee;
@@ -130,7 +130,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void The_names_of_nodes_follow_changes_and_snapshots()
+    public void The_node_name_index_is_correct_after_renames_and_a_restore()
     {
         TestLedger ledger = new();
         ledger.Ok(ledger.NodeAccounts[0], new ChangeNodeProfile(ledger.NodeId(0), Make.Profile("moved")));

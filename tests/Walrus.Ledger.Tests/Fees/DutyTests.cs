@@ -16,7 +16,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class DutyTests
 {
     [Fact]
-    public void Accounts_without_WAL_run_a_challenge_a_vote_and_an_epoch_while_a_stranger_outbids_everybody()
+    public void Accounts_without_WAL_can_perform_all_duties_while_an_attacker_raises_the_price()
     {
         ChallengeBench bench = Challenged();
         TestLedger ledger = bench.Ledger;
@@ -39,7 +39,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_duty_enters_a_block_that_strangers_have_filled()
+    public void A_duty_is_included_in_a_block_that_is_full_of_paid_transactions()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction duty = SyncDone(ledger);
@@ -50,7 +50,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_duplicate_is_left_out_unpaid()
+    public void A_duplicate_duty_is_omitted_without_a_fee()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Produce(SyncDone(ledger));
@@ -59,7 +59,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Wrong_signatures_of_a_member_cost_one_check_and_enter_no_block()
+    public void Invalid_signatures_from_a_member_are_checked_once_and_omitted_from_the_block()
     {
         ChallengeBench bench = Challenged();
         bench.PauseFor(0);
@@ -78,7 +78,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_common_step_has_the_room_of_duties_only_when_it_is_due()
+    public void A_common_step_uses_the_duty_lane_only_when_it_is_due()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Sync();
@@ -107,7 +107,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void What_can_be_repeated_or_comes_from_a_stranger_is_no_duty()
+    public void Repeatable_or_unauthorized_transactions_are_not_duties()
     {
         ChallengeBench bench = Challenged();
         (TestLedger ledger, ObjectId node) = (bench.Ledger, bench.Ledger.NodeId(0));
@@ -129,7 +129,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Duties_have_a_budget_too()
+    public void Duties_are_limited_by_their_own_budget()
     {
         TestLedger ledger = new(Make.Genesis(nodes: 40, shards: 40) with { Parameters = [FeeBench.ByCommittee] });
         ledger.SwitchOnOpenNetwork();
@@ -144,7 +144,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Without_fees_the_lane_still_tells_a_duty()
+    public void Duties_are_identified_even_when_fees_are_disabled()
     {
         TestLedger ledger = new();
 

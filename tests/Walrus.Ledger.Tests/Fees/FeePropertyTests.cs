@@ -15,7 +15,7 @@ public sealed class FeePropertyTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Whatever_accounts_do_they_pay_what_was_bid_and_the_invariants_hold() => Operations.Array[120].ForAll(Run, iter: 10);
+    public void Random_transactions_pay_their_fees_and_preserve_the_invariants() => Operations.Array[120].ForAll(Run, iter: 10);
 
     private static void Run(RandomOperation[] operations)
     {

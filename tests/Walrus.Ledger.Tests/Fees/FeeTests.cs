@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class FeeTests
 {
     [Fact]
-    public void Without_the_feature_nothing_costs_a_fee_and_nobody_can_name_one()
+    public void Without_the_feature_there_are_no_fees_and_a_maximum_fee_is_refused()
     {
         TestLedger ledger = FeeBench.Closed();
 
@@ -24,7 +24,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_network_of_one_operator_stays_free()
+    public void A_network_with_a_single_operator_charges_no_fees()
     {
         TestLedger ledger = new();
         ledger.SwitchOnOpenNetwork();
@@ -56,7 +56,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_quiet_network_adds_at_most_a_tenth_to_the_cheapest_store()
+    public void Fees_on_an_idle_network_add_at_most_a_tenth_to_the_cost_of_the_cheapest_blob()
     {
         TestLedger ledger = FeeBench.Open();
         (ulong balance, ulong supply) = (ledger.Balance(ledger.Developer), ledger.Machine.Supply);
@@ -82,7 +82,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_transaction_that_names_no_fee_waits_until_the_price_has_fallen()
+    public void A_transaction_without_a_maximum_fee_waits_until_the_price_falls()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Outbid();
@@ -98,7 +98,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_transaction_pays_the_price_and_never_more_than_it_names()
+    public void A_transaction_pays_the_current_price_and_never_more_than_its_maximum_fee()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Outbid();
@@ -110,7 +110,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void What_cannot_pay_the_floor_is_refused()
+    public void A_transaction_that_cannot_pay_the_floor_price_is_refused()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction poor = ledger.Sign(ledger.Funded(50, frost: 1), FeeBench.Junk(100_000));
@@ -124,7 +124,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_bid_is_no_higher_than_the_balance_behind_it()
+    public void A_bid_is_limited_to_the_balance_of_the_sender()
     {
         TestLedger ledger = FeeBench.Open();
 
@@ -132,7 +132,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void The_fee_comes_first_so_an_account_can_send_all_the_rest()
+    public void The_fee_is_deducted_first_and_the_remaining_balance_can_be_spent()
     {
         TestLedger ledger = FeeBench.Open();
         Ed25519Account account = ledger.Funded(50, frost: 1000);
@@ -145,7 +145,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void State_has_a_price_of_its_own()
+    public void State_growth_is_priced_separately()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Register(FeeBench.Stranger, root: 1);
@@ -159,7 +159,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_snapshot_keeps_the_prices_and_the_used_renewals()
+    public void A_snapshot_preserves_the_prices_and_the_renewal_marks()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 1);
@@ -173,7 +173,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_genesis_cannot_list_a_parameter_of_fees()
+    public void A_genesis_cannot_set_a_fee_parameter()
     {
         Genesis genesis = Make.Genesis().With(GovernedParameter.FeeFloorPrice, 5);
 

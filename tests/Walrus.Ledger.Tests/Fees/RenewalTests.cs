@@ -16,7 +16,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class RenewalTests
 {
     [Fact]
-    public void A_due_extension_enters_a_full_block_at_the_floor_price_whatever_a_stranger_bids() =>
+    public void A_due_extension_is_included_in_a_full_block_at_the_floor_price() =>
         Gen.Select(Gen.UInt[1, 20], Gen.UInt[1, 30], Gen.Bool).ForAll(
             (life, epochs, namesFee) =>
             {
@@ -35,7 +35,7 @@ public sealed class RenewalTests
             iter: 8);
 
     [Fact]
-    public void A_blob_has_one_renewal_in_its_last_quarter_and_the_next_in_the_epochs_that_it_bought()
+    public void A_blob_gets_one_renewal_in_its_last_quarter_and_another_after_its_original_end()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 12);
@@ -58,7 +58,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void An_extension_that_would_abort_or_carries_more_is_no_renewal_and_uses_up_none()
+    public void An_extension_that_would_abort_or_has_extra_commands_does_not_use_the_renewal()
     {
         TestLedger ledger = FeeBench.Open();
         Ed25519Account owner = ledger.Funded(50, frost: 5000);
@@ -77,7 +77,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void An_extension_beyond_the_capacity_is_no_renewal()
+    public void An_extension_beyond_the_capacity_is_not_a_renewal()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 1);
@@ -88,7 +88,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void Pools_buckets_and_several_blobs_renew_in_one_transaction()
+    public void Pools_buckets_and_several_blobs_can_be_renewed_in_one_transaction()
     {
         TestLedger ledger = FeeBench.Open();
         Ed25519Account owner = ledger.Developer;
@@ -105,7 +105,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void A_shared_blob_pays_for_its_one_renewal()
+    public void A_shared_blob_pays_the_fee_for_its_single_renewal()
     {
         TestLedger ledger = FeeBench.Open();
         ObjectId shared = ledger.Ok(ledger.Developer, new ShareBlob(ledger.Store(ledger.Developer, root: 1, epochs: 1).Id)).Created[0];
@@ -142,7 +142,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void An_extension_pays_like_others_while_renewals_are_far_ahead_of_their_target()
+    public void An_extension_pays_the_regular_price_when_renewals_exceed_their_allowance()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 1);

@@ -22,49 +22,49 @@ public sealed class DecoderFuzzTests
         new Transaction(new NetworkId(Make.Bytes(1)), Make.Account(3).Address, 4, new(7), Samples.Commands)).ToBytes();
 
     [Fact]
-    public void Damaged_commands() => Check<Command>([.. Samples.Commands.Select(BcsFormat.ToBytes)]);
+    public void Corrupt_commands_round_trip_or_are_rejected() => Check<Command>([.. Samples.Commands.Select(BcsFormat.ToBytes)]);
 
     [Fact]
-    public void Damaged_events() => Check<EventBody>([.. Samples.Events.Select(BcsFormat.ToBytes)]);
+    public void Corrupt_events_round_trip_or_are_rejected() => Check<EventBody>([.. Samples.Events.Select(BcsFormat.ToBytes)]);
 
     [Fact]
-    public void Damaged_transactions() => Check<SignedTransaction>([SignedBytes]);
+    public void Corrupt_transactions_round_trip_or_are_rejected() => Check<SignedTransaction>([SignedBytes]);
 
     [Fact]
-    public void Damaged_headers() => Check<BlockHeader>([Example("BlockHeader")]);
+    public void Corrupt_headers_round_trip_or_are_rejected() => Check<BlockHeader>([Example("BlockHeader")]);
 
     [Fact]
-    public void Damaged_genesis() => Check<Genesis>([Example("Genesis")]);
+    public void A_corrupt_genesis_round_trips_or_is_rejected() => Check<Genesis>([Example("Genesis")]);
 
     [Fact]
-    public void Damaged_effects() => Check<TransactionEffects>([Example("TransactionEffects")]);
+    public void Corrupt_effects_round_trip_or_are_rejected() => Check<TransactionEffects>([Example("TransactionEffects")]);
 
     [Fact]
-    public void Damaged_paths() => Check<SparseMerklePath>([Example("SparseMerklePath")]);
+    public void Corrupt_Merkle_paths_round_trip_or_are_rejected() => Check<SparseMerklePath>([Example("SparseMerklePath")]);
 
     [Fact]
-    public void Damaged_values() => Check<AvailabilityValue>([Example("AvailabilityValue")]);
+    public void Corrupt_availability_values_round_trip_or_are_rejected() => Check<AvailabilityValue>([Example("AvailabilityValue")]);
 
     [Fact]
-    public void Damaged_vouchers() => Check<SignedVoucher>([Example("SignedVoucher")]);
+    public void Corrupt_vouchers_round_trip_or_are_rejected() => Check<SignedVoucher>([Example("SignedVoucher")]);
 
     [Fact]
-    public void Damaged_checkpoints() => Check<Checkpoint>([BcsFormat.ToBytes(Samples.Checkpoint)]);
+    public void Corrupt_checkpoints_round_trip_or_are_rejected() => Check<Checkpoint>([BcsFormat.ToBytes(Samples.Checkpoint)]);
 
     [Fact]
-    public void Damaged_rosters() => Check<CommitteeRoster>([BcsFormat.ToBytes(Samples.Roster)]);
+    public void Corrupt_rosters_round_trip_or_are_rejected() => Check<CommitteeRoster>([BcsFormat.ToBytes(Samples.Roster)]);
 
     [Fact]
-    public void Damaged_hand_overs() =>
+    public void Corrupt_handovers_round_trip_or_are_rejected() =>
         Check<CommitteeHandover>([BcsFormat.ToBytes(new CommitteeHandover(Samples.Checkpoint, Samples.Roster))]);
 
     [Fact]
-    public void Damaged_proofs() => Check<AvailabilityProof>(
+    public void Corrupt_proofs_round_trip_or_are_rejected() => Check<AvailabilityProof>(
         [BcsFormat.ToBytes(
             new AvailabilityProof(Samples.Checkpoint, Samples.Evidence, [new CommitteeHandover(Samples.Checkpoint, Samples.Roster)]))]);
 
     [Fact]
-    public void Damaged_journal_entries() => Check<JournalEntry>(
+    public void Corrupt_journal_entries_round_trip_or_are_rejected() => Check<JournalEntry>(
         [
             [0, .. Example("Genesis")],
             [1, .. Example("BlockHeader"), 1, (byte)(SignedBytes.Length & 0x7f | 0x80), (byte)(SignedBytes.Length >> 7), .. SignedBytes],
@@ -72,7 +72,7 @@ public sealed class DecoderFuzzTests
         ]);
 
     [Fact]
-    public void A_clock_that_is_millennia_ahead_is_written_as_it_was_read()
+    public void A_very_large_clock_offset_round_trips_exactly()
     {
         // Converting this many milliseconds to a floating-point number and back would lose one millisecond.
         byte[] entry = [2, .. BitConverter.GetBytes(61_485_989_860_020L)];
@@ -81,7 +81,7 @@ public sealed class DecoderFuzzTests
     }
 
     [Fact]
-    public void Blocks_of_damaged_transactions()
+    public void Corrupt_blocks_round_trip_or_are_rejected()
     {
         BcsWriter writer = new();
         writer.Fixed(Example("BlockHeader"));

@@ -22,7 +22,7 @@ public sealed class FormatTests
     private static readonly NetworkId Network = new(Samples.Repeated(0x77));
 
     [Fact]
-    public void Every_command_has_its_bytes()
+    public void Every_command_matches_the_documented_bytes()
     {
         IReadOnlyList<string[]> rows = FormatDocument.Rows("Commands");
         Assert.Equal(rows.Select(row => Number(row[0])), Samples.Commands.Select(command => (int)command.Kind));
@@ -35,7 +35,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Every_event_has_its_bytes()
+    public void Every_event_matches_the_documented_bytes()
     {
         IReadOnlyList<string[]> rows = FormatDocument.Rows("Events");
         Assert.Equal(rows.Select(row => Number(row[0])), Samples.Events.Select(body => (int)body.Kind));
@@ -49,7 +49,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Transactions_and_what_comes_of_them_have_their_bytes()
+    public void Transactions_and_effects_match_the_documented_bytes()
     {
         CheckBytes(Example("Transaction"), new Transaction(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)]));
         Transaction bidding = new(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)], maxFee: 500);
@@ -64,7 +64,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Headers_and_availability_have_their_bytes()
+    public void Headers_and_availability_entries_match_the_documented_bytes()
     {
         CheckBytes(Example("BlockHeader"), Samples.Header);
         CheckBytes(
@@ -74,7 +74,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void What_commands_say_of_nodes_has_its_bytes()
+    public void Node_votes_profiles_and_authorities_match_the_documented_bytes()
     {
         CheckBytes(Example("NodeVotes"), Samples.Votes);
         CheckBytes(Example("NodeProfile"), Samples.Profile);
@@ -83,7 +83,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void A_genesis_has_its_bytes()
+    public void A_genesis_matches_the_documented_bytes()
     {
         BlsPublicKey key = Samples.Key;
         GenesisNode node = new(
@@ -106,16 +106,16 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Vouchers_have_their_bytes() =>
+    public void Vouchers_match_the_documented_bytes() =>
         CheckBytes(Example("SignedVoucher"), BcsFormat.FromBytes<SignedVoucher>(FormatDocument.Bytes(Example("SignedVoucher"))));
 
     [Fact]
-    public void Features_are_listed() => Assert.Equal(
+    public void Every_feature_is_documented() => Assert.Equal(
         FormatDocument.Rows("Features").Select(row => string.Join(' ', row)),
         Features.All.Select(feature => $"{(int)feature} {feature}"));
 
     [Fact]
-    public void Checkpoints_and_proofs_have_their_bytes()
+    public void Checkpoints_and_proofs_match_the_documented_bytes()
     {
         Checkpoint checkpoint = Samples.Checkpoint;
         CheckBytes(Example("CommitteeRoster"), Samples.Roster);
@@ -130,7 +130,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Governed_parameters_are_listed()
+    public void Every_governed_parameter_is_documented_with_its_bounds()
     {
         IEnumerable<string> listed = FormatDocument.Rows("Governed parameters").Select(row => string.Join(' ', row));
         Assert.Equal(listed, GovernedParameters.All.Select(bounds =>
@@ -138,7 +138,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void Digests_and_ids_are_made_as_written()
+    public void Digests_and_ids_match_independently_computed_values()
     {
         // The expected values were computed independently, with another BLAKE2b implementation.
         Transaction transaction = new(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)]);

@@ -16,10 +16,10 @@ public sealed class FrozenFormatTests
     private const int ValuesOfEachKind = 25;
 
     [Fact]
-    public void Commands_keep_their_bytes() => Check<Command, CommandKind>("command");
+    public void Command_formats_have_not_changed() => Check<Command, CommandKind>("command");
 
     [Fact]
-    public void Events_keep_their_bytes() => Check<EventBody, EventKind>("event");
+    public void Event_formats_have_not_changed() => Check<EventBody, EventKind>("event");
 
     private static void Check<T, TKind>(string family)
         where T : IBcs<T>

@@ -13,7 +13,7 @@ public sealed class CommitteeOrderingTests
     private static readonly GenesisParameter ByCommittee = new(GovernedParameter.CommitteeOrdering, 1);
 
     [Fact]
-    public void A_vote_switches_at_an_epoch_change_and_cannot_switch_back()
+    public void Committee_ordering_starts_at_an_epoch_change_and_cannot_be_turned_off()
     {
         TestLedger ledger = new();
         ledger.Vote(ledger.Propose(0, Set(GovernedParameter.CommitteeOrdering, 1)), true, 0, 1, 2);
@@ -25,7 +25,7 @@ public sealed class CommitteeOrderingTests
     }
 
     [Fact]
-    public void The_clock_moves_with_the_vote_that_makes_a_quorum()
+    public void The_clock_offset_changes_as_soon_as_a_quorum_has_voted()
     {
         TestLedger ledger = new ChallengeBench(parameters: ByCommittee).Ledger;
         ObjectId[] proposals = [.. new ulong[] { 4000, 5000, 6000 }.Select(offset => ledger.Propose(0, Offset(offset)))];
@@ -41,7 +41,7 @@ public sealed class CommitteeOrderingTests
     }
 
     [Fact]
-    public void A_single_orderer_has_no_vote_on_the_clock() => AssertRefused(new TestLedger(), Offset(5000));
+    public void A_clock_proposal_is_rejected_on_a_network_with_a_single_orderer() => AssertRefused(new TestLedger(), Offset(5000));
 
     [Fact]
     public void A_challenge_opens_without_the_founders_chain_and_allows_for_misdated_blocks()
@@ -55,7 +55,7 @@ public sealed class CommitteeOrderingTests
     }
 
     [Fact]
-    public void Only_the_first_block_after_a_stall_still_takes_answers()
+    public void Only_the_first_block_after_a_stall_accepts_late_answers()
     {
         ChallengeBench bench = Reveal(new ChallengeBench(parameters: ByCommittee));
         bench.Ledger.Ok(bench.Ledger.Treasury, bench.Opening(0) with { Preimage = default });

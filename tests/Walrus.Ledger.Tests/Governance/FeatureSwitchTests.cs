@@ -21,7 +21,7 @@ public sealed class FeatureSwitchTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Denied_blobs_end_from_the_epoch_that_switches_the_feature_on()
+    public void Denying_a_blob_ends_it_only_after_the_feature_is_activated()
     {
         BlobObject before = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 9));
         BlobObject after = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 2, epochs: 9));
@@ -46,7 +46,7 @@ public sealed class FeatureSwitchTests
     }
 
     [Fact]
-    public void A_feature_is_switched_on_once()
+    public void A_feature_is_activated_only_once()
     {
         GovernedChange change = new GovernedChange.Activate(Feature.DeniedBlobsEnd);
         _ledger.Vote(_ledger.Propose(0, change), true, 0, 1, 2);

@@ -37,7 +37,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void It_takes_effect_no_earlier_than_asked()
+    public void A_change_does_not_take_effect_before_its_requested_epoch()
     {
         _ledger.Vote(_ledger.Propose(0, Windows, earliest: 5), true, 0, 1, 2);
         for (uint epoch = 2; epoch < 5; epoch++)
@@ -51,7 +51,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void A_longer_time_lock_holds_for_what_is_decided_after_it()
+    public void A_longer_time_lock_applies_to_later_decisions()
     {
         _ledger.Vote(_ledger.Propose(0, new GovernedChange.SetParameter(GovernedParameter.ProposalTimeLockEpochs, 3)), true, 0, 1, 2);
         _ledger.NextEpoch();
@@ -62,7 +62,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void Without_a_quorum_of_shards_nothing_changes()
+    public void A_proposal_fails_without_a_quorum_of_shards()
     {
         ObjectId proposal = _ledger.Propose(0, Windows);
         _ledger.Vote(proposal, true, 0, 1);
@@ -76,7 +76,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void Holders_overrule_their_nodes()
+    public void The_vote_of_a_stake_holder_overrides_the_vote_of_its_node()
     {
         ObjectId proposal = _ledger.Propose(0, Windows);
         _ledger.Vote(proposal, true, 0, 1, 2);
@@ -95,7 +95,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void A_position_that_is_divided_counts_no_more_than_before()
+    public void Splitting_a_position_does_not_increase_its_voting_weight()
     {
         ObjectId proposal = _ledger.Propose(0, Windows);
         StakedWal whole = _ledger.FirstStake(0);
@@ -127,7 +127,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void Nobody_votes_twice_or_without_a_right()
+    public void Duplicate_and_unauthorized_votes_are_rejected()
     {
         ObjectId proposal = _ledger.Propose(0, Windows);
         _ledger.Vote(proposal, true, 0);
@@ -143,7 +143,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void Only_what_is_governed_is_proposed_and_only_within_its_bounds()
+    public void Unknown_out_of_range_and_excess_proposals_are_rejected()
     {
         Refused(Reason.EUnknownParameter, new GovernedChange.SetParameter((GovernedParameter)999, 1));
         Refused(Reason.EInvalidParameterValue, new GovernedChange.SetParameter(GovernedParameter.ChallengeWindows, 15));

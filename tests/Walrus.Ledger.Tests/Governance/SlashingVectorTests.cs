@@ -15,7 +15,7 @@ public sealed class SlashingVectorTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic, "slashing");
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Slashing_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         WeightedLedger network = new(vector.Given.GetProperty("weights"));

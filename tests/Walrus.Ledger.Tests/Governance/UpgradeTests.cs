@@ -20,7 +20,7 @@ public sealed class UpgradeTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Accepted_code_is_committed_and_then_migrated_to()
+    public void An_upgrade_must_be_authorized_committed_and_migrated_in_order()
     {
         Vote(Digest, 0, 1, 2);
         _ledger.Aborts(Reason.EInvalidPackageDigest, _ledger.Developer, new CommitUpgrade(Digest));
@@ -49,7 +49,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public void Whoever_holds_the_governance_authority_votes()
+    public void Only_the_holder_of_the_governance_authority_can_vote()
     {
         _ledger.Ok(_ledger.NodeAccounts[0], new SetGovernanceAuthority(Node(0), Authority.Of(_ledger.Treasury.Address)));
         _ledger.Aborts(Reason.ENotAuthorized, _ledger.NodeAccounts[0], new VoteUpgrade(Node(0), Digest));
@@ -58,7 +58,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public void Votes_of_the_past_are_cleaned_up_and_others_are_not()
+    public void Cleanup_removes_only_votes_from_past_epochs()
     {
         Vote(Digest, 0);
         _ledger.Ok(_ledger.Developer, new CleanUpUpgrade(Digest));

@@ -15,7 +15,7 @@ public sealed class UpgradeVectorTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic, "upgrade");
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Upgrades_match_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         WeightedLedger network = new(vector.Given.GetProperty("weights"));

@@ -26,7 +26,7 @@ public sealed class CommitteeInvariantTests
     }
 
     [Fact]
-    public void C1_shards_held_twice_or_by_nobody()
+    public void C1_detects_duplicate_and_unassigned_shards()
     {
         CommitteeMember first = _sound.Current.Members[0];
         Finds("C1", _sound with { Current = Replace(_sound.Current, first with { Shards = first.Shards.Add(new ShardIndex(12)) }) });
@@ -40,7 +40,7 @@ public sealed class CommitteeInvariantTests
     }
 
     [Fact]
-    public void C2_a_member_above_the_cap()
+    public void C2_detects_a_member_above_the_cap()
     {
         CommitteeMember all = _sound.Next!.Members[0] with { Shards = [.. Enumerable.Range(0, 13).Select(index => new ShardIndex(index))] };
         FindsInSelection("C2", new Committee(_sound.Next.Epoch, [all]));
@@ -49,7 +49,7 @@ public sealed class CommitteeInvariantTests
     }
 
     [Fact]
-    public void C3_shards_that_moved_without_need()
+    public void C3_detects_shards_that_moved_unnecessarily()
     {
         CommitteeMember first = _sound.Next!.Members[0];
         CommitteeMember second = _sound.Next.Members[1];
@@ -60,7 +60,7 @@ public sealed class CommitteeInvariantTests
     }
 
     [Fact]
-    public void C4_a_shard_that_is_due_to_another()
+    public void C4_detects_a_shard_that_another_node_is_entitled_to()
     {
         CommitteeMember giver = _sound.Next!.Members.MinBy(member => member.Weight)!;
         CommitteeMember taker = _sound.Next.Members.MaxBy(member => member.Weight)!;
@@ -69,7 +69,7 @@ public sealed class CommitteeInvariantTests
     }
 
     [Fact]
-    public void C5_numbers_out_of_step()
+    public void C5_detects_inconsistent_epoch_numbers()
     {
         Finds("C5", _sound with { Current = new Committee(new Epoch(5), _sound.Current.Members) });
         Finds("C5", _sound with { Previous = new Committee(new Epoch(0), _sound.Current.Members) });

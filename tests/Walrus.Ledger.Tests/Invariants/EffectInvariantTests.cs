@@ -12,14 +12,14 @@ public sealed class EffectInvariantTests
     private static readonly Epoch First = new(1);
 
     [Fact]
-    public void K2_a_payout_below_the_principal()
+    public void K2_detects_a_payout_below_the_principal()
     {
         Assert.Empty(EffectInvariants.Check([new StakeWithdrawn(First, Make.Id(1), Make.Id(2), 10, 10)]));
         Finds("K2", EffectInvariants.Check([new StakeWithdrawn(First, Make.Id(1), Make.Id(2), 10, 9)]));
     }
 
     [Fact]
-    public void T2_a_supply_that_rose()
+    public void T2_detects_an_increased_supply()
     {
         Assert.Empty(EffectInvariants.CheckSupply(5, 5));
         Finds("T2", EffectInvariants.CheckSupply(5, 6));
@@ -31,7 +31,7 @@ public sealed class EffectInvariantTests
     [InlineData(100, 3, 0, 0, 97, true)]
     [InlineData(100, 3, 48, 48, 0, false)]
     [InlineData(100, 3, 40, 40, 17, false)]
-    public void T3_a_bucket_comes_apart_whole(ulong bucket, ulong burned, ulong first, ulong second, ulong carried, bool sound)
+    public void T3_requires_a_bucket_split_to_add_up(ulong bucket, ulong burned, ulong first, ulong second, ulong carried, bool sound)
     {
         EpochRewardsPaid paid =
             new(First, bucket, burned, [new NodeReward(Make.Id(1), first), new NodeReward(Make.Id(2), second)], carried);
@@ -42,7 +42,7 @@ public sealed class EffectInvariantTests
     }
 
     [Fact]
-    public void T4_an_abort_that_left_something()
+    public void T4_detects_an_abort_with_side_effects()
     {
         TransactionEffects abort = new(
             default, 1, TransactionStatus.Abort(Reason.EOverflow, 0), TransactionCost.None, [], [], [], []);
@@ -54,7 +54,7 @@ public sealed class EffectInvariantTests
     }
 
     [Fact]
-    public void C6_events_that_come_twice_or_out_of_order()
+    public void C6_detects_duplicate_and_out_of_order_events()
     {
         EventBody select = new EpochParametersSelected(First);
         EventBody start = new EpochChangeStart(First);

@@ -30,42 +30,42 @@ public sealed class StakeInvariantTests
     private StakingPool Pool => _state.Pools.Find(_node)!;
 
     [Fact]
-    public void K1_a_share_worth_less_than_a_frost() => Finds("K1", Pool with { Shares = Pool.WalBalance + 1 });
+    public void K1_detects_a_share_worth_less_than_one_FROST() => Finds("K1", Pool with { Shares = Pool.WalBalance + 1 });
 
     [Fact]
-    public void K1_a_rate_that_fell()
+    public void K1_detects_a_falling_exchange_rate()
     {
         ExchangeRateHistory rates = Pool.Rates.With(new Epoch(3), ExchangeRate.Of(20, 10)).With(new Epoch(4), ExchangeRate.Of(19, 10));
         Finds("K1", Pool with { Rates = rates });
     }
 
     [Fact]
-    public void K3_rewards_that_are_not_there()
+    public void K3_detects_missing_rewards()
     {
         StakingPool earned = Pool.Advance(new Epoch(3), 1000 * Wal);
         Finds("K3", earned with { RewardsPool = earned.RewardsPool - 500 * Wal });
     }
 
     [Fact]
-    public void K4_a_balance_without_positions() =>
+    public void K4_detects_a_balance_without_positions() =>
         Finds("K4", Pool with { WalBalance = Pool.WalBalance + 3 * Wal, Shares = Pool.Shares + 3 * Wal });
 
     [Fact]
-    public void K4_more_leaves_than_there_is() =>
+    public void K4_detects_withdrawals_that_exceed_the_balance() =>
         Finds("K4", Pool with { PendingSharesWithdraw = EpochAmounts.None.Add(new Epoch(3), Pool.Shares * 2) });
 
     [Fact]
-    public void K5_stake_left_behind() => Finds("K5", Pool with { PendingStake = EpochAmounts.None.Add(_state.Now, Wal) });
+    public void K5_detects_overdue_pending_stake() => Finds("K5", Pool with { PendingStake = EpochAmounts.None.Add(_state.Now, Wal) });
 
     [Fact]
-    public void K7_a_position_without_a_pool()
+    public void K7_detects_a_position_without_a_pool()
     {
         PutPosition(new StakedWal(Make.Id(1), Make.Address(1), Make.Id(99), Wal, new Epoch(1), null));
         Finds("K7");
     }
 
     [Fact]
-    public void K7_a_position_counted_twice()
+    public void A_duplicated_position_is_detected_as_a_wrong_balance()
     {
         StakedWal position = _state.Objects.Sorted().Select(entry => entry.Value).OfType<StakedWal>().First(item => item.Node == _node);
         PutPosition(position with { Id = Make.Id(1) });
@@ -73,13 +73,13 @@ public sealed class StakeInvariantTests
     }
 
     [Fact]
-    public void K8_more_blocked_than_there_is() => Finds("K8", Pool with { BlockedCommission = Pool.Commission + 1 });
+    public void K8_detects_too_much_blocked_commission() => Finds("K8", Pool with { BlockedCommission = Pool.Commission + 1 });
 
     [Fact]
-    public void T1_coins_from_nowhere() => Finds("T1", Pool with { RewardsPool = Pool.RewardsPool + 1 });
+    public void T1_detects_unaccounted_rewards() => Finds("T1", Pool with { RewardsPool = Pool.RewardsPool + 1 });
 
     [Fact]
-    public void K6_faults_of_the_active_set()
+    public void K6_detects_an_inconsistent_active_set()
     {
         ActiveSet sound = _state.ActiveSet.Value;
         ActiveSetEntry first = sound.Entries[0];

@@ -12,7 +12,7 @@ public sealed class GenesisTests
     private readonly Genesis _genesis = Make.Genesis();
 
     [Fact]
-    public void Nodes_have_the_ids_that_follow_from_the_network()
+    public void Node_ids_are_derived_from_the_network_id()
     {
         LedgerMachine machine = Make.Machine(_genesis);
         Assert.Equal(_genesis.ComputeNetworkId(), machine.Network);
@@ -22,15 +22,15 @@ public sealed class GenesisTests
     }
 
     [Fact]
-    public void A_file_founds_the_same_network() =>
+    public void A_deserialized_genesis_has_the_same_network_id() =>
         Assert.Equal(_genesis.ComputeNetworkId(), BcsFormat.FromBytes<Genesis>(BcsFormat.ToBytes(_genesis)).ComputeNetworkId());
 
     [Fact]
-    public void Any_difference_founds_another_network() =>
+    public void A_changed_genesis_has_a_different_network_id() =>
         Assert.NotEqual(_genesis.ComputeNetworkId(), (_genesis with { EpochDurationMs = 1001 }).ComputeNetworkId());
 
     [Fact]
-    public void What_cannot_be_a_network_is_refused()
+    public void An_invalid_genesis_is_rejected()
     {
         GenesisNode node = _genesis.Nodes[0];
         Genesis[] wrong =
@@ -69,7 +69,7 @@ public sealed class GenesisTests
     }
 
     [Fact]
-    public void Keys_are_proven_with_real_signatures_by_default()
+    public void Proofs_of_possession_are_verified_with_real_signatures_by_default()
     {
         GenesisNode[] nodes = [.. _genesis.Nodes.Select((node, i) => node with
         {

@@ -21,11 +21,11 @@ public sealed class NodeEpochChangeTests
     public static TheoryData<string> Owners => Vectors.Ids(Topic, "attestationOwner");
 
     [Fact]
-    public void Every_case_is_of_a_kind_that_is_tested() =>
+    public void Every_kind_of_test_vector_is_covered() =>
         Assert.Equal(Vectors.Load(Topic).Count, Plans.Count + Reads.Count + Transitions.Count + Owners.Count);
 
     [Theory, MemberData(nameof(Plans))]
-    public void A_change_of_epoch_asks_for_shards(string id)
+    public void A_shard_plan_lists_the_gained_kept_lost_and_old_shards(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ShardPlan plan = ShardPlan.Of(Shards(vector.Given, "previous"), Shards(vector.Given, "current"), Shards(vector.Given, "stored"));
@@ -50,7 +50,7 @@ public sealed class NodeEpochChangeTests
     }
 
     [Theory, MemberData(nameof(Reads))]
-    public void A_reader_asks_the_committee_that_holds_the_blob(string id)
+    public void A_reader_uses_the_committee_that_holds_the_blob(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         EpochPhaseKind[] phases = vector.Given.GetProperty("transitioning").GetBoolean()
@@ -66,7 +66,7 @@ public sealed class NodeEpochChangeTests
     }
 
     [Theory, MemberData(nameof(Transitions))]
-    public void A_node_goes_from_status_to_status(string id)
+    public void Status_transitions_match_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         NodeStatus from = Status(vector.Given.Text("from"));
@@ -79,7 +79,7 @@ public sealed class NodeEpochChangeTests
     }
 
     [Theory, MemberData(nameof(Owners))]
-    public void One_part_of_a_node_attests(string id)
+    public void The_attesting_component_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         int gained = vector.Given.Int("gained");

@@ -12,7 +12,7 @@ public sealed class NodeStatusTests
     private static readonly ObjectId _node = Make.Id(1);
 
     [Fact]
-    public void Only_the_transitions_of_the_table_are_legal()
+    public void Only_the_specified_transitions_are_allowed()
     {
         (NodeStatusKind, NodeStatusKind)[] legal =
         [
@@ -41,11 +41,11 @@ public sealed class NodeStatusTests
     }
 
     [Fact]
-    public void A_recovery_may_aim_at_a_later_epoch() =>
+    public void A_recovery_can_move_to_a_later_target_epoch() =>
         Assert.Equal(new Epoch(9), NodeStatus.RecoveryInProgress(new Epoch(7)).Become(NodeStatus.RecoveryInProgress(new Epoch(9))).Target);
 
     [Fact]
-    public void Who_has_caught_up_goes_on_by_its_membership()
+    public void The_status_after_catching_up_depends_on_committee_membership()
     {
         Committee without = Of(4, Make.Id(2));
         Assert.Equal(NodeStatus.Standby, NodeStatus.CaughtUp(_node, Of(4, _node), Of(5, Make.Id(2))));
@@ -61,7 +61,7 @@ public sealed class NodeStatusTests
     [InlineData(NodeStatusKind.RecoverMetadata, AttestationOwner.ShardSync)]
     [InlineData(NodeStatusKind.Active, AttestationOwner.ShardSync)]
     [InlineData(NodeStatusKind.RecoveryInProgress, AttestationOwner.RecoveryTask)]
-    public void A_node_that_catches_up_signs_nothing_and_earlier_syncs_go_first(NodeStatusKind status, AttestationOwner owner)
+    public void During_an_earlier_sync_the_attesting_component_depends_on_the_status(NodeStatusKind status, AttestationOwner owner)
     {
         ImmutableArray<ShardIndex> shards = [new ShardIndex(3)];
         Assert.Equal(owner, AttestationRules.OwnerOf(status, ShardPlan.Of(shards, shards, shards), syncing: true));

@@ -26,7 +26,7 @@ public sealed class BucketTests
     private PoolArgument WithCapability => PoolArgument.Bucket(_bucket, (ObjectArgument)_capability);
 
     [Fact]
-    public void The_capability_does_everything_and_can_be_passed_on()
+    public void The_capability_authorizes_changes_and_can_be_transferred()
     {
         _ledger.Ok(
             _ledger.Developer, Registration(WithCapability), new ExtendPool(WithCapability, 1), new IncreasePool(WithCapability, 1000));
@@ -39,7 +39,7 @@ public sealed class BucketTests
     }
 
     [Fact]
-    public void Anybody_certifies()
+    public void Any_account_can_certify_a_blob_in_a_bucket()
     {
         _ledger.Ok(_ledger.Developer, Registration(WithCapability));
         PooledBlob blob = Assert.Single(Machine.FindStoragePool(_bucket)!.Blobs.Values);
@@ -48,7 +48,7 @@ public sealed class BucketTests
     }
 
     [Fact]
-    public void Nobody_does_anything_without_the_right_capability()
+    public void Changes_without_the_right_capability_are_rejected()
     {
         _ledger.Aborts(Reason.EInvalidBlobBucketCap, _ledger.Developer, Registration(PoolArgument.Bucket(_bucket)));
         TransactionEffects other = _ledger.Ok(_ledger.Developer, new CreatePool(1000, 2), new CreateBucket(ObjectArgument.Created(0)));
@@ -63,7 +63,7 @@ public sealed class BucketTests
     }
 
     [Fact]
-    public void Nothing_is_done_with_a_bucket_that_has_ended()
+    public void Commands_on_an_expired_bucket_are_rejected()
     {
         _ledger.Ok(_ledger.Developer, Registration(WithCapability));
         PooledBlob blob = Assert.Single(Machine.FindStoragePool(_bucket)!.Blobs.Values);

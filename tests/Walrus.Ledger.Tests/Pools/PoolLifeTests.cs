@@ -20,7 +20,7 @@ public sealed class PoolLifeTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void A_pool_prolongs_every_blob_in_it_with_one_event()
+    public void Extending_a_pool_extends_every_blob_in_it_with_one_event()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         PooledBlob kept = _ledger.CertifyPooled(_ledger.Developer, _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1), pool.Id);
@@ -46,7 +46,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void A_blob_lives_as_long_as_the_last_of_its_objects()
+    public void A_blob_stays_certified_until_its_last_object_expires()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         PooledBlob pooled = _ledger.CertifyPooled(_ledger.Developer, _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1), pool.Id);
@@ -63,7 +63,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void Nodes_may_confirm_what_is_registered_in_a_pool()
+    public void Nodes_can_confirm_a_blob_that_is_registered_in_a_pool()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         PooledBlob deletable = _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1, deletable: true);
@@ -75,7 +75,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void Only_the_owner_acts_on_a_pool_and_a_new_owner_gets_its_space()
+    public void Only_the_owner_can_modify_a_pool_and_a_transfer_includes_its_reservation()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         _ledger.Aborts(Reason.ENotOwner, _ledger.Treasury, new ExtendPool(PoolArgument.Pool(pool.Id), 1));
@@ -92,7 +92,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void What_makes_no_sense_is_refused()
+    public void Invalid_pool_commands_are_rejected()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         _ledger.Aborts(Reason.EInvalidEpochsAhead, _ledger.Developer, new CreatePool(1, 0));
@@ -114,7 +114,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void Attributes_hang_on_blobs_in_pools_too()
+    public void Pooled_blobs_support_attributes()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 2);
         BlobId blob = _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1).BlobId;
@@ -134,7 +134,7 @@ public sealed class PoolLifeTests
     }
 
     [Fact]
-    public void A_blob_that_becomes_invalid_can_still_leave_its_pool()
+    public void An_invalid_blob_can_still_be_removed_from_its_pool()
     {
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 10_000_000, epochs: 1);
         BlobId gone = _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1, deletable: true).BlobId;

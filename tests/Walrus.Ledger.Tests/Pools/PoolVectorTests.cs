@@ -22,7 +22,7 @@ public sealed class PoolVectorTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic);
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Storage_pools_match_the_test_vectors(string id)
     {
         _bench.SetCommittee(0, (1ul, 100));
         _bench.SetPrices(5, 1);

@@ -18,7 +18,7 @@ public sealed class AvailabilityProofTests
     private TestLedger Ledger => _bench.Ledger;
 
     [Fact]
-    public void A_proof_says_until_when_a_blob_is_certified()
+    public void A_proof_states_the_end_epoch_of_a_certified_blob()
     {
         BlobId blob = Certified(epochs: 3);
         VerifiedAvailability verified = _bench.Verifier.RequireCertified(_bench.Prove(blob), blob);
@@ -32,7 +32,7 @@ public sealed class AvailabilityProofTests
     }
 
     [Fact]
-    public void Hand_overs_lead_from_the_genesis_to_any_epoch()
+    public void Handovers_link_the_genesis_committee_to_any_later_epoch()
     {
         BlobId blob = Certified(epochs: 9);
         for (int i = 0; i < 4; i++)
@@ -80,7 +80,7 @@ public sealed class AvailabilityProofTests
     }
 
     [Fact]
-    public void Invalid_blobs_are_said_to_be_so()
+    public void Invalid_blobs_are_reported_as_invalid()
     {
         BlobId blob = Certified(epochs: 3);
         Ledger.Ok(
@@ -93,7 +93,7 @@ public sealed class AvailabilityProofTests
     }
 
     [Fact]
-    public void Callers_demand_height_epoch_or_time()
+    public void Callers_can_require_a_minimum_height_epoch_or_time()
     {
         BlobId blob = Certified(epochs: 3);
         AvailabilityProof proof = _bench.Prove(blob);
@@ -143,7 +143,7 @@ public sealed class AvailabilityProofTests
     }
 
     [Fact]
-    public void Hand_overs_that_lack_or_lie_are_refused()
+    public void Missing_or_forged_handovers_are_rejected()
     {
         BlobId blob = Certified(epochs: 9);
         _bench.NextEpoch();

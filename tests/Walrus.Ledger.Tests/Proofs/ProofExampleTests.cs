@@ -32,7 +32,7 @@ public sealed class ProofExampleTests
     }
 
     [Fact]
-    public void Any_changed_bit_of_the_example_is_refused()
+    public void The_example_is_rejected_if_a_bit_is_changed()
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(Bytes("genesis"));
         AvailabilityVerifier verifier = new(genesis.ComputeNetworkId(), CommitteeRoster.First(genesis), new CertificateVerifier());
@@ -48,7 +48,7 @@ public sealed class ProofExampleTests
     }
 
     [Fact]
-    public void The_example_is_what_this_program_makes()
+    public void The_example_matches_the_generated_proof()
     {
         RealNetwork network = new();
         Assert.Equal(Convert.ToBase64String(BcsFormat.ToBytes(network.Genesis)), Example.GetProperty("genesis").GetString());

@@ -14,7 +14,7 @@ public sealed class ExpirySurveyTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Sites_and_kept_collections_are_ordered_by_the_end_of_their_funds()
+    public void Sites_and_kept_collections_are_ordered_by_when_their_funds_run_out()
     {
         ObjectId kept = Keep(Publish(epochs: 2), fundedEpochs: 100);
         BlobObject shown = Publish(epochs: 3);
@@ -47,7 +47,7 @@ public sealed class ExpirySurveyTests
     }
 
     [Fact]
-    public void A_step_examines_one_page_and_remembers_the_earliest()
+    public void Each_step_examines_one_page_and_keeps_the_earliest_expiries()
     {
         ObjectId[] kept = [.. Enumerable.Range(1, 9).Select(epochs => Keep(Publish(epochs: 2), (uint)epochs))];
         ExpirySurvey survey = new(count: 4, pageSize: 3);

@@ -12,7 +12,7 @@ public sealed class OwnedReservationsTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void Space_that_a_blob_takes_is_no_longer_there_and_comes_back_with_its_end()
+    public void A_reservation_is_not_listed_while_a_blob_uses_it_and_returns_on_deletion()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         Assert.Empty(Of(_ledger.Developer));
@@ -22,7 +22,7 @@ public sealed class OwnedReservationsTests
     }
 
     [Fact]
-    public void They_follow_their_owner_and_every_change()
+    public void The_list_reflects_transfers_splits_and_destruction()
     {
         ObjectId first = _ledger.Ok(_ledger.Developer, new ReserveSpace(100, 3)).Created.Single();
         ObjectId second = _ledger.Ok(_ledger.Developer, new ReserveSpace(200, 3)).Created.Single();

@@ -28,7 +28,7 @@ public sealed class StakeForecastTests
     }
 
     [Fact]
-    public void What_the_ledger_would_refuse_is_not_forecast()
+    public void Forecasting_a_stake_that_the_ledger_would_refuse_throws()
     {
         Assert.Equal(
             Reason.EStakeBelowThreshold, Assert.Throws<LedgerException>(() => _ledger.Machine.ForecastStake(_ledger.NodeId(3), 1)).Reason);

@@ -32,7 +32,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void The_nodes_that_served_are_paid_by_bytes_and_the_rest_goes_to_the_epoch()
+    public void Nodes_are_paid_by_bytes_served_and_the_remainder_goes_to_the_epoch_bucket()
     {
         Deposit(1000);
         ulong bucket = Machine.FutureAccounting.Entries[0].Rewards;
@@ -54,7 +54,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void What_no_node_served_goes_to_the_epoch_whole()
+    public void Without_claims_the_entire_payment_goes_to_the_epoch_bucket()
     {
         Deposit(1000);
         ulong bucket = Machine.FutureAccounting.Entries[0].Rewards;
@@ -63,7 +63,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Vouchers_that_promise_nothing_new_are_refused()
+    public void Replayed_and_decreasing_vouchers_are_rejected()
     {
         Deposit(1000);
         SignedVoucher voucher = Sign(5 * MiB);
@@ -106,7 +106,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Claims_that_make_no_sense_are_refused()
+    public void Invalid_claims_are_rejected()
     {
         Deposit(1000);
         ObjectId[] nodes = [.. Enumerable.Range(0, 2).Select(_ledger.NodeId).Order()];
@@ -121,7 +121,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void A_gateway_has_a_whole_epoch_to_settle_before_the_balance_is_taken_back()
+    public void A_gateway_has_a_full_epoch_to_settle_before_the_balance_is_withdrawn()
     {
         Deposit(1000);
         ObjectId first = Channel.Id;
@@ -147,7 +147,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Where_reads_are_free_vouchers_cost_nothing()
+    public void Vouchers_cost_nothing_when_the_read_price_is_zero()
     {
         TestLedger free = new();
         free.Ok(free.Developer, new DepositForReads(free.Treasury.Address, 1));

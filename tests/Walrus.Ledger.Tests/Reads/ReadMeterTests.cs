@@ -19,7 +19,7 @@ public sealed class ReadMeterTests
     private static readonly ReadChannel Channel = new(Make.Id(1), new ChannelParties(Reader.Address, Make.Address(2)), 100, 0, null);
 
     [Fact]
-    public void Nothing_is_delivered_without_a_voucher_nor_beyond_a_batch()
+    public void Delivery_requires_a_voucher_and_is_limited_to_one_unpaid_batch()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         Assert.False(meter.MayDeliver(1));
@@ -37,7 +37,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void What_is_settled_is_delivered_whatever_its_size()
+    public void Settled_bytes_can_be_delivered_regardless_of_the_batch_size()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         meter.Accept(Sign(10 * MiB), new Epoch(1), readPrice: 10);
@@ -49,7 +49,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void A_voucher_covers_what_was_delivered_and_promises_more_than_the_last()
+    public void The_required_voucher_covers_the_delivered_bytes_and_exceeds_the_last_voucher()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         Assert.Equal(1ul, meter.CoverFor(0));
@@ -64,7 +64,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void A_promise_of_everything_does_not_overflow()
+    public void A_voucher_for_the_maximum_value_does_not_overflow()
     {
         ReadMeter meter = new(Network, Channel with { Balance = ulong.MaxValue }, Batch);
         meter.Accept(Sign(ulong.MaxValue), new Epoch(1), readPrice: 10);
@@ -75,7 +75,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void A_meter_goes_on_where_one_before_stopped()
+    public void A_meter_resumes_from_the_state_of_an_earlier_meter()
     {
         SignedVoucher latest = Sign(5 * MiB);
         ReadMeter owed = new(Network, Channel, Batch, latest, 3 * MiB);
@@ -88,7 +88,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void What_the_ledger_refuses_is_dropped_and_owed_on()
+    public void The_bytes_of_a_dropped_voucher_are_still_owed()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         meter.Accept(Sign(MiB), new Epoch(1), readPrice: 10);
@@ -101,7 +101,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void A_gateway_refuses_what_the_ledger_would_refuse()
+    public void The_meter_rejects_vouchers_that_the_ledger_would_reject()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         Assert.Equal(Reason.EChannelOverdrawn, Refusal(meter, Sign(11 * MiB)));
@@ -116,7 +116,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void Whatever_a_reader_does_one_batch_is_the_most_that_is_lost() =>
+    public void A_gateway_never_loses_more_than_one_batch() =>
         Gen.Select(Gen.Int[0, 3], Gen.ULong[0, 6 * MiB]).Array[1, 40].ForAll(steps =>
         {
             ReadChannel channel = Channel with { Balance = 1_000_000 };

@@ -17,7 +17,7 @@ public sealed class BatchTests
     private readonly TestLedger _ledger = TestLedger.WithFees();
 
     [Fact]
-    public void A_batch_cannot_be_outbid_and_skips_what_another_has_renewed()
+    public void A_batch_cannot_be_outbid_and_skips_blobs_that_are_already_renewed()
     {
         Ed25519Account sender = _ledger.Funded(50, frost: 1);
         RenewSharedBlob[] batch = [Due(1), Due(2), Due(3), Due(4)];
@@ -34,7 +34,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_padded_batch_leaves_the_lane_and_its_sender_pays_the_fee()
+    public void A_padded_batch_cannot_use_the_renewal_lane_and_its_sender_pays_the_fee()
     {
         RenewSharedBlob renewal = Due(1);
         Assert.Equal(Lane.Paid, LaneOf(renewal, FeeBench.Junk(10)));
@@ -48,7 +48,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_sender_renews_its_own_and_shared_blobs_in_the_lane_once_an_epoch()
+    public void A_sender_can_use_the_renewal_lane_once_per_epoch_for_each_blob()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 30, Funds), own = _ledger.Store(_ledger.Developer, root: 2, epochs: 30).Id;
         Command[] batch = [ByTwo(shared), ByTwo(own)];
@@ -65,7 +65,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void What_cannot_be_renewed_is_skipped_and_has_no_claim_to_the_lane()
+    public void Impossible_renewals_are_skipped_and_cannot_use_the_renewal_lane()
     {
         ObjectId ended = _ledger.Share(root: 1, epochs: 1, Funds);
         _ledger.PassEpochs(1);
@@ -90,7 +90,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_stranger_who_extends_by_one_epoch_does_not_use_up_the_renewal()
+    public void A_one_epoch_extension_by_another_account_does_not_use_up_the_renewal()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 1, Funds);
         _ledger.Ok(_ledger.Treasury, new ExtendSharedBlob(shared, 1));

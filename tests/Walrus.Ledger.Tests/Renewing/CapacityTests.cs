@@ -37,7 +37,7 @@ public sealed class CapacityTests
     }
 
     [Fact]
-    public void A_tiny_blob_in_a_huge_reservation_gains_nothing()
+    public void A_tiny_blob_in_a_huge_reservation_is_not_exempt_from_the_capacity_limit()
     {
         var ledger = TestLedger.WithFees();
         TransactionEffects effects = ledger.Ok(ledger.Developer, new ReserveSpace(50_000_000, 2), Registration(ObjectArgument.Created(0)));
@@ -49,7 +49,7 @@ public sealed class CapacityTests
     }
 
     [Fact]
-    public void An_invalid_blob_loses_its_exemption()
+    public void An_invalid_blob_is_not_exempt_from_the_capacity_limit()
     {
         var ledger = TestLedger.WithFees();
         BlobObject blob = ledger.Store(ledger.Developer, root: 2, epochs: 1);
@@ -61,7 +61,7 @@ public sealed class CapacityTests
     }
 
     [Fact]
-    public void A_pool_is_exempt_only_for_its_certified_blobs()
+    public void A_pool_is_exempt_from_the_capacity_limit_only_for_its_certified_blobs()
     {
         var ledger = TestLedger.WithFees();
         ObjectId pool = ledger.CreatePool(ledger.Developer, Encoded, epochs: 1).Id;
@@ -74,7 +74,7 @@ public sealed class CapacityTests
     }
 
     [Fact]
-    public void An_oversold_epoch_takes_new_blobs_only_beside_the_live_ones_and_raises_no_capacity()
+    public void An_oversold_epoch_admits_new_blobs_only_within_the_voted_capacity()
     {
         var ledger = TestLedger.WithFees(capacity: Encoded);
         BlobObject blob = ledger.Store(ledger.Developer, root: 2, epochs: 1);

@@ -17,7 +17,7 @@ public sealed class PriceSpikeTests
     [InlineData(2u, 3ul)]
     [InlineData(10u, 3ul)]
     [InlineData(14u, 0ul)]
-    public void Whatever_a_stranger_sends_a_spike_of_three_epochs_buys_few(uint left, ulong bought)
+    public void An_attacker_can_spend_only_a_few_epochs_of_funds_during_a_short_spike(uint left, ulong bought)
     {
         ObjectId shared = _ledger.Share(root: 1, left, Funds);
         _ledger.VotePrice(5000);
@@ -72,7 +72,7 @@ public sealed class PriceSpikeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_replica_that_starts_from_a_snapshot_still_sees_the_spike(bool hasNewRules)
+    public void A_replica_restored_from_a_snapshot_still_detects_the_spike(bool hasNewRules)
     {
         var ledger = TestLedger.WithFees(hasNewRules);
         ObjectId shared = ledger.Share(root: 1, epochs: 5, Funds);

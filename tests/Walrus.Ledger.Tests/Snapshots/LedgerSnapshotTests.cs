@@ -21,7 +21,7 @@ public sealed class LedgerSnapshotTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void A_restored_ledger_answers_as_the_one_it_was_taken_of()
+    public void A_restored_ledger_gives_the_same_query_results_as_the_original()
     {
         Fill();
         LedgerMachine restored = Make.Restored(Machine.Genesis, Machine.BeginSnapshot());
@@ -40,7 +40,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void A_restored_ledger_goes_on_alike()
+    public void A_restored_ledger_reaches_the_same_state_after_more_blocks()
     {
         Fill();
         LedgerMachine restored = Make.Restored(Machine.Genesis, Machine.BeginSnapshot());
@@ -58,7 +58,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void A_transaction_sent_before_the_snapshot_is_answered_the_same_after_it()
+    public void A_transaction_resent_after_a_restore_returns_the_same_effects()
     {
         SignedTransaction transfer = _ledger.Sign(_ledger.Developer, new TransferWal(Make.Address(5), 7));
         TransactionEffects effects = _ledger.Produce(transfer).Outcomes.Single().Effects!;
@@ -70,7 +70,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void What_happens_while_it_is_open_is_not_in_it_and_not_lost()
+    public void Changes_made_while_a_snapshot_is_open_reach_the_ledger_but_not_the_snapshot()
     {
         Fill();
         LedgerMachine twin = Replayed();
@@ -86,7 +86,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void Changes_of_epoch_that_are_not_handed_over_go_along()
+    public void The_header_preserves_epoch_changes_with_pending_handovers()
     {
         _ledger.NextEpoch();
         EpochTurn[] turns = [.. _ledger.Blocks.Select(static block => block.Header.Height).Select(Turn).OfType<EpochTurn>()];
@@ -99,7 +99,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void One_is_open_at_a_time()
+    public void Only_one_snapshot_can_be_open_at_a_time()
     {
         Machine.BeginSnapshot();
         Assert.True(Machine.IsSnapshotOpen);
@@ -109,7 +109,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void A_block_prepared_before_it_was_opened_is_not_committed_after()
+    public void A_block_prepared_before_a_snapshot_cannot_be_committed_after_it_begins()
     {
         PreparedBlock block = Machine.Prepare([], _ledger.NowMs);
         Machine.BeginSnapshot();
@@ -117,7 +117,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void Another_networks_is_refused()
+    public void An_empty_snapshot_or_one_from_another_network_is_rejected()
     {
         byte[][] frames = Make.Frames(Machine.BeginSnapshot());
         Assert.Throws<InvalidSnapshotException>(() => Make.Restored(Make.Genesis(nodes: 5), frames));
@@ -125,7 +125,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void Damaged_bytes_give_an_error_of_the_protocol_or_the_same_state()
+    public void A_corrupt_snapshot_is_rejected_or_restores_the_same_state()
     {
         Fill();
         byte[][] frames = Make.Frames(Machine.BeginSnapshot());

@@ -19,7 +19,7 @@ public sealed class CommissionRulesTests
     private PoolView Pool => Machine.FindPool(Node)!;
 
     [Fact]
-    public void A_rate_holds_two_epochs_later()
+    public void A_new_rate_takes_effect_two_epochs_later()
     {
         _ledger.Aborts(Reason.ENotOwner, _ledger.Treasury, new SetCommissionRate(Node, 1000));
         _ledger.Aborts(Reason.EIncorrectCommissionRate, _ledger.NodeAccounts[0], new SetCommissionRate(Node, 10_001));
@@ -33,7 +33,7 @@ public sealed class CommissionRulesTests
     }
 
     [Fact]
-    public void Income_is_blocked_until_the_next_voting_end()
+    public void Earned_commission_is_blocked_until_voting_ends()
     {
         _ledger.Ok(_ledger.NodeAccounts[0], new SetCommissionRate(Node, 5000));
         _ledger.NextEpoch();
@@ -55,7 +55,7 @@ public sealed class CommissionRulesTests
     }
 
     [Fact]
-    public void Gifts_are_blocked_before_voting_end_only()
+    public void Donations_are_blocked_only_before_voting_ends()
     {
         _ledger.Aborts(Reason.EInvalidAmount, _ledger.Developer, new AddCommission(Node, 0));
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 70));

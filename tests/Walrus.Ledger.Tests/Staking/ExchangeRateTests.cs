@@ -42,7 +42,7 @@ public sealed class ExchangeRateTests
     }
 
     [Fact]
-    public void Nothing_is_won_by_converting_there_and_back() => Gen.Select(Gen.ULong[1, 5_000_000_000_000_000_000], Gen.ULong, Gen.ULong)
+    public void Converting_to_shares_and_back_never_gains_WAL() => Gen.Select(Gen.ULong[1, 5_000_000_000_000_000_000], Gen.ULong, Gen.ULong)
         .ForAll((wal, shares, amount) =>
         {
             ExchangeRate rate = ExchangeRate.Of(wal, shares % wal);

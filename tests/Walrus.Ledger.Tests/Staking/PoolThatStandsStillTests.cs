@@ -29,7 +29,7 @@ public sealed class PoolThatStandsStillTests
     }
 
     [Fact]
-    public void Who_comes_to_a_deserted_pool_and_waits_loses_nothing()
+    public void Stake_added_to_an_empty_pool_keeps_its_value_until_the_pool_resumes()
     {
         StakedWal second = Position(8 * Wal, 6);
         StakingPool pool = Deserted().Stake(new StakeMoment(new Epoch(5), false, false, false), second.Principal);
@@ -45,7 +45,7 @@ public sealed class PoolThatStandsStillTests
     }
 
     [Fact]
-    public void Who_comes_and_goes_while_it_stands_still_gets_the_principal()
+    public void Stake_added_and_withdrawn_while_the_pool_is_idle_returns_its_principal()
     {
         StakedWal second = Position(8 * Wal, 6);
         StakeMoment outside = new(new Epoch(5), false, false, false);
@@ -57,7 +57,7 @@ public sealed class PoolThatStandsStillTests
     }
 
     [Fact]
-    public void A_pool_is_read_as_it_was_written()
+    public void A_pool_round_trips_through_serialization()
     {
         StakingPool pool = Deserted().Stake(new StakeMoment(new Epoch(5), true, false, false), 8 * Wal)
             .AddCommission(70, blocked: true).SetNextCommission(new Epoch(5), 900)
@@ -73,7 +73,7 @@ public sealed class PoolThatStandsStillTests
     }
 
     [Fact]
-    public void Amounts_out_of_order_are_refused()
+    public void Epoch_amounts_that_are_out_of_order_are_rejected()
     {
         BcsWriter writer = new();
         writer.Vector<uint>([7, 6], static (w, epoch) =>

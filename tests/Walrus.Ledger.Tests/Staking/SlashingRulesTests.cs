@@ -19,7 +19,7 @@ public sealed class SlashingRulesTests
     public static TheoryData<string> Scripts => Vectors.Ids(Topic, "slashing");
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Slashing_matches_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         RuleBench bench = Bench(vector.Given);
@@ -28,7 +28,7 @@ public sealed class SlashingRulesTests
     }
 
     [Fact]
-    public void Votes_count_once_and_in_their_epoch_only()
+    public void A_vote_counts_once_and_only_in_its_own_epoch()
     {
         RuleBench bench = Bench(Vectors.Case(Topic, "slash-quorum").Given);
         VoteForSlashing vote = new(Make.Id(Candidate), Make.Id(1));

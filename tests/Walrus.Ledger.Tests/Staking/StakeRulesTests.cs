@@ -21,7 +21,7 @@ public sealed class StakeRulesTests
     private ObjectId Node => Genesis.NodeId(Machine.Network, 0);
 
     [Fact]
-    public void Stakes_of_the_genesis_count_from_epoch_1()
+    public void Genesis_stakes_are_active_from_epoch_1()
     {
         StakedWal stake = Machine.OwnedObjects(_ledger.NodeAccounts[0].Address).Select(Machine.FindObject).OfType<StakedWal>().Single();
         Assert.Equal(new Epoch(1), stake.ActivationEpoch);
@@ -34,7 +34,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void Stake_comes_from_the_balance_and_goes_back_to_it()
+    public void Staking_debits_the_balance_and_an_early_withdrawal_refunds_it()
     {
         ulong before = _ledger.Balance(_ledger.Developer);
         StakedWal stake = _ledger.Stake(_ledger.Developer, Node, 3 * Wal);
@@ -53,7 +53,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void A_stake_earns_until_it_leaves()
+    public void A_stake_earns_rewards_until_its_withdrawal_takes_effect()
     {
         StakedWal stake = _ledger.Stake(_ledger.Developer, Node, 2 * Wal);
         _ledger.NextEpoch();
@@ -78,7 +78,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void After_selection_everything_takes_an_epoch_longer()
+    public void After_the_selection_staking_and_withdrawing_take_one_epoch_longer()
     {
         StakedWal early = _ledger.Stake(_ledger.Developer, Node, 2 * Wal);
         _ledger.EndVoting();
@@ -97,7 +97,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void Positions_are_cut_joined_and_given_away()
+    public void Positions_can_be_split_joined_and_transferred()
     {
         StakedWal whole = _ledger.Stake(_ledger.Developer, Node, 5 * Wal);
         ObjectId part = Assert.Single(_ledger.Ok(_ledger.Developer, new SplitStake(whole.Id, 2 * Wal)).Created);
@@ -117,7 +117,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void What_is_no_stake_is_refused()
+    public void Invalid_staking_commands_are_rejected()
     {
         _ledger.Aborts(Reason.EObjectNotFound, _ledger.Developer, new StakeWal(Make.Id(5), Wal));
         _ledger.Aborts(Reason.EStakeBelowThreshold, _ledger.Developer, new StakeWal(Node, Wal - 1));
@@ -127,7 +127,7 @@ public sealed class StakeRulesTests
     }
 
     [Fact]
-    public void The_committee_follows_stake()
+    public void New_stake_changes_the_next_committee()
     {
         ObjectId newcomer = _ledger.RegisterNode(_ledger.Developer, key: 50);
         _ledger.Stake(_ledger.Treasury, newcomer, 8 * Wal);

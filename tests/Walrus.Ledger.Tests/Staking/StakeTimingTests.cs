@@ -18,14 +18,14 @@ public sealed class StakeTimingTests
     public static TheoryData<string> Actions => Vectors.Ids(Topic, "action");
 
     [Theory, MemberData(nameof(Activations))]
-    public void Stake_counts_from_the_next_epoch_or_the_one_after(string id)
+    public void Stake_becomes_active_one_or_two_epochs_later(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.U64("activationEpoch"), Moment(vector.Given).Activation.Value);
     }
 
     [Theory, MemberData(nameof(Actions))]
-    public void Stake_leaves_when_its_node_can_spare_it(string id)
+    public void The_timing_of_a_withdrawal_depends_on_committee_membership(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         StakeMoment moment = Moment(vector.Given);

@@ -23,13 +23,13 @@ public sealed class StakingPoolTests
     private StakingPool Pool => _pool!;
 
     [Theory, MemberData(nameof(Pools))]
-    public void Pool_scenario(string id) => Run(Vectors.Case("pool-scenarios", id));
+    public void Pool_scenarios_match_the_test_vectors(string id) => Run(Vectors.Case("pool-scenarios", id));
 
     [Theory, MemberData(nameof(Commissions))]
-    public void Commission_scenario(string id) => Run(Vectors.Case("commission", id));
+    public void Commission_scenarios_match_the_test_vectors(string id) => Run(Vectors.Case("commission", id));
 
     [Fact]
-    public void Commission_is_burned_whole()
+    public void Burning_the_commission_includes_the_blocked_part()
     {
         StakingPool pool = StakingPool.Create(new Epoch(0), false, 0).AddCommission(70, blocked: true).AddCommission(30, blocked: false);
         pool = pool.BurnCommission(out ulong burned);
@@ -39,7 +39,7 @@ public sealed class StakingPoolTests
     }
 
     [Fact]
-    public void A_pool_without_stake_takes_no_reward() => Assert.Equal(
+    public void A_pool_without_stake_rejects_a_reward() => Assert.Equal(
         Reason.EIncorrectEpochAdvance,
         Assert.Throws<LedgerException>(() => StakingPool.Create(new Epoch(0), false, 0).Advance(new Epoch(1), 1)).Reason);
 

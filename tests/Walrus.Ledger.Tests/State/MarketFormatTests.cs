@@ -16,7 +16,7 @@ public sealed class MarketFormatTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Everything_is_read_back() => Operations.Array[60, 100].ForAll(operations =>
+    public void The_market_state_and_its_objects_round_trip() => Operations.Array[60, 100].ForAll(operations =>
     {
         TestLedger ledger = new(shards: 10, capacity: 30_000_000);
         for (int i = 0; i < operations.Length; i++)

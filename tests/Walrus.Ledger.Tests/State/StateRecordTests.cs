@@ -13,7 +13,7 @@ public sealed class StateRecordTests
     private delegate T Reader<out T>(ref BcsReader reader);
 
     [Fact]
-    public void Nodes() => Check(
+    public void Storage_nodes_round_trip() => Check(
         new StorageNode(Samples.First, Samples.Account, Samples.Profile, Samples.Key, Samples.Votes)
         {
             NextBlsKey = Make.Key(1),
@@ -27,13 +27,13 @@ public sealed class StateRecordTests
         StorageNode.Read);
 
     [Fact]
-    public void Slashing_proposals() => Check(
+    public void Slashing_proposals_round_trip() => Check(
         new SlashingProposal(Samples.First, Samples.Now, 300, [Samples.First, Samples.Second]),
         static (proposal, writer) => proposal.Write(writer),
         SlashingProposal.Read);
 
     [Fact]
-    public void Epochs()
+    public void The_epoch_state_round_trips()
     {
         TestLedger ledger = new();
         ledger.NextEpoch();
@@ -43,7 +43,7 @@ public sealed class StateRecordTests
     }
 
     [Fact]
-    public void A_phase_that_there_is_not_is_refused() => Assert.Throws<BcsException>(static () =>
+    public void An_unknown_epoch_phase_is_rejected() => Assert.Throws<BcsException>(static () =>
     {
         BcsReader reader = new([3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
         EpochPhase.Read(ref reader);

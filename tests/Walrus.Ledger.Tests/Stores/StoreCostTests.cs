@@ -22,7 +22,7 @@ public sealed class StoreCostTests
     public void A_change_in_a_pool_neither_reads_nor_writes_its_other_blobs() => Assert.Equal(ChangePool(130), ChangePool(1300));
 
     [Fact]
-    public void The_cache_keeps_what_is_used_and_drops_the_rest()
+    public void The_cache_keeps_recently_used_values_and_evicts_the_rest()
     {
         ValueCache<int, string> cache = new(capacityBytes: 100_000);
         for (int key = 0; key < 1000; key++)
@@ -35,7 +35,7 @@ public sealed class StoreCostTests
     }
 
     [Fact]
-    public void A_large_pool_is_cached_from_its_first_use_until_an_epoch_passes_without_one()
+    public void A_large_pool_stays_cached_until_it_is_unused_for_an_epoch()
     {
         TestLedger ledger = new();
         ObjectId pool = FillPool(ledger, blobs: 130);
@@ -55,7 +55,7 @@ public sealed class StoreCostTests
     }
 
     [Fact]
-    public void A_new_pool_does_not_rewrite_the_others_that_end_with_it()
+    public void A_new_pool_does_not_rewrite_other_pools_with_the_same_end_epoch()
     {
         TestLedger ledger = new();
         MemoryStateStore store = new();
@@ -73,7 +73,7 @@ public sealed class StoreCostTests
     }
 
     [Fact]
-    public void The_size_of_a_blob_comes_from_one_of_its_copies()
+    public void Finding_the_size_of_a_blob_reads_only_one_copy()
     {
         TestLedger ledger = FeeBench.Closed();
         ledger.StoreAll(Enumerable.Repeat(1UL, 50), epochs: 3);

@@ -22,7 +22,7 @@ public sealed class StoreFailureTests
     }
 
     [Fact]
-    public void Whichever_access_fails_the_block_is_not_made_and_the_store_is_unchanged()
+    public void Any_failed_store_access_fails_the_block_and_leaves_the_store_unchanged()
     {
         SignedTransaction deletion = _ledger.Sign(_ledger.Developer, new DeleteBlob(_blob.Id));
         _ledger.Produce(deletion);
@@ -49,7 +49,7 @@ public sealed class StoreFailureTests
     }
 
     [Fact]
-    public void A_failed_read_is_not_remembered_as_a_missing_blob()
+    public void A_failed_read_is_not_cached_as_a_missing_blob()
     {
         LedgerMachine machine = _ledger.OpenOn(_store);
         _store.BeforeAccess = static () => throw new IOException("Input/output error");
@@ -62,7 +62,7 @@ public sealed class StoreFailureTests
     }
 
     [Fact]
-    public void After_a_failed_write_the_ledger_answers_nothing_until_it_is_reopened()
+    public void After_a_failed_write_every_call_throws_until_the_ledger_is_reopened()
     {
         LedgerMachine machine = _ledger.OpenOn(_store);
         Assert.True(machine.IsCertified(_blob.BlobId));

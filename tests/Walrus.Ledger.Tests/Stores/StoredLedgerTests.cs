@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Tests.Stores;
 public sealed class StoredLedgerTests
 {
     [Fact]
-    public void Random_histories_are_identical_and_reach_every_section()
+    public void Random_histories_match_the_in_memory_ledger_and_cover_every_section()
     {
         HashSet<Section> reached = [.. Enumerable.Range(0, 6).SelectMany(static seed => Compare(RandomHistory.Create(seed), seed))];
 
@@ -23,11 +23,11 @@ public sealed class StoredLedgerTests
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Twenty_longer_histories_are_identical() =>
+    public void Twenty_longer_histories_match_the_in_memory_ledger() =>
         Assert.All(Enumerable.Range(100, 20), static seed => Compare(RandomHistory.Create(seed, epochs: 12), seed));
 
     [Fact]
-    public void Storage_challenges_are_identical()
+    public void Storage_challenges_match_the_in_memory_ledger()
     {
         ChallengeBench bench = new(Make.Genesis(epochMs: TestLedger.DayMs).With(GovernedParameter.ChallengeRounds, 3).WithNewRules());
         for (int epoch = 0; epoch < 4; epoch++)
@@ -43,7 +43,7 @@ public sealed class StoredLedgerTests
     }
 
     [Fact]
-    public void The_map_is_identical_for_keys_with_long_common_prefixes_and_leaves_no_page_behind()
+    public void The_stored_map_handles_long_common_prefixes_and_deletes_unused_pages()
     {
         MemoryStateStore store = new();
         StoreSession session = StoredHead.BeginNew(new StoreOptions(store) { CacheBytes = 0 });
@@ -72,7 +72,7 @@ public sealed class StoredLedgerTests
     }
 
     [Fact]
-    public void Certified_bytes_count_each_blob_once_until_it_ends()
+    public void Certified_bytes_count_each_blob_once_until_it_expires()
     {
         TestLedger ledger = new();
         LedgerMachine stored = ledger.CopyTo(new MemoryStateStore());

@@ -14,7 +14,7 @@ public sealed class SubsidyTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Direct_subsidies_go_to_the_buckets_they_name()
+    public void Direct_subsidies_are_added_to_the_specified_epochs()
     {
         _ledger.Ok(_ledger.Developer, new AddPerEpochSubsidies([5, 0, 7]));
         Assert.Equal([5ul, 0, 7, 0], Machine.FutureAccounting.Entries.Take(4).Select(entry => entry.Rewards));

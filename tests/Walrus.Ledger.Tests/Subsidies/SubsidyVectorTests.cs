@@ -33,7 +33,7 @@ public sealed class SubsidyVectorTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Theory, MemberData(nameof(Scripts))]
-    public void Script(string id)
+    public void Subsidies_match_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         _ledger.Ok(_ledger.Developer, new FundSubsidyPool(vector.Given.U64("fund")));
