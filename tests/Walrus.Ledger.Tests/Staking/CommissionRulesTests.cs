@@ -61,7 +61,7 @@ public sealed class CommissionRulesTests
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 70));
         Assert.Equal((70ul, 70ul), (Pool.Commission, Pool.BlockedCommission));
         _ledger.NextEpoch();
-        // The end of voting unblocks the commissions of the previous committee, and the committee of epoch 1 has only now become that.
+        // The end of voting unblocks the previous committee's commissions, so a donation in epoch 1 is unblocked only in epoch 2.
         _ledger.EndVoting();
         Assert.Equal((70ul, 0ul), (Pool.Commission, Pool.BlockedCommission));
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 30));
