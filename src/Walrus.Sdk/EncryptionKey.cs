@@ -14,7 +14,7 @@ public sealed class EncryptionKey
 
     private readonly byte[] _key;
 
-    /// <summary>A key of 32 random bytes. A password is not a key.</summary>
+    /// <summary>Creates a key from 32 random bytes. Do not use a password.</summary>
     public EncryptionKey(ReadOnlySpan<byte> key) =>
         _key = key.Length == KeyBytes
             ? key.ToArray()
@@ -22,16 +22,17 @@ public sealed class EncryptionKey
 
     private static ReadOnlySpan<byte> Magic => "WCE1"u8;
 
-    /// <summary>A new random key. Keep its bytes: without them the content is lost.</summary>
+    /// <summary>Generates a random key. Save its bytes, because the content cannot be decrypted without them.</summary>
     public static EncryptionKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));
 
-    /// <summary>A copy of the secret.</summary>
+    /// <summary>Returns a copy of the key's bytes.</summary>
     public byte[] Export() => [.. _key];
 
     internal static long EncryptedLength(long length) => HeaderBytes + length + CountChunks(length) * TagBytes;
 
     /// <summary>
-    /// The salt follows from the store's key and the content: a repeated store is the same blob, and other content gets another cipher key.
+    /// Encrypts content. The salt is derived from the idempotency key and the content, so a repeated store produces the same blob, and
+    /// different content gets a different cipher key.
     /// </summary>
     internal void Encrypt(IBlobSource content, string idempotencyKey, Stream destination, CancellationToken cancellationToken)
     {
@@ -51,12 +52,12 @@ public sealed class EncryptionKey
             destination.Write(encrypted, 0, chunk.Length + TagBytes);
         }
 
-        // Other bytes under the same salt would reuse nonces.
+        // Encrypting different bytes with the same salt would reuse nonces.
         if (!hash.GetHashAndReset().AsSpan().SequenceEqual(salt))
             throw new IOException("The content changed while it was being encrypted.");
     }
 
-    /// <summary>The plaintext of a seekable stream, which is disposed with the result, or at once on failure.</summary>
+    /// <summary>Wraps a seekable stream to decrypt it. The stream is disposed with the result, or immediately on failure.</summary>
     internal async Task<Stream> DecryptAsync(Stream encrypted, CancellationToken cancellationToken)
     {
         DecryptingStream? plain = null;
@@ -69,7 +70,7 @@ public sealed class EncryptionKey
             if (length < 0 || EncryptedLength(length) != encrypted.Length || !header.AsSpan().StartsWith(Magic))
                 throw new WalrusException(WalrusError.DecryptionFailed, "The content is not encrypted, or is truncated.");
             plain = new DecryptingStream(encrypted, CreateCipher(header[MagicBytes..]), length);
-            // Shows a wrong key at once, and authenticates empty content, which is never read.
+            // Loading the first chunk detects a wrong key early. It also authenticates empty content, which is never read.
             await plain.LoadAsync(0, cancellationToken).ConfigureAwait(false);
             return plain;
         }

@@ -4,7 +4,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus;
 
-/// <summary>The key of an account. Clients that share one instance take turns with their transactions.</summary>
+/// <summary>The key of an account. Clients that share an instance submit their transactions one at a time.</summary>
 public sealed class WalrusAccount : IDisposable
 {
     private WalrusAccount(Ed25519Account key) => Key = key;
@@ -14,19 +14,19 @@ public sealed class WalrusAccount : IDisposable
 
     internal Ed25519Account Key { get; }
 
-    /// <summary>Held from reading the account's nonce until the transaction has its outcome.</summary>
+    /// <summary>Held from the time the account's nonce is read until the transaction completes.</summary>
     internal SemaphoreSlim NonceLock { get; } = new(1, 1);
 
-    /// <summary>The account of a secret Ed25519 seed of 32 bytes.</summary>
+    /// <summary>Creates an account from a secret 32-byte Ed25519 seed.</summary>
     public static WalrusAccount FromSeed(ReadOnlySpan<byte> seed) => new(Ed25519Account.FromSeed(seed));
 
-    /// <summary>The account in a key file, as <c>walrus generate-wallet</c> and a development server write it.</summary>
-    /// <exception cref="InvalidDataException">The file holds something else.</exception>
+    /// <summary>Loads an account from a key file written by <c>walrus generate-wallet</c> or a development server.</summary>
+    /// <exception cref="InvalidDataException">The file is not a key file.</exception>
     public static WalrusAccount FromFile(string path) => FromSeed(
         AccountKeyFile.Parse(TextFile.Read(path))
         ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
 
-    /// <summary>An account that takes over a key, and disposes it.</summary>
+    /// <summary>Creates an account that takes ownership of the key and disposes it.</summary>
     internal static WalrusAccount Of(Ed25519Account key) => new(key);
 
     /// <inheritdoc/>

@@ -13,7 +13,7 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>The balance and blobs of an account. Balances, lists and attributes come from the gateway and are not verified.</summary>
+/// <summary>Manages an account's balance and blobs. Balances, lists and attributes come from the gateway and are not verified.</summary>
 public sealed class WalrusAccountClient
 {
     private readonly GatewayConnection _gateway;
@@ -26,11 +26,11 @@ public sealed class WalrusAccountClient
     /// <summary>The account's address.</summary>
     public Address Address => _account.Address;
 
-    /// <summary>The balance in FROST; a billion FROST are one WAL.</summary>
+    /// <summary>Gets the balance in FROST. One WAL is a billion FROST.</summary>
     public async Task<ulong> GetBalanceAsync(CancellationToken cancellationToken = default) =>
         (await FindAccountAsync(cancellationToken).ConfigureAwait(false))?.Balance ?? 0;
 
-    /// <summary>Lists the blobs that the account owns, expired ones included.</summary>
+    /// <summary>Lists the blobs that the account owns, including expired blobs.</summary>
     public async IAsyncEnumerable<WalrusBlob> ListBlobsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         EpochCalendar calendar = EpochCalendar.Of(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
@@ -51,7 +51,7 @@ public sealed class WalrusAccountClient
         return await ExtendAsync(blob, before, epochs, calendar, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Pays for the epochs, if any, that a blob lacks to last until a date. Returns it with its new expiry.</summary>
+    /// <summary>Extends a blob, if necessary, so that it lasts until a date. Returns the blob with its new expiry.</summary>
     public async Task<WalrusBlob> ExtendAsync(WalrusBlob blob, DateTimeOffset expiresOn, CancellationToken cancellationToken = default)
     {
         LedgerBlob before = await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
@@ -102,7 +102,7 @@ public sealed class WalrusAccountClient
                     when (refused is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
                         && attempt < _gateway.Options.MaxAttempts)
                 {
-                    // Another process used the nonce, so the transaction is in no block and can be signed again.
+                    // Another process used the nonce, so the transaction was not included in a block and can be signed again.
                 }
             }
         }
@@ -112,7 +112,7 @@ public sealed class WalrusAccountClient
         }
     }
 
-    /// <summary>Submits the commands of many items in order, in as few transactions as their limit allows.</summary>
+    /// <summary>Submits the commands for many items in order, in as few transactions as the command limit allows.</summary>
     internal async Task SubmitAllAsync<T>(
         IEnumerable<T> items, Action<TransactionBuilder, T> add, int commandsPerItem, CancellationToken cancellationToken)
     {
@@ -124,7 +124,7 @@ public sealed class WalrusAccountClient
         }
     }
 
-    /// <summary>Refuses work that the account could pay for only in part.</summary>
+    /// <summary>Throws if the balance is too low, so that an operation is not left half paid for.</summary>
     internal async Task RequireBalanceAsync(ulong frost, CancellationToken cancellationToken)
     {
         ulong balance = await GetBalanceAsync(cancellationToken).ConfigureAwait(false);
@@ -177,7 +177,7 @@ public sealed class WalrusAccountClient
         bool IsExtended(AvailabilityProof proof) => VerifiedNetwork.Shows(proof, extended, permanent: !before.Deletable);
     }
 
-    /// <summary>The caller's copy may be out of date, and the gateway may understate the end.</summary>
+    /// <summary>Takes the later end epoch, because the caller's copy may be out of date and the gateway may understate it.</summary>
     private static Epoch EndOf(WalrusBlob blob, LedgerBlob reported) => new(Math.Max(blob.EndEpoch.Value, reported.Storage.End.Value));
 
     private async Task<(EpochCalendar Calendar, uint MaxEpochs)> GetCalendarAsync(BlobId blob, CancellationToken cancellationToken)
@@ -193,7 +193,7 @@ public sealed class WalrusAccountClient
         return (EpochCalendar.Of(proof.Statement, _verified.Limits.EpochDuration), _verified.Limits.MaxEpochs);
     }
 
-    /// <summary>Signs once and repeats the same bytes, which the ledger applies once.</summary>
+    /// <summary>Signs the transaction once. Retries resend the same bytes, which the ledger applies only once.</summary>
     private async Task<TransactionDigest> SignAndSendAsync(TransactionBuilder commands, CancellationToken cancellationToken)
     {
         LedgerInfo info = await _gateway.RequestAsync(_gateway.Ledger.GetInfoAsync, cancellationToken).ConfigureAwait(false);
@@ -216,7 +216,7 @@ public sealed class WalrusAccountClient
         }
         catch (WalrusException failure)
         {
-            // An untrusted gateway may report a refusal of a transaction that it has ordered.
+            // An untrusted gateway may claim that a transaction was rejected even though it submitted it.
             failure.MayHavePaid = _verified is not null || sent > 1 || failure.Error != WalrusError.Refused;
             throw;
         }

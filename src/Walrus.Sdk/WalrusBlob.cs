@@ -8,29 +8,29 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>A stored copy of a blob. Two are equal if their ids, size and end epoch are.</summary>
-/// <param name="BlobId">The id to read it by. It is computed from the content, so equal content has the same id.</param>
+/// <summary>A stored copy of a blob. Equality compares only the ids, the size and the end epoch.</summary>
+/// <param name="BlobId">The id for reading the blob. It is computed from the content, so equal content has the same id.</param>
 /// <param name="ObjectId">
 /// The id of this copy's record on the ledger, which holds its owner, name and expiry.
-/// Null if a permanent copy already lasts as long, so that nothing had to be stored.
+/// Null if nothing had to be stored, because a permanent copy already lasts at least as long.
 /// </param>
-/// <param name="Size">Its length in bytes, after encryption.</param>
-/// <param name="EndEpoch">It expires when this epoch begins.</param>
+/// <param name="Size">The length in bytes, after encryption.</param>
+/// <param name="EndEpoch">The copy expires when this epoch begins.</param>
 public sealed record WalrusBlob(BlobId BlobId, ObjectId? ObjectId, long Size, Epoch EndEpoch)
 {
-    /// <summary>The file name that it was stored with, if any. Do not use a name from an untrusted owner as a path.</summary>
+    /// <summary>The stored file name, if any. Do not use a name from an untrusted owner as a path.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Name { get; init; }
 
-    /// <summary>The media type that it was stored with, such as <c>image/png</c>, if any.</summary>
+    /// <summary>The stored media type, if any, such as <c>image/png</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ContentType { get; init; }
 
-    /// <summary>The network keeps it at least until this time. The client always sets it.</summary>
+    /// <summary>The network keeps the blob at least until this time. The client always sets this property.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresOn { get; init; }
 
-    /// <summary>What a gateway reported to have paid for the store that returned it, in FROST.</summary>
+    /// <summary>The cost of the store that returned this blob, in FROST, as reported by the gateway.</summary>
     internal ulong? Cost { get; init; }
 
     /// <inheritdoc/>
@@ -47,13 +47,13 @@ public sealed record WalrusBlob(BlobId BlobId, ObjectId? ObjectId, long Size, Ep
         this with { Name = file.Name, ContentType = file.ContentType, ExpiresOn = calendar.StartOf(EndEpoch) };
 }
 
-/// <summary>How long the network keeps a blob. Two are equal if their epochs and <paramref name="IsPermanent"/> are.</summary>
-/// <param name="EndEpoch">It expires when this epoch begins.</param>
-/// <param name="CurrentEpoch">The network's epoch at the time of the answer.</param>
-/// <param name="IsPermanent">False if an owner can delete it earlier.</param>
+/// <summary>How long the network keeps a blob. Equality compares only the epochs and <paramref name="IsPermanent"/>.</summary>
+/// <param name="EndEpoch">The blob expires when this epoch begins.</param>
+/// <param name="CurrentEpoch">The network's epoch at the time of the response.</param>
+/// <param name="IsPermanent">False if an owner can delete the blob earlier.</param>
 public sealed record BlobLifetime(Epoch EndEpoch, Epoch CurrentEpoch, bool IsPermanent)
 {
-    /// <summary>It does not expire before this time. The client always sets it.</summary>
+    /// <summary>The blob does not expire before this time. The client always sets this property.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresOn { get; init; }
 
@@ -66,18 +66,18 @@ public sealed record BlobLifetime(Epoch EndEpoch, Epoch CurrentEpoch, bool IsPer
 }
 
 /// <summary>A small file to store with others as one blob, a quilt.</summary>
-/// <param name="Name">Its name, unique in the quilt.</param>
-/// <param name="Content">Its bytes, from the stream's current position. The caller disposes the stream.</param>
+/// <param name="Name">The file name, which must be unique in the quilt.</param>
+/// <param name="Content">The content, read from the stream's current position. The caller disposes the stream.</param>
 /// <param name="Tags">Tags such as <c>content-type</c>.</param>
 public sealed record QuiltFile(string Name, Stream Content, IReadOnlyDictionary<string, string>? Tags = null);
 
 /// <summary>Small files that are stored together as one blob.</summary>
 /// <param name="Blob">The blob.</param>
-/// <param name="Files">The id to read each file by, keyed by name.</param>
+/// <param name="Files">The id of each file, keyed by name.</param>
 public sealed record WalrusQuilt(WalrusBlob Blob, IReadOnlyDictionary<string, QuiltPatchId> Files);
 
-/// <summary>An event of the ledger.</summary>
-/// <param name="Position">Its position among all events; continue with the next one after a restart.</param>
-/// <param name="Kind">Its kind, such as <c>BlobCertified</c>.</param>
-/// <param name="Fields">The fields of that kind.</param>
+/// <summary>A ledger event.</summary>
+/// <param name="Position">The event's position in the event log. To resume after a restart, start at the next position.</param>
+/// <param name="Kind">The kind of event, such as <c>BlobCertified</c>.</param>
+/// <param name="Fields">The event's fields, which depend on its kind.</param>
 public sealed record WalrusEvent(ulong Position, string Kind, JsonElement Fields);

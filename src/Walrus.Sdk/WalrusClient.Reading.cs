@@ -11,7 +11,7 @@ namespace Walrus;
 public sealed partial class WalrusClient
 {
     /// <summary>Opens a blob as a seekable stream. It fetches only a little ahead, and resumes after a broken connection.</summary>
-    /// <exception cref="WalrusException">The content cannot be read. The stream throws it too.</exception>
+    /// <exception cref="WalrusException">The content cannot be read. Reads from the stream can throw this too.</exception>
     public Task<Stream> OpenReadAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         OpenReadAsync(blob, null, $"/v1/blobs/{blob}", cancellationToken);
 
@@ -20,8 +20,8 @@ public sealed partial class WalrusClient
     public Task<Stream> OpenReadAsync(QuiltPatchId file, CancellationToken cancellationToken = default) =>
         OpenReadAsync(file.Quilt, file.Columns, $"/v1/blobs/by-quilt-patch-id/{file}", cancellationToken);
 
-    /// <summary>Opens a blob, or one file of a quilt, by the text of its id.</summary>
-    /// <exception cref="FormatException">The text is not such an id.</exception>
+    /// <summary>Opens a blob, or one file of a quilt, given its id as a string.</summary>
+    /// <exception cref="FormatException">The string is not a blob id or a quilt patch id.</exception>
     /// <exception cref="WalrusException">The content cannot be read.</exception>
     public Task<Stream> OpenReadAsync(string id, CancellationToken cancellationToken = default)
     {
@@ -45,7 +45,7 @@ public sealed partial class WalrusClient
     public Task<byte[]> ReadAllBytesAsync(QuiltPatchId file, CancellationToken cancellationToken = default) =>
         ToArrayAsync(OpenReadAsync(file, cancellationToken), cancellationToken);
 
-    /// <summary>Reads a blob, or one file of a quilt, into memory by the text of its id.</summary>
+    /// <summary>Reads a blob, or one file of a quilt, into memory, given its id as a string.</summary>
     /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
     public Task<byte[]> ReadAllBytesAsync(string id, CancellationToken cancellationToken = default) =>
         ToArrayAsync(OpenReadAsync(id, cancellationToken), cancellationToken);
@@ -60,16 +60,16 @@ public sealed partial class WalrusClient
     public Task ReadToFileAsync(QuiltPatchId file, string path, CancellationToken cancellationToken = default) =>
         ToFileAsync(() => OpenReadAsync(file, cancellationToken), path, cancellationToken);
 
-    /// <summary>Downloads a blob, or one file of a quilt, by the text of its id.</summary>
+    /// <summary>Downloads a blob, or one file of a quilt, given its id as a string.</summary>
     /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
     public Task ReadToFileAsync(string id, string path, CancellationToken cancellationToken = default) =>
         ToFileAsync(() => OpenReadAsync(id, cancellationToken), path, cancellationToken);
 
     /// <summary>
     /// Gets the name, content type, size and expiry of one stored copy of a blob, by its <see cref="WalrusBlob.ObjectId"/>.
-    /// The ledger has no proof of these, so even a verifying client trusts the gateway here.
+    /// The ledger offers no proof of these properties, so even a verifying client trusts the gateway for them.
     /// </summary>
-    /// <exception cref="WalrusException">There is no such blob, or the gateway did not answer.</exception>
+    /// <exception cref="WalrusException">There is no such blob, or the gateway did not respond.</exception>
     public async Task<WalrusBlob> GetPropertiesAsync(ObjectId objectId, CancellationToken cancellationToken = default)
     {
         LedgerBlob blob = await _gateway.GetBlobAsync(objectId, cancellationToken).ConfigureAwait(false);
@@ -79,12 +79,12 @@ public sealed partial class WalrusClient
     }
 
     /// <inheritdoc cref="GetPropertiesAsync(ObjectId, CancellationToken)"/>
-    /// <exception cref="FormatException">The text is not an object id.</exception>
+    /// <exception cref="FormatException">The string is not an object id.</exception>
     public Task<WalrusBlob> GetPropertiesAsync(string objectId, CancellationToken cancellationToken = default) =>
         GetPropertiesAsync(ObjectId.Parse(objectId), cancellationToken);
 
-    /// <summary>Finds out how long the network keeps a blob, over all its copies. Returns null if it does not have the blob.</summary>
-    /// <exception cref="WalrusException">The network did not answer.</exception>
+    /// <summary>Gets the lifetime of a blob across all its copies. Returns null if the network does not have the blob.</summary>
+    /// <exception cref="WalrusException">The network did not respond.</exception>
     public async Task<BlobLifetime?> FindAsync(BlobId blob, CancellationToken cancellationToken = default)
     {
         AvailabilityStatement state = await GetStateAsync(blob, cancellationToken).ConfigureAwait(false);
@@ -96,11 +96,11 @@ public sealed partial class WalrusClient
         return new BlobLifetime(end, state.Epoch, state.IsPermanent) { ExpiresOn = calendar.StartOf(end) };
     }
 
-    /// <summary>Opens a blob as it is stored, even if the client encrypts.</summary>
+    /// <summary>Opens a blob without decrypting it, even if the client has an encryption key.</summary>
     internal Task<Stream> OpenStoredAsync(BlobId blob, bool mayBuy, CancellationToken cancellationToken) =>
         OpenStoredAsync(blob, null, $"/v1/blobs/{blob}", mayBuy, cancellationToken);
 
-    /// <summary>Reads stored bytes from an offset, and fetches no others.</summary>
+    /// <summary>Reads a range of the stored bytes, and fetches only that range.</summary>
     internal async Task ReadRangeAsync(BlobId blob, long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         long end = offset + destination.Length;

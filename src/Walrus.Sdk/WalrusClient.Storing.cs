@@ -23,7 +23,9 @@ public sealed partial class WalrusClient
     private delegate Task<IBlobSource> OpenContent(UploadBuffers buffers, RedStuffParameters encoding);
 
     /// <summary>Stores a stream from its current position. Transient failures are retried under one idempotency key.</summary>
-    /// <exception cref="WalrusException">The store failed. It says why, whether WAL may have been spent, and whether to retry.</exception>
+    /// <exception cref="WalrusException">
+    /// The store failed. The exception says why, whether WAL may have been spent, and whether to retry.
+    /// </exception>
     /// <exception cref="ArgumentException">A stream has content, but is at its end.</exception>
     public Task<WalrusBlob> StoreAsync(Stream content, StoreOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -41,7 +43,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>
-    /// Stores a file with its name, and the content type of its extension. Both are public, so a client that encrypts leaves them out.
+    /// Stores a file with its name and a content type based on its extension. Both are public, so a client that encrypts omits them.
     /// </summary>
     /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
     public async Task<WalrusBlob> StoreFileAsync(string path, StoreOptions? options = null, CancellationToken cancellationToken = default)
@@ -65,13 +67,13 @@ public sealed partial class WalrusClient
         return new WalrusQuilt(blob, quilt!.Index.Patches.ToDictionary(static patch => patch.Identifier, patch => patch.IdIn(blob.BlobId)));
     }
 
-    /// <summary>Stores at the gateway's expense, and returns its whole answer.</summary>
+    /// <summary>Stores a blob at the gateway's expense, and returns the gateway's full response.</summary>
     internal async Task<StoreReceipt> PublishAsync(IBlobSource source, StoreOrder order, string? key, CancellationToken cancellationToken)
     {
         PublisherUpload upload = new(source, order)
         {
             IdempotencyKey = key,
-            // A collection resumes by whole packs, which saves the gateway a copy of each on its disk.
+            // A collection resumes by whole packs, so the gateway does not need to buffer each pack on disk.
             IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1
                 && order.File.ContentType != PublishedObjects.PartType,
             Progress = new UploadProgress(_options.Progress, source.Length),
@@ -151,7 +153,7 @@ public sealed partial class WalrusClient
             blob = blob.With(registered is null ? order.File : FileHeaders.Of(registered.Attributes), calendar);
         }
 
-        // A repeated store keeps the end that its first call paid for, perhaps in an earlier epoch.
+        // A repeated store keeps the end epoch that its first call paid for, possibly in an earlier epoch.
         Epoch minEnd = before.Epoch.Plus(store.MayBeRepeat ? 1 : order.Epochs);
         await network.ConfirmAsync(id, IsAsRequested, "stored as requested", cancellationToken).ConfigureAwait(false);
         return blob;
@@ -174,7 +176,7 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>The answer to a repeated store names the object of the first.</summary>
+    /// <summary>The response to a repeated store contains the object that the first store created.</summary>
     private static ObjectId? FindEarlierObject(StoreReceipt receipt) =>
         receipt.Answer.TryGetProperty("alreadyCertified", out JsonElement copy) && copy.ValueKind == JsonValueKind.Object
         && copy.TryGetProperty("object", out JsonElement name) && ObjectId.TryParse(name.ToString(), out ObjectId id) ? id : null;
@@ -216,7 +218,7 @@ public sealed partial class WalrusClient
             Permanent = options.Permanent,
             Owner = _account?.Address,
             File = _options.Encryption is null ? FileHeaders.Guess(options.Name ?? fileName, options.ContentType) : given,
-            // An owner and a given name need an object of their own, even where a permanent copy exists.
+            // An owner or an explicit name needs a new object, even if a permanent copy exists.
             Force = _account is not null || given != FileHeaders.None,
         };
     }
@@ -255,7 +257,7 @@ public sealed partial class WalrusClient
 
     private sealed record Store(IBlobSource Source, StoreOrder Order, StoreOptions Options, string Key, NetworkLimits Limits)
     {
-        /// <summary>Only a key of the caller's can have been used by an earlier call.</summary>
+        /// <summary>An earlier call can have used the same idempotency key only if the caller supplied it.</summary>
         public bool MayBeRepeat => Options.IdempotencyKey is not null;
 
         public StoreOrder OrderAt(EpochCalendar calendar) =>

@@ -9,7 +9,7 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>Stores and reads blobs. One instance serves a whole program; it is safe for concurrent use.</summary>
+/// <summary>Stores and reads blobs. The client is thread-safe, so an application can share one instance.</summary>
 /// <example><code>
 /// using WalrusClient walrus = new(new Uri("http://127.0.0.1:31415"));
 /// WalrusBlob photo = await walrus.StoreFileAsync("photo.jpg", new() { ExpiresOn = DateTimeOffset.Now.AddDays(30) });
@@ -34,7 +34,7 @@ public sealed partial class WalrusClient : IDisposable
 
     /// <summary>
     /// Creates a client for the gateway at the base address of <paramref name="http"/>, whose timeout also limits uploads.
-    /// The caller disposes it.
+    /// The caller disposes the HTTP client.
     /// </summary>
     public WalrusClient(HttpClient http, WalrusClientOptions? options = null)
     {
@@ -76,7 +76,7 @@ public sealed partial class WalrusClient : IDisposable
     public WalrusAccountClient Account =>
         _account ?? throw new InvalidOperationException("This client has no account: set WalrusClientOptions.Account.");
 
-    /// <summary>The latest verified block of the ledger. Older proofs are refused. Zero without a trusted genesis.</summary>
+    /// <summary>The height of the latest verified block, or zero without a trusted genesis. Older proofs are rejected.</summary>
     public ulong VerifiedHeight => _verified?.Height ?? 0;
 
     /// <summary>Streams the ledger's events from a position until cancelled. They are not verified.</summary>
@@ -117,5 +117,5 @@ public sealed partial class WalrusClient : IDisposable
         new(new ProxyBlame { InnerHandler = CreateSockets() }) { BaseAddress = gateway, Timeout = Timeout.InfiniteTimeSpan };
 }
 
-/// <summary>What the clients for collections and sites use of their <see cref="WalrusClient"/>.</summary>
+/// <summary>The dependencies that the collection and site clients share with their <see cref="WalrusClient"/>.</summary>
 internal sealed record ClientParts(WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account);

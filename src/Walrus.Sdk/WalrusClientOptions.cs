@@ -1,21 +1,21 @@
 namespace Walrus;
 
-/// <summary>Options of a <see cref="WalrusClient"/>, which copies them when it is created.</summary>
+/// <summary>Options for a <see cref="WalrusClient"/>, which copies them when it is created.</summary>
 public sealed record WalrusClientOptions
 {
     /// <summary>The owner of stored blobs; by default, the gateway. With a <see cref="TrustedGenesis"/> it also pays.</summary>
     public WalrusAccount? Account { get; set; }
 
     /// <summary>
-    /// The network's genesis file, binary or in a gateway's JSON. If set, the client verifies stores and reads instead of trusting
-    /// the gateway.
+    /// The network's genesis, as a binary file or as the JSON that a gateway serves. If set, the client verifies stores and reads instead
+    /// of trusting the gateway.
     /// </summary>
     public ReadOnlyMemory<byte>? TrustedGenesis { get; set; }
 
-    /// <summary>Refuses proofs from before this block. Pass the <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>
+    /// <summary>Proofs from before this block are rejected. Pass the <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>
     public ulong MinHeight { get; set; }
 
-    /// <summary>Refuses older proofs. The default is one epoch and five minutes, because an idle ledger adds few blocks.</summary>
+    /// <summary>The maximum age of a proof. The default is one epoch plus five minutes, because an idle ledger adds few blocks.</summary>
     public TimeSpan? MaxProofAge { get; set; }
 
     /// <summary>The clock that measures the age of proofs.</summary>
@@ -24,16 +24,18 @@ public sealed record WalrusClientOptions
     /// <summary>A custom handler for a verifying client's requests to storage nodes. The caller disposes it.</summary>
     public HttpMessageHandler? NodeHandler { get; set; }
 
-    /// <summary>Encrypts before sending and decrypts after reading. Names and tags in quilts stay readable.</summary>
+    /// <summary>
+    /// The key that encrypts content before sending and decrypts it after reading. Names and tags in quilts stay readable.
+    /// </summary>
     public EncryptionKey? Encryption { get; set; }
 
     /// <summary>Receives the progress of uploads and reads.</summary>
     public IProgress<TransferProgress>? Progress { get; set; }
 
-    /// <summary>Receives warnings, such as that a move has shortened a site's life. By default they go to standard error.</summary>
+    /// <summary>Receives warnings, for example when a move shortens a site's lifetime. By default they go to standard error.</summary>
     public Action<string>? OnWarning { get; set; }
 
-    /// <summary>Supplies tokens for a gateway that requires them. Each attempt calls it, because a token works only once.</summary>
+    /// <summary>Supplies tokens for a gateway that requires them. It is called for each attempt, because a token works only once.</summary>
     public Func<string?>? UploadTokens { get; set; }
 
     /// <summary>The most that the <see cref="Account"/> pays to read one blob, in FROST (billionths of a WAL).</summary>
@@ -41,21 +43,21 @@ public sealed record WalrusClientOptions
 
     /// <summary>
     /// The highest fee that the <see cref="Account"/> pays to extend, delete or label a blob, in FROST; null for the network's default.
-    /// A network without the feature <c>OpenNetwork</c> refuses a transaction that names one.
+    /// A network without the <c>OpenNetwork</c> feature rejects transactions that specify a fee limit.
     /// </summary>
     public ulong? MaxFee { get; set; }
 
-    /// <summary>The number of attempts at a request that fails for a transient reason.</summary>
+    /// <summary>The maximum number of attempts for a request that fails transiently.</summary>
     public int MaxAttempts { get; set; } = 4;
 
-    /// <summary>The pause after the first failed attempt. It doubles with each further one, up to 30 seconds.</summary>
+    /// <summary>The delay after the first failed attempt. It doubles after each further failure, up to 30 seconds.</summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time to wait for an answer, or for the next bytes of a read. Uploads and paid reads have no limit.</summary>
+    /// <summary>The time to wait for a response, or for the next bytes of a read. Uploads and paid reads have no limit.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(100);
 }
 
-/// <summary>Options of one store.</summary>
+/// <summary>Options for storing a blob.</summary>
 public sealed record StoreOptions
 {
     /// <summary>
@@ -65,7 +67,7 @@ public sealed record StoreOptions
     public string? Name { get; init; }
 
     /// <summary>
-    /// A media type such as <c>image/png</c>. It is public. The default follows from the name's extension; an empty string stores none.
+    /// A media type such as <c>image/png</c>. It is public. The default is based on the name's extension; an empty string stores none.
     /// </summary>
     public string? ContentType { get; init; }
 
@@ -85,12 +87,12 @@ public sealed record StoreOptions
     public bool Permanent { get; init; }
 
     /// <summary>
-    /// Names the store with 1 to 255 visible ASCII characters. Calls with the same key and content are paid for once, also across restarts.
-    /// The retries within one call need no key.
+    /// A key of 1 to 255 visible ASCII characters that identifies the store. Calls with the same key and content are paid for once, even
+    /// across restarts. Retries within one call need no key.
     /// </summary>
     public string? IdempotencyKey { get; init; }
 
-    /// <summary>Stores the bytes as they are, even if the client encrypts.</summary>
+    /// <summary>Stores the bytes unencrypted, even if the client has an encryption key.</summary>
     internal bool IsVerbatim { get; init; }
 }
 

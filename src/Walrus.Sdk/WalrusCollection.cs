@@ -5,7 +5,7 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>An open collection. It returns only bytes and paths that its id fixes. It is safe for concurrent use.</summary>
+/// <summary>An open collection. All content and paths are verified against its id. It is safe for concurrent use.</summary>
 public sealed class WalrusCollection
 {
     private readonly Manifest _manifest;
@@ -13,16 +13,16 @@ public sealed class WalrusCollection
 
     internal WalrusCollection(Manifest manifest, ChunkSource source) => (_manifest, _source) = (manifest, source);
 
-    /// <summary>Its id.</summary>
+    /// <summary>The collection's id.</summary>
     public BlobId Id => _manifest.Id;
 
-    /// <summary>The number of its files.</summary>
+    /// <summary>The number of files.</summary>
     public long FileCount => _manifest.Root.FileCount;
 
-    /// <summary>The bytes of its files.</summary>
+    /// <summary>The total size of the files, in bytes.</summary>
     public long Size => _manifest.Root.Size;
 
-    /// <summary>All its blobs, the root last.</summary>
+    /// <summary>The ids of the collection's blobs, with the root last.</summary>
     public IEnumerable<BlobId> Blobs => _manifest.Blobs;
 
     /// <summary>Lists every file, in the order of the paths' UTF-8 bytes.</summary>
@@ -40,7 +40,7 @@ public sealed class WalrusCollection
         await FindFileAsync(path, cancellationToken).ConfigureAwait(false) is { } file ? ToEntry(file) : null;
 
     /// <summary>Opens a file as a seekable stream. It fetches and verifies up to 4 MiB at a time.</summary>
-    /// <exception cref="WalrusException">There is no such file, or it cannot be read. The stream throws it too.</exception>
+    /// <exception cref="WalrusException">The file is missing or unreadable. Reads from the stream can throw this too.</exception>
     public async Task<Stream> OpenReadAsync(string path, CancellationToken cancellationToken = default) =>
         await FindFileAsync(path, cancellationToken).ConfigureAwait(false) is { } file
             ? new ChunkStream(file, _source)
@@ -58,14 +58,15 @@ public sealed class WalrusCollection
     }
 
     /// <summary>
-    /// Saves every file in a folder, and nothing outside it. It skips the files that are already there, so a second call continues.
+    /// Downloads every file to a folder, and writes nothing outside it. Files that are already there are skipped, so a second call resumes
+    /// the download.
     /// </summary>
-    /// <exception cref="WalrusException">A file cannot be read, or does not verify.</exception>
+    /// <exception cref="WalrusException">A file cannot be read, or fails verification.</exception>
     /// <exception cref="IOException">The disk is too small, or a path is taken by other content or by a link.</exception>
     public Task DownloadAsync(string folder, IProgress<TransferProgress>? progress = null, CancellationToken cancellationToken = default) =>
         DownloadAsync(folder, progress, warn: null, cancellationToken);
 
-    /// <summary>Returns the bytes that it fetched.</summary>
+    /// <summary>Downloads the collection and returns the number of bytes fetched.</summary>
     internal Task<long> DownloadAsync(
         string folder, IProgress<TransferProgress>? progress, Action<string>? warn, CancellationToken cancellationToken)
     {
@@ -111,8 +112,8 @@ public sealed class WalrusCollection
 }
 
 /// <summary>A file of a collection.</summary>
-/// <param name="Path">Its path, with <c>/</c> between names.</param>
-/// <param name="Size">Its bytes.</param>
-/// <param name="ContentType">Its media type.</param>
-/// <param name="Sha256">Its SHA-256 in lowercase hex.</param>
+/// <param name="Path">The path, with <c>/</c> as the separator.</param>
+/// <param name="Size">The size in bytes.</param>
+/// <param name="ContentType">The media type.</param>
+/// <param name="Sha256">The SHA-256 hash of the content, in lowercase hex.</param>
 public sealed record CollectionEntry(string Path, long Size, string ContentType, string Sha256);

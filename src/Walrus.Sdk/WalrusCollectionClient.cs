@@ -22,9 +22,9 @@ public sealed class WalrusCollectionClient
 
     internal CollectionInventory Inventory => new(_parts);
 
-    /// <summary>Publishes a folder. It leaves out <c>.git</c>, <c>.env</c> and what its <c>.walrusignore</c> names.</summary>
-    /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
-    /// <exception cref="IOException">A file cannot be read, has changed, holds a key, or is a link out of the folder.</exception>
+    /// <summary>Publishes a folder, except for <c>.git</c>, <c>.env</c> and the paths that its <c>.walrusignore</c> matches.</summary>
+    /// <exception cref="WalrusException">The network failed or rejected a request. A retry does not pay twice.</exception>
+    /// <exception cref="IOException">A file cannot be read, has changed, contains a key, or links outside the folder.</exception>
     public Task<PublishedCollection> PublishAsync(
         string folder, PublishOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -37,9 +37,9 @@ public sealed class WalrusCollectionClient
     }
 
     /// <summary>Publishes files, given in any order.</summary>
-    /// <exception cref="WalrusException">The network failed or refused. Call again: nothing is paid for twice.</exception>
+    /// <exception cref="WalrusException">The network failed or rejected a request. A retry does not pay twice.</exception>
     /// <exception cref="ArgumentException">A path or a content type is invalid, or two paths are equal.</exception>
-    /// <exception cref="IOException">A file has changed, or <c>_headers</c> holds a password.</exception>
+    /// <exception cref="IOException">A file has changed, or <c>_headers</c> contains a password.</exception>
     public async Task<PublishedCollection> PublishAsync(
         IEnumerable<CollectionFile> files, PublishOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -56,12 +56,13 @@ public sealed class WalrusCollectionClient
         return new WalrusCollection(await source.OpenAsync(id, cancellationToken).ConfigureAwait(false), source);
     }
 
-    /// <summary>The best address of a collection at the gateway. It ends in a slash.</summary>
+    /// <summary>Gets the preferred URL of a collection at the gateway. It ends in a slash.</summary>
     public Task<Uri> GetUrlAsync(BlobId id, CancellationToken cancellationToken = default) =>
         _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken);
 
     /// <summary>
-    /// Finds out how long a collection, or a single blob, lasts. With a trusted genesis, each blob's end is proven; its funds are not.
+    /// Gets the lifetime of a collection or a single blob. With a trusted genesis, each blob's end epoch is verified, but its funds are
+    /// not.
     /// </summary>
     /// <exception cref="WalrusException">The id is unknown or has expired.</exception>
     public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
@@ -83,7 +84,7 @@ public sealed class WalrusCollectionClient
         }
     }
 
-    /// <summary>Pays for the epochs, if any, that the account's collection lacks to last until a date.</summary>
+    /// <summary>Extends the account's collection, if necessary, so that it lasts until a date.</summary>
     public async Task<CollectionStatus> ExtendAsync(BlobId id, DateTimeOffset expiresOn, CancellationToken cancellationToken = default)
     {
         NetworkDetails network = await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
@@ -93,10 +94,10 @@ public sealed class WalrusCollectionClient
 
     /// <summary>
     /// Funds a collection, or a single blob, so that every gateway renews it. Nobody can delete it afterwards, or take the funds back.
-    /// A later call adds only what is missing. A blob that the account does not own as a permanent one is stored again.
+    /// A later call adds only the missing funds. A blob is stored again if the account does not own a permanent copy of it.
     /// </summary>
     /// <param name="id">The collection or blob.</param>
-    /// <param name="duration">How long from now the funds last at today's price.</param>
+    /// <param name="duration">How long from now the funds should last at the current price.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CollectionStatus> KeepAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken = default)
     {
@@ -104,7 +105,9 @@ public sealed class WalrusCollectionClient
         return await KeepUntilAsync(id, end, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Like <see cref="KeepAsync"/>, but until an epoch begins, such as that until which an earlier version is kept.</summary>
+    /// <summary>
+    /// Like <see cref="KeepAsync"/>, but funds the collection until an epoch begins, for example to match an earlier version.
+    /// </summary>
     /// <exception cref="WalrusException">The epoch has begun, the balance is too low, or the network failed.</exception>
     public async Task<CollectionStatus> KeepUntilAsync(BlobId id, Epoch end, CancellationToken cancellationToken = default)
     {
@@ -113,10 +116,10 @@ public sealed class WalrusCollectionClient
     }
 
     /// <summary>
-    /// Deletes the account's copy of a collection, except for the blobs that its other collections list. Returns how many it deleted.
+    /// Deletes the account's copy of a collection, except for blobs that its other collections use. Returns the number of blobs deleted.
     /// <see cref="WalrusClientOptions.OnWarning"/> receives the names of the files that stay readable.
     /// </summary>
-    /// <exception cref="WalrusException">The account has no deletable copy, or one of its sites shows the collection.</exception>
+    /// <exception cref="WalrusException">The account has no deletable copy, or one of its sites points to the collection.</exception>
     public async Task<int> DeleteAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         DeletedCollection deleted = await DeleteAndReportAsync(id, _parts.Gateway.Warn, cancellationToken).ConfigureAwait(false);
@@ -128,7 +131,7 @@ public sealed class WalrusCollectionClient
     internal Task<DeletedCollection> DeleteAndReportAsync(BlobId id, Action<string> warn, CancellationToken cancellationToken) =>
         new CollectionDeletion(_parts, id, warn).RunAsync(cancellationToken);
 
-    /// <summary>Hashes the files and finds the price. It pays for nothing.</summary>
+    /// <summary>Hashes the files and estimates the cost, without paying for anything.</summary>
     internal Task<Publication> PlanAsync(
         IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing, Action<string> warn,
         CancellationToken cancellationToken)
@@ -163,19 +166,19 @@ public sealed class WalrusCollectionClient
 }
 
 /// <summary>A file to publish.</summary>
-/// <param name="Path">Its path in the collection, with <c>/</c> between names.</param>
-/// <param name="Open">Opens its content as a seekable stream, which the client disposes. It is called more than once.</param>
-/// <param name="ContentType">Its media type; by default, that of its extension.</param>
+/// <param name="Path">The path in the collection, with <c>/</c> as the separator.</param>
+/// <param name="Open">Opens the content as a seekable stream, which the client disposes. It is called more than once.</param>
+/// <param name="ContentType">The media type. The default is based on the extension.</param>
 public sealed record CollectionFile(string Path, Func<Stream> Open, string? ContentType = null)
 {
-    /// <summary>A file with these bytes.</summary>
+    /// <summary>Creates a file from a byte array.</summary>
     public static CollectionFile FromBytes(string path, byte[] content) => new(path, () => new MemoryStream(content, writable: false));
 }
 
 /// <summary>Options for publishing a collection.</summary>
 public sealed record PublishOptions
 {
-    /// <summary>A public name for lists and the dashboard; by default, that of the folder.</summary>
+    /// <summary>A public name for lists and the dashboard. The default is the folder's name.</summary>
     public string? Name { get; init; }
 
     /// <inheritdoc cref="StoreOptions.ExpiresOn"/>
@@ -187,7 +190,7 @@ public sealed record PublishOptions
     /// <inheritdoc cref="StoreOptions.Permanent"/>
     public bool Permanent { get; init; }
 
-    /// <summary>Also keeps the collection for so long, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
+    /// <summary>Also keeps the collection for this duration, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
     public TimeSpan? KeepFor { get; init; }
 
     /// <summary>Also keeps the collection until this epoch begins. Set either this or <see cref="KeepFor"/>.</summary>
@@ -199,43 +202,45 @@ public sealed record PublishOptions
     /// <summary>Also reuses packs that hold removed or changed files. An update sends less, but those files stay readable.</summary>
     public bool AllowLeftovers { get; init; }
 
-    /// <summary>An earlier version. What it already has is downloaded to check it, but not stored again.</summary>
+    /// <summary>An earlier version of the collection. Unchanged content is downloaded to verify it, but is not stored again.</summary>
     public BlobId? Previous { get; init; }
 
     /// <summary>
-    /// A file in which the client notes its progress, and then the collection's id. A later call with the same file continues where this
-    /// one stopped, or uses this collection as its <see cref="Previous"/>.
+    /// A file in which the client records its progress, and finally the collection's id. A later call with the same file resumes an
+    /// interrupted call, or uses the recorded collection as its <see cref="Previous"/>.
     /// </summary>
     public string? StateFile { get; init; }
 
-    /// <summary>Receives the bytes that have been stored, out of those that have to be.</summary>
+    /// <summary>Receives the number of bytes stored so far, and the total to store.</summary>
     public IProgress<TransferProgress>? Progress { get; init; }
 }
 
 /// <summary>The result of publishing.</summary>
-/// <param name="Id">The collection's id, which fixes every path and byte.</param>
-/// <param name="Url">Its best address at the gateway. It ends in a slash.</param>
-/// <param name="FileCount">The number of its files.</param>
-/// <param name="Size">Their bytes.</param>
-/// <param name="UploadedBytes">The bytes that had to be sent.</param>
-/// <param name="Cost">What the gateway and the account paid, in FROST, with the funds for keeping.</param>
-/// <param name="Status">How long it lasts.</param>
+/// <param name="Id">The collection's id, which commits to every path and byte.</param>
+/// <param name="Url">The preferred URL at the gateway. It ends in a slash.</param>
+/// <param name="FileCount">The number of files.</param>
+/// <param name="Size">The total size of the files, in bytes.</param>
+/// <param name="UploadedBytes">The number of bytes that were uploaded.</param>
+/// <param name="Cost">The total that the gateway and the account paid, in FROST, including the funds for renewals.</param>
+/// <param name="Status">The collection's lifetime.</param>
 public sealed record PublishedCollection(
     BlobId Id, Uri Url, long FileCount, long Size, long UploadedBytes, ulong Cost, CollectionStatus Status);
 
-/// <summary>How long a collection lasts: as long as its shortest blob.</summary>
-/// <param name="Blobs">The number of its blobs, with the root.</param>
-/// <param name="MissingBlobs">How many of them have expired or were deleted.</param>
-/// <param name="EndEpoch">The first blob expires when this epoch begins, unless it is renewed. The current epoch if one is missing.</param>
+/// <summary>The lifetime of a collection, which ends when its first blob expires.</summary>
+/// <param name="Blobs">The number of blobs, including the root.</param>
+/// <param name="MissingBlobs">The number of blobs that have expired or were deleted.</param>
+/// <param name="EndEpoch">
+/// The first blob expires when this epoch begins, unless it is renewed. If a blob is missing, this is the current epoch.
+/// </param>
 /// <param name="ExpiresOn">The earliest start of that epoch.</param>
-/// <param name="IsPermanent">Whether nobody can delete any blob before that.</param>
-/// <param name="Kept">Its funds; null unless every blob is kept.</param>
+/// <param name="IsPermanent">True if no blob can be deleted before that epoch.</param>
+/// <param name="Kept">The funds for renewals, or null unless every blob is kept.</param>
 public sealed record CollectionStatus(
     int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept);
 
 /// <summary>The funds from which gateways renew a collection.</summary>
-/// <param name="Funds">FROST that are left, over all its blobs.</param>
+/// <param name="Funds">The remaining funds of all blobs, in FROST.</param>
 /// <param name="EndEpoch">At today's price, the first blob runs out of funds and expires when this epoch begins.</param>
 /// <param name="Until">The earliest start of that epoch.</param>
-/// <param name="IsRunningLow">Whether that is no further away than the longest lifetime that the network sells.</param>
+/// <param name="IsRunningLow">Whether the funds run out within the network's maximum storage period.</param>
 public sealed record KeptStatus(ulong Funds, Epoch EndEpoch, DateTimeOffset Until, bool IsRunningLow);

@@ -3,7 +3,7 @@ namespace Walrus;
 /// <summary>The cause of a <see cref="WalrusException"/>.</summary>
 public enum WalrusError
 {
-    /// <summary>The gateway or too many storage nodes did not answer. A later attempt may succeed.</summary>
+    /// <summary>The gateway or too many storage nodes did not respond. A later attempt may succeed.</summary>
     Unavailable,
 
     /// <summary>The network refused the request.</summary>
@@ -15,7 +15,7 @@ public enum WalrusError
     /// <summary>The gateway charges more for the read than the options allow.</summary>
     PaymentRequired,
 
-    /// <summary>An answer is forged, or contradicts what the ledger proves.</summary>
+    /// <summary>A response is forged, or contradicts a ledger proof.</summary>
     VerificationFailed,
 
     /// <summary>A proof is genuine, but shows an old state of the ledger.</summary>
@@ -25,7 +25,7 @@ public enum WalrusError
     DecryptionFailed,
 }
 
-/// <summary>A call of a <see cref="WalrusClient"/> failed.</summary>
+/// <summary>The exception that is thrown when a <see cref="WalrusClient"/> operation fails.</summary>
 public sealed class WalrusException(WalrusError error, string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
@@ -35,13 +35,13 @@ public sealed class WalrusException(WalrusError error, string message, Exception
     /// <summary>Whether trying again later may help.</summary>
     public bool IsTransient => Error is WalrusError.Unavailable or WalrusError.StaleState;
 
-    /// <summary>False when no WAL was spent. Otherwise repeat a store with its <see cref="IdempotencyKey"/>.</summary>
+    /// <summary>Whether WAL may have been spent. If so, retry a store with its <see cref="IdempotencyKey"/>.</summary>
     public bool MayHavePaid { get; internal set; }
 
     /// <summary>The key of the store that failed, for <see cref="StoreOptions.IdempotencyKey"/>.</summary>
     public string? IdempotencyKey { get; internal set; }
 
-    /// <summary>Whether a storage challenge holds the blob.</summary>
+    /// <summary>Whether reads of the blob are paused for a storage challenge.</summary>
     internal bool IsHeld { get; init; }
 
     /// <summary>Whether an operator has blocked the blob.</summary>

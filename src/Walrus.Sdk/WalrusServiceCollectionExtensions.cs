@@ -6,7 +6,7 @@ namespace Walrus;
 /// <summary>Registers a <see cref="WalrusClient"/>.</summary>
 public static class WalrusServiceCollectionExtensions
 {
-    /// <summary>Registers a singleton client of a gateway, and returns the builder of its HTTP client.</summary>
+    /// <summary>Registers a singleton client for a gateway, and returns the builder of its HTTP client.</summary>
     public static IHttpClientBuilder AddWalrusClient(
         this IServiceCollection services, Uri gateway, Action<WalrusClientOptions>? configure = null)
     {
@@ -28,7 +28,7 @@ public static class WalrusServiceCollectionExtensions
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
             .ConfigureAdditionalHttpMessageHandlers(static (handlers, _) =>
             {
-                // The client retries by itself. The handler of an application's service defaults would end every upload after ten seconds.
+                // The client does its own retries. The resilience handler from service defaults would cancel uploads after ten seconds.
                 foreach (DelegatingHandler handler in
                     handlers.Where(static handler => handler.GetType().Name == "ResilienceHandler").ToArray())
                     handlers.Remove(handler);

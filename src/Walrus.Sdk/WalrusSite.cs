@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus;
 
 /// <summary>A stable name for a collection that changes. Equality ignores <see cref="Shortened"/>.</summary>
-/// <param name="Id">Its id, from which its address follows.</param>
-/// <param name="Name">Its owner's name for it, if any.</param>
-/// <param name="CollectionId">What it shows.</param>
-/// <param name="PreviousCollectionId">What it showed before its last move.</param>
+/// <param name="Id">The site's id, from which its URL is derived.</param>
+/// <param name="Name">The name that the owner gave the site, if any.</param>
+/// <param name="CollectionId">The collection that the site points to.</param>
+/// <param name="PreviousCollectionId">The collection that the site pointed to before its last move.</param>
 public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, BlobId? PreviousCollectionId)
 {
     /// <summary>Set only in the result of a move or rollback from a kept collection to one that ends earlier.</summary>
@@ -29,8 +29,8 @@ public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, 
 }
 
 /// <summary>
-/// A kept site ends earlier than before its move. To restore its date, pass its new collection and <paramref name="PreviousEndEpoch"/>
-/// to <see cref="WalrusCollectionClient.KeepUntilAsync"/>.
+/// Reports that a move made a kept site expire earlier. To restore the expiry, pass the new collection and
+/// <paramref name="PreviousEndEpoch"/> to <see cref="WalrusCollectionClient.KeepUntilAsync"/>.
 /// </summary>
 /// <param name="PreviousEndEpoch">The epoch until which the site was kept, at today's price.</param>
 /// <param name="PreviousEnd">The earliest start of that epoch.</param>
@@ -38,6 +38,6 @@ public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, 
 /// <param name="End">The earliest start of that epoch.</param>
 public sealed record SiteShortening(Epoch PreviousEndEpoch, DateTimeOffset PreviousEnd, Epoch EndEpoch, DateTimeOffset End)
 {
-    /// <summary>From the network's time until <see cref="PreviousEnd"/>.</summary>
+    /// <summary>The time from the network's current time until <see cref="PreviousEnd"/>.</summary>
     internal TimeSpan PreviousTimeLeft { get; init; }
 }

@@ -13,8 +13,8 @@ using Walrus.Sdk;
 namespace Walrus;
 
 /// <summary>
-/// Sites: stable addresses that the account can move from one collection to the next. The ledger has no proof of where a site points,
-/// so even a verifying client trusts the gateway here.
+/// Manages sites, which are stable addresses that the account can move from one collection to the next. The ledger offers no proof of where
+/// a site points, so even a verifying client trusts the gateway for this.
 /// </summary>
 public sealed class WalrusSiteClient
 {
@@ -24,9 +24,9 @@ public sealed class WalrusSiteClient
 
     private WalrusAccountClient Account => _parts.Client.Account;
 
-    /// <summary>Creates a site that shows a collection. It never expires, but its collections do.</summary>
-    /// <param name="collection">What it shows.</param>
-    /// <param name="name">The account's own name for it: 1 to 63 lowercase letters, digits and inner hyphens.</param>
+    /// <summary>Creates a site that points to a collection. The site never expires, but its collections do.</summary>
+    /// <param name="collection">The collection to serve.</param>
+    /// <param name="name">The account's own name for the site: 1 to 63 lowercase letters, digits and inner hyphens.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<WalrusSite> CreateAsync(BlobId collection, string? name = null, CancellationToken cancellationToken = default)
     {
@@ -36,7 +36,7 @@ public sealed class WalrusSiteClient
         return await RegisterAsync(collection, name, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Creates a site for a collection that is known to be whole.</summary>
+    /// <summary>Creates a site for a collection that is known to be complete.</summary>
     internal async Task<WalrusSite> RegisterAsync(BlobId collection, string? name, CancellationToken cancellationToken)
     {
         Prices prices = await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false);
@@ -57,7 +57,7 @@ public sealed class WalrusSiteClient
         ToSite(await _parts.Gateway.GetBlobAsync(site, cancellationToken).ConfigureAwait(false))
         ?? throw new WalrusException(WalrusError.NotFound, $"Object {site} is not a site.");
 
-    /// <summary>The best address of a site at the gateway. It ends in a slash, and stays the same when the site moves.</summary>
+    /// <summary>Gets the preferred URL of a site at the gateway. It ends in a slash, and stays the same when the site moves.</summary>
     public Task<Uri> GetUrlAsync(ObjectId site, CancellationToken cancellationToken = default) =>
         _parts.Gateway.GetOriginAsync(site.ToString(), cancellationToken);
 
@@ -71,19 +71,19 @@ public sealed class WalrusSiteClient
         }
     }
 
-    /// <summary>Moves a site to a collection, for all visitors at once. For a day, open pages still get the files of the old one.</summary>
+    /// <summary>Moves a site to a collection, for all visitors at once. For a day, open pages can still load the old files.</summary>
     /// <remarks>
-    /// Funds stay with the old collection. If a kept site now ends earlier, the result's <see cref="WalrusSite.Shortened"/> and
-    /// <see cref="WalrusClientOptions.OnWarning"/> say so.
+    /// Funds stay with the old collection. If a kept site now expires earlier, this is reported in the result's
+    /// <see cref="WalrusSite.Shortened"/> and to <see cref="WalrusClientOptions.OnWarning"/>.
     /// </remarks>
-    /// <exception cref="WalrusException">The collection is not complete, or the site is not the account's.</exception>
+    /// <exception cref="WalrusException">The collection is not complete, or the account does not own the site.</exception>
     public async Task<WalrusSite> MoveAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken = default)
     {
         Lifespan lifespan = await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
         return await RepointAsync(site, collection, lifespan.End, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Moves a site to a collection that is known to be whole, and to last until <paramref name="end"/>.</summary>
+    /// <summary>Moves a site to a collection that is known to be complete and to last until <paramref name="end"/>.</summary>
     internal async Task<WalrusSite> RepointAsync(ObjectId site, BlobId collection, Epoch end, CancellationToken cancellationToken)
     {
         WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
@@ -100,7 +100,9 @@ public sealed class WalrusSiteClient
         return moved;
     }
 
-    /// <summary>Null unless the site is kept beyond <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Describes how a move would shorten the site's lifetime, or returns null unless it is kept beyond <paramref name="end"/>.
+    /// </summary>
     internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
     {
         Epoch? keptEnd = await new Lifespans(_parts).FindKeptEndAsync(site, cancellationToken).ConfigureAwait(false);
@@ -120,7 +122,7 @@ public sealed class WalrusSiteClient
         return await MoveAsync(site, current.RequirePrevious(), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes a site for good, but none of its collections.</summary>
+    /// <summary>Permanently deletes a site. Its collections are not deleted.</summary>
     public async Task DeleteAsync(ObjectId site, CancellationToken cancellationToken = default)
     {
         await GetAsync(site, cancellationToken).ConfigureAwait(false);

@@ -9,37 +9,37 @@ namespace Walrus.Sdk;
 /// <summary>A blob with its unencoded size.</summary>
 internal readonly record struct SizedBlob(BlobId Id, long Size);
 
-/// <summary>Reads the parts of collections. It checks a root against its id; its callers check chunks against their hashes.</summary>
+/// <summary>Reads the blobs of collections. It verifies a root against its id; callers verify chunks against their hashes.</summary>
 internal sealed class ChunkSource(ClientParts parts)
 {
     private const int CachedPageBytes = 16 << 20;
     private const int RangesAtOnce = 4;
 
-    // Skipping a short gap costs more than reading it. The limit on all gaps keeps a hostile layout from multiplying a download.
+    // Skipping a short gap costs more than reading it. The limit on the total keeps a hostile layout from inflating a download.
     private const int MaxGap = 256 << 10, MaxGaps = 16 << 20;
 
-    // Reads that cost are sold by the blob. The temporary files go when the collection is no longer used.
+    // Paid reads are sold as whole blobs, so each is cached in a temporary file until the collection is no longer used.
     private readonly ConcurrentDictionary<BlobId, Lazy<Task<Stream>>> _bought = [];
 
-    /// <summary>Whether to pay for a root if reads have a price.</summary>
+    /// <summary>Whether to pay for a root blob if the gateway charges for reads.</summary>
     public bool MayBuyRoots { get; init; } = true;
 
     public static BlobId IdOf(ReadOnlyMemory<byte> bytes, RedStuffParameters encoding) =>
         new BlobEncoder(encoding).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
 
-    /// <exception cref="WalrusException">The blob is missing, is not what its id says, or is not a valid collection.</exception>
+    /// <exception cref="WalrusException">The blob is missing, does not match its id, or is not a valid collection.</exception>
     public async Task<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken) =>
         (await TryOpenAsync(id, cancellationToken).ConfigureAwait(false)).Manifest
         ?? throw new WalrusException(WalrusError.Refused, $"Blob {id} is not a collection.", new InvalidManifestException("no root"));
 
-    /// <summary>The blobs of a collection with its root last, or else the one blob with this id.</summary>
+    /// <summary>Lists a collection's blobs, with the root last. If the id is not a collection, returns only that blob.</summary>
     public async Task<SizedBlob[]> ListBlobsAsync(BlobId id, CancellationToken cancellationToken)
     {
         (Manifest? manifest, long size) = await TryOpenAsync(id, cancellationToken).ConfigureAwait(false);
         return [.. manifest?.Root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)) ?? [], new SizedBlob(id, size)];
     }
 
-    /// <summary>Fetches chunks that lie close together with one request.</summary>
+    /// <summary>Fetches chunks, combining nearby chunks into one request.</summary>
     public async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)
     {
         var fetched = new ReadOnlyMemory<byte>[chunks.Count];
@@ -89,7 +89,7 @@ internal sealed class ChunkSource(ClientParts parts)
         }
     }
 
-    /// <summary>A purchase that has failed is forgotten, so that a later read tries again.</summary>
+    /// <summary>Buys a blob and caches the result. A failed purchase is not cached, so a later read tries again.</summary>
     private async Task<Stream> BuyOnceAsync(WalrusAccountClient account, BlobId blob, CancellationToken cancellationToken)
     {
         Lazy<Task<Stream>> purchase = _bought.GetOrAdd(blob, _ => new(() => account.BuyAsync(blob, cancellationToken)));
@@ -104,7 +104,7 @@ internal sealed class ChunkSource(ClientParts parts)
         }
     }
 
-    /// <summary>The manifest is null for a blob that does not start like a root.</summary>
+    /// <summary>Reads a blob as a collection root. The manifest is null if the blob does not start like a root.</summary>
     private async Task<(Manifest? Manifest, long Size)> TryOpenAsync(BlobId id, CancellationToken cancellationToken)
     {
         using Stream content = await parts.Client.OpenStoredAsync(id, MayBuyRoots, cancellationToken).ConfigureAwait(false);

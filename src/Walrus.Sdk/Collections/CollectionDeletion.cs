@@ -6,13 +6,13 @@ using Walrus.Ledger.Commands;
 
 namespace Walrus.Sdk;
 
-/// <summary>Deletes the account's copy of a collection (collections 2), and finds out what stays readable.</summary>
+/// <summary>Deletes the account's copy of a collection (collections 2), and reports which files remain readable.</summary>
 internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<string> warn)
 {
     private readonly ChunkSource _source = new(parts);
     private readonly Holdings _holdings = new(parts);
 
-    // The account's other collections that list any of its packs.
+    // The account's other collections that share packs with this collection.
     private readonly List<Contents> _sharers = [];
     private BlobId[] _blobs = [];
     private ObjectId[] _copies = [];
@@ -37,7 +37,7 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
         }
     }
 
-    /// <summary>Decides what to delete, and warns of what it cannot know. It changes nothing.</summary>
+    /// <summary>Decides which copies to delete, and warns about missing information. It has no effect on the ledger.</summary>
     private async Task PlanAsync(CancellationToken cancellationToken)
     {
         BlobId[] others = await ListOthersAsync(cancellationToken).ConfigureAwait(false);
@@ -54,7 +54,7 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
                 _sharers.Add(opened);
         }
 
-        // The root goes last, so that an interrupted call can be repeated.
+        // The root is deleted last, so that an interrupted call can be repeated.
         HashSet<BlobId> spared = [.. _sharers.SelectMany(static sharer => sharer.Packs).Intersect(packs)];
         _copies = [.. holdings.Where(holding => !spared.Contains(holding.BlobId)).SelectMany(Deletable)];
         if (own.Manifest is { } manifest)
@@ -77,7 +77,7 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
     private IEnumerable<ManifestFile> FilesIn(HashSet<BlobId> packs) =>
         _files.Where(file => file.Chunks.Any(chunk => packs.Contains(chunk.Blob)));
 
-    /// <summary>The other collections that the account owns, or that its sites show.</summary>
+    /// <summary>Lists the other collections that the account owns or that its sites point to.</summary>
     private async Task<BlobId[]> ListOthersAsync(CancellationToken cancellationToken)
     {
         HashSet<BlobId> all = [];
@@ -106,7 +106,9 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
         }
     }
 
-    /// <summary>A gateway lists them unless the storage nodes block the root too, or it runs release 1.1.</summary>
+    /// <summary>
+    /// Gets the packs of a blocked collection. This fails if the nodes also block the root, or the gateway runs release 1.1.
+    /// </summary>
     private async Task<BlobId[]> ListBlockedPacksAsync(BlobId collection, CancellationToken cancellationToken)
     {
         try
@@ -117,7 +119,7 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
         }
         catch (WalrusException unknown) when (unknown.Error is WalrusError.Refused or WalrusError.NotFound)
         {
-            // Only a block by the whole network shows that no gateway can still serve the other collection.
+            // Unless the whole network blocks the other collection, another gateway may still serve it.
             if (collection != id && !unknown.IsBlocked)
                 throw Refused("It is blocked, and its packs are unknown. Delete it first, or use another gateway.");
             string effect = collection == id ? "They stay until they expire." : $"It loses any that it shares with {id}.";
@@ -135,7 +137,7 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
         catch (WalrusException none)
             when (none is { Error: WalrusError.NotFound } or { InnerException: InvalidManifestException { IsOfLaterVersion: false } })
         {
-            // It has expired, or somebody gave the account an object that only claims to be a collection.
+            // The collection has expired, or somebody sent the account an object that only claims to be a collection.
             return null;
         }
         catch (WalrusException unknown)
@@ -144,7 +146,9 @@ internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<st
         }
     }
 
-    /// <summary>The pages may be gone afterwards. They only serve the report, so a failure does not stop the deletion.</summary>
+    /// <summary>
+    /// Reads the file list before its pages are deleted. Only the report needs it, so a failure does not stop the deletion.
+    /// </summary>
     private async Task ReadFilesAsync(Manifest manifest, HashSet<BlobId> spared, CancellationToken cancellationToken)
     {
         try
@@ -190,7 +194,7 @@ internal sealed record DeletedCollection(int Copies, BlobId[] SurvivingBlobs, st
     public static string NameSome<T>(IReadOnlyCollection<T> items) =>
         string.Join(", ", items.Take(MaxNamed)).Visible() + (items.Count > MaxNamed ? $" and {items.Count - MaxNamed} more" : "");
 
-    /// <summary>Null if nothing survives.</summary>
+    /// <summary>Describes the content that remains readable, or returns null if there is none.</summary>
     public string? DescribeSurvivors()
     {
         if (SurvivingBlobs is [])

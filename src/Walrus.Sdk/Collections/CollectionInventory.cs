@@ -6,23 +6,23 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Sdk;
 
-/// <summary>A collection of an account. Its lifespan is null if a part of it is gone.</summary>
-/// <remarks>It is unverified if only an attribute, which anyone can write, ties it to the account.</remarks>
+/// <summary>One of an account's collections. The lifespan is null if any of its blobs is missing.</summary>
+/// <remarks>An entry is unverified if its only link to the account is an attribute, which anyone can write.</remarks>
 internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan, bool IsUnverified);
 
 /// <summary>
-/// Lists what an account owns or has kept. A kept collection has no owner, so it counts if it names the account, if the account once
-/// published it, or if it is the current or previous version of one of the account's sites.
+/// Lists the collections that an account owns or has kept. A kept collection has no owner, so it is included if an attribute names the
+/// account, if the account once published it, or if it is the current or previous version of one of the account's sites.
 /// </summary>
 internal sealed class CollectionInventory(ClientParts parts)
 {
-    // Strangers can add unverified entries, so the work for them is limited.
+    // Anyone can add unverified entries, so the work spent on them is limited.
     private const int MaxUnverified = 1000;
     private const int MaxUnverifiedReads = 10;
 
     private readonly Lifespans _lifespans = new(parts);
 
-    /// <summary><c>OwnEnd</c> is the end of the account's own copy, if it has one.</summary>
+    /// <summary>A possible entry. <c>OwnEnd</c> is the end epoch of the account's own copy, if it has one.</summary>
     private sealed record Candidate(BlobId Id, string? Name, Epoch? OwnEnd = null, bool IsUnverified = false);
 
     private Address Account => parts.Client.Account.Address;

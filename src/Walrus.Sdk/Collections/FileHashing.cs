@@ -8,8 +8,8 @@ namespace Walrus.Sdk;
 /// <summary>The first pass over the files to publish. It keeps only hashes, and the second pass checks each chunk against them.</summary>
 internal static class FileHashing
 {
-    /// <summary>The files in the order of their paths.</summary>
-    /// <exception cref="ArgumentException">A path or a content type is invalid, or two paths cannot both exist.</exception>
+    /// <summary>Validates the files and sorts them by path.</summary>
+    /// <exception cref="ArgumentException">A path or a content type is invalid, or two paths conflict.</exception>
     public static CollectionFile[] Sort(IEnumerable<CollectionFile> files)
     {
         CollectionFile[] sorted = [.. files.OrderBy(static file => file.Path, CollectionPath.Order)];

@@ -7,13 +7,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Saves a collection in a folder. It fetches the next batch of chunks while it writes the last. A file gets its name only when it is
-/// whole and verified, and nothing is overwritten or written through a link.
+/// Downloads a collection to a folder. It fetches the next batch of chunks while it writes the previous batch. A file gets its final name
+/// only when it is complete and verified. Existing files are never overwritten, and links are never followed.
 /// </summary>
 internal sealed class FolderDownload(
     Manifest manifest, ChunkSource source, string folder, IProgress<TransferProgress>? progress, Action<string>? warn)
 {
-    // A batch ends with a blob if it can: with nodes down, each request for a blob makes the gateway decode it.
+    // A batch ends at a blob boundary if possible, because with nodes down, the gateway decodes the blob again for each request.
     private const int MinBatchBytes = 8 << 20, MaxBatchBytes = 24 << 20, MaxBatchSteps = 50_000;
     private const string PartPrefix = ".walrus-part-";
 
@@ -30,7 +30,7 @@ internal sealed class FolderDownload(
         public Chunk? Chunk => Index < File.Chunks.Length ? File.Chunks[Index] : null;
     }
 
-    /// <summary>Returns the bytes that it fetched.</summary>
+    /// <summary>Runs the download and returns the number of bytes fetched.</summary>
     public async Task<long> RunAsync(CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(_root);
@@ -60,7 +60,9 @@ internal sealed class FolderDownload(
 
     private static FolderException Taken(string path, string by) => new($"'{path}' {by}.", "Remove it, or choose an empty folder.");
 
-    /// <summary>Equal chunks are stored once, so a small collection can fill a disk. Files of an earlier run count as room.</summary>
+    /// <summary>
+    /// Checks the free space, because a small collection with repeated chunks can fill a disk. Files from an earlier run count as free.
+    /// </summary>
     private void RequireRoom()
     {
         long free = new DriveInfo(_root).AvailableFreeSpace;
@@ -96,7 +98,7 @@ internal sealed class FolderDownload(
         yield return batch;
     }
 
-    /// <summary>What an earlier run has left to do for a file.</summary>
+    /// <summary>Returns the steps for a file, skipping those that an earlier run completed.</summary>
     private IEnumerable<Step> StepsOf(ManifestFile file)
     {
         if (_portable?.Check(file.Path) is { } warning)
@@ -110,13 +112,15 @@ internal sealed class FolderDownload(
             return [];
         }
 
-        // The last chunk is always written, because that step names the file.
+        // The last chunk is always written, because that step gives the file its final name.
         int first = file.Chunks.Length > 1 ? CountSavedChunks(file) : 0;
         Report(file.Chunks.Take(first).Sum(static chunk => (long)chunk.Length));
         return Enumerable.Range(first, Math.Max(file.Chunks.Length - first, 1)).Select(index => new Step(file, target, index));
     }
 
-    /// <summary>A manifest's paths are relative and have no '..'. Windows has further ways out, and so have links.</summary>
+    /// <summary>
+    /// Creates a file's folders. Manifest paths are relative and have no '..', but links and Windows names could still escape.
+    /// </summary>
     private string PrepareTarget(string path)
     {
         if (OperatingSystem.IsWindows() && !PortablePaths.IsValidOnWindows(path))
@@ -143,7 +147,9 @@ internal sealed class FolderDownload(
         return new Bytes32(SHA256.HashData(content));
     }
 
-    /// <summary>Each large file has its own partial file, which is checked while another is being written. Small ones share one.</summary>
+    /// <summary>
+    /// Each large file has its own partial file, because one is checked while another is being written. Small files share one.
+    /// </summary>
     private string PartPathOf(ManifestFile file)
     {
         string name = file.Chunks.Length > 1 ? Chunk.HashOf(Encoding.UTF8.GetBytes(file.Path)).ToString() : "small";
@@ -184,7 +190,7 @@ internal sealed class FolderDownload(
     private void Report(long bytes) =>
         progress?.Report(new TransferProgress(IsUpload: false, Interlocked.Add(ref _done, bytes), manifest.Root.Size));
 
-    /// <summary>A file that is being written, from one of its chunks on.</summary>
+    /// <summary>A file that is being written, starting at a given chunk.</summary>
     private sealed class PartFile : IDisposable
     {
         private readonly ManifestFile _file;
@@ -199,7 +205,7 @@ internal sealed class FolderDownload(
             if (file.Chunks.Length <= 1)
                 return;
 
-            // The chunks have their own hashes, but only this shows that the file's is true.
+            // Each chunk is verified separately, but the listed hash of the whole file must be verified too.
             _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             _content.SetLength(file.Chunks.Take(firstChunk).Sum(static chunk => (long)chunk.Length));
             byte[] buffer = new byte[firstChunk == 0 ? 1 : Chunk.MaxBytes];

@@ -2,20 +2,18 @@ using Walrus.Client.Collections;
 
 namespace Walrus.Sdk;
 
-/// <summary>A file or a folder cannot be published or saved as it is.</summary>
-/// <param name="message">What is wrong.</param>
-/// <param name="advice">What the user can do.</param>
+/// <summary>Thrown when a file or folder cannot be published or saved. The advice tells the user how to fix it.</summary>
 internal sealed class FolderException(string message, string advice) : IOException(message)
 {
     public string Advice => advice;
 }
 
-/// <summary>The files below a folder. A link counts as what it points to, but must not leave the folder unless that is allowed.</summary>
+/// <summary>Lists the files under a folder. Links are followed, but by default they must not point outside the folder.</summary>
 internal sealed class FolderScan
 {
     private static readonly string[] Defaults = [".git", ".env", ".env.*", ".DS_Store", "Thumbs.db", IgnoreFile.Name];
 
-    // Hidden files such as .well-known count, and a folder that cannot be read is an error.
+    // Hidden entries such as .well-known are included, and an unreadable folder is an error.
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
 
     private readonly string _root;
@@ -26,17 +24,17 @@ internal sealed class FolderScan
 
     public List<CollectionFile> Files { get; } = [];
 
-    /// <summary>The files and folders that rules name.</summary>
+    /// <summary>The files and folders that the ignore rules exclude.</summary>
     public List<string> LeftOut { get; } = [];
 
     public long Size { get; private set; }
 
-    /// <summary>The folder's path without links.</summary>
+    /// <summary>The folder's path, with links resolved.</summary>
     public string Root => _root;
 
     public string Name => Path.GetFileName(_root);
 
-    /// <exception cref="IOException">The folder is missing, or has a bad name or link.</exception>
+    /// <exception cref="IOException">The folder is missing, or contains an invalid name or link.</exception>
     public static FolderScan Of(string folder, IEnumerable<string> ignored, bool followsLinks)
     {
         if (!Directory.Exists(folder))
@@ -50,7 +48,7 @@ internal sealed class FolderScan
         return scan;
     }
 
-    /// <summary>An absolute path without links in any of its names.</summary>
+    /// <summary>Resolves the links in every segment of an absolute path.</summary>
     private static string Resolve(string path, int links = 0)
     {
         const int MaxLinks = 40;
@@ -80,7 +78,7 @@ internal sealed class FolderScan
             ? new MemoryStream([])
             : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
-    /// <summary><paramref name="open"/> has the folders above this one.</summary>
+    /// <summary>Adds a folder recursively. <paramref name="open"/> holds its ancestors, to detect cycles.</summary>
     private void Add(string folder, string prefix, HashSet<string> open)
     {
         if (!open.Add(folder))

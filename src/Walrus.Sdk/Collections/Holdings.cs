@@ -9,24 +9,24 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Sdk;
 
-/// <summary>What a collection needs of each of its blobs (collections 2).</summary>
-/// <param name="End">The epoch until which it must last.</param>
-/// <param name="IsPermanent">Whether nobody may be able to delete it.</param>
-/// <param name="HasAccount">Without an account, the client has to rely on the copies of others.</param>
+/// <summary>The requirements that each blob of a collection must meet (collections 2).</summary>
+/// <param name="End">The epoch until which the blob must be stored.</param>
+/// <param name="IsPermanent">Whether the blob must be permanent.</param>
+/// <param name="HasAccount">Whether the client has an account. Without one, it has to rely on other owners' copies.</param>
 internal sealed record Need(Epoch End, bool IsPermanent, bool HasAccount)
 {
-    /// <summary>Whether the blobs are about to be funded, so that any kept one will last.</summary>
+    /// <summary>Whether the blobs are about to be funded, in which case any kept blob meets the requirements.</summary>
     public bool WillBeKept { get; init; }
 
     public static bool IsOfCollection(OwnedCopyBody copy) => copy.ContentType is PublishedObjects.RootType or PublishedObjects.PartType;
 
     public bool IsUsable(HoldingBody blob) => IsMet(blob) || FindOwned(blob) is not null;
 
-    /// <summary>The account's copy that ends last.</summary>
+    /// <summary>Finds the account's suitable copy with the latest end epoch.</summary>
     public OwnedCopyBody? FindOwned(HoldingBody blob) =>
         blob.Owned.Where(copy => IsOfCollection(copy) && !(IsPermanent && copy.Deletable)).MaxBy(static copy => copy.EndEpoch);
 
-    /// <summary>The epochs by which the account has to extend its copy.</summary>
+    /// <summary>Returns the number of epochs by which the account must extend its copy.</summary>
     public uint MissingEpochs(HoldingBody blob) => !IsMet(blob) && FindOwned(blob) is { } copy ? End.Value - copy.EndEpoch : 0;
 
     private bool IsMet(HoldingBody blob) =>
@@ -41,7 +41,7 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
 {
     private const uint MaxKeptEpochs = 1_000_000_000;
 
-    /// <summary>About what the transactions of one store pay. Keeping one blob takes no more.</summary>
+    /// <summary>The approximate transaction fees of one store. Keeping one blob costs no more in fees.</summary>
     public ulong StoreFee => Info.Fees?.StoreFee.Value ?? 0;
 
     public static async Task<Prices> GetAsync(GatewayConnection gateway, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
         return new Prices(network.Info, WalrusClient.LimitsOf(network).Encoding, EpochCalendar.Of(network));
     }
 
-    /// <summary>The first epoch that begins no earlier than this long from now.</summary>
+    /// <summary>Returns the first epoch that begins at least <paramref name="duration"/> from now.</summary>
     public Epoch EpochAfter(TimeSpan duration)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
@@ -58,7 +58,7 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
         return Calendar.Current.Plus(Calendar.EpochsUntil(Calendar.Now + duration, MaxKeptEpochs));
     }
 
-    /// <exception cref="WalrusException">The epoch has begun.</exception>
+    /// <exception cref="WalrusException">The epoch has already begun.</exception>
     public Epoch RequireFuture(Epoch end) => end > Calendar.Current
         ? end
         : throw new WalrusException(WalrusError.Refused, $"Cannot keep it until epoch {end}: the network is in epoch {Calendar.Current}.");
@@ -73,12 +73,12 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
     public Keeping KeepingWith(ulong renewalFee) => new(Info.MaxEpochsAhead, Info.StoragePrice, renewalFee);
 }
 
-/// <summary>Asks the gateway who holds the blobs of a collection, and extends those of the account.</summary>
+/// <summary>Queries the gateway for the stored copies of a collection's blobs, and extends the account's copies.</summary>
 internal sealed class Holdings(ClientParts parts)
 {
     private const int ProofsAtOnce = 8;
 
-    /// <summary>One entry for each blob, in order.</summary>
+    /// <summary>Gets the holding of each blob, in the given order.</summary>
     public async Task<HoldingsBody> GetAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
         string owner = parts.Account is { } account ? $"&owner={account.Address}" : "";
@@ -99,8 +99,8 @@ internal sealed class Holdings(ClientParts parts)
     public async Task<HoldingBody> GetAsync(BlobId blob, CancellationToken cancellationToken) =>
         (await GetAsync([blob], cancellationToken).ConfigureAwait(false)).Blobs[0];
 
-    /// <summary>Extends the account's copies that end too early. Returns the price of that.</summary>
-    /// <exception cref="WalrusException">A blob would end too early, and the account has no copy of it.</exception>
+    /// <summary>Extends the account's copies that expire too early, and returns the cost.</summary>
+    /// <exception cref="WalrusException">A blob would expire too early, and the account has no copy of it.</exception>
     public async Task<ulong> ExtendAsync(SizedBlob[] blobs, Need need, CancellationToken cancellationToken)
     {
         HoldingBody[] holdings = (await GetAsync(blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false)).Blobs;
@@ -145,7 +145,7 @@ internal sealed class Holdings(ClientParts parts)
         return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept);
     }
 
-    /// <summary>Replaces the gateway's word on each blob's end with what the ledger proves. Returns the proven calendar.</summary>
+    /// <summary>Replaces the end epochs that the gateway reported with those from ledger proofs. Returns the proven calendar.</summary>
     private async Task<EpochCalendar> ProveAsync(HoldingBody[] holdings, CancellationToken cancellationToken)
     {
         VerifiedNetwork network = parts.Verified!;
@@ -164,5 +164,5 @@ internal sealed class Holdings(ClientParts parts)
     }
 }
 
-/// <summary>The account cannot pay for all of some work, so none of it was begun.</summary>
+/// <summary>Thrown before an operation starts if the account cannot pay for all of it.</summary>
 internal sealed class InsufficientFundsException(string message) : Exception(message);

@@ -4,7 +4,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Sdk;
 
-/// <summary>A folder's <c>.walrusignore</c>, in whatever encoding it was saved.</summary>
+/// <summary>Reads a folder's <c>.walrusignore</c> file, detecting its encoding.</summary>
 internal sealed partial class IgnoreFile
 {
     public const string Name = ".walrusignore";
@@ -27,7 +27,7 @@ internal sealed partial class IgnoreFile
 
     public string[] Lines { get; }
 
-    /// <summary>Windows-1252 is only a guess. This refuses to publish a path that a rule could name in another code page.</summary>
+    /// <summary>Throws if a rule could match a published path in another code page, because Windows-1252 is only a guess.</summary>
     public void RequireUnambiguous(IEnumerable<string> published)
     {
         if (_isUnicode)
@@ -49,14 +49,17 @@ internal sealed partial class IgnoreFile
         return names.Select((_, last) => string.Join('/', names[..(last + 1)]));
     }
 
-    /// <summary>UTF-16 read as UTF-8 has NULs. UTF-8 read as UTF-16 has half a character, or a line end inside one.</summary>
+    /// <summary>
+    /// Detects a wrong encoding. UTF-16 read as UTF-8 has NULs. UTF-8 read as UTF-16 has half a character, or a line break inside one.
+    /// </summary>
     /// <remarks>
-    /// That looks like a Gurmukhi or Gujarati letter, but follows an unrelated script, or starts a line without a second one.
+    /// Such a line break looks like a Gurmukhi or Gujarati letter that follows an unrelated script, or that is alone at the start of a
+    /// line.
     /// </remarks>
     [GeneratedRegex(@"[\0\ufffd\u0a0d]|[^\0-\u0aff\u2000-\u201f][\u0a00-\u0aff]|\n[\u0a00-\u0aff](?![\u0a00-\u0aff])")]
     private static partial Regex MisreadText();
 
-    /// <summary>In East Asian code pages, the second byte of a letter can look like ASCII.</summary>
+    /// <summary>Matches non-ASCII characters. In East Asian code pages, the second byte of a character can look like ASCII.</summary>
     [GeneratedRegex("([^ -~][@-~]?)+")]
     private static partial Regex GuessedLetters();
 }

@@ -4,7 +4,7 @@ using Walrus.Client.Collections;
 
 namespace Walrus.Sdk;
 
-/// <summary>Patterns in the syntax of <c>.gitignore</c>. The last one that matches decides.</summary>
+/// <summary>Ignore patterns in <c>.gitignore</c> syntax. The last matching pattern wins.</summary>
 internal sealed partial class IgnoreRules(IEnumerable<string> lines)
 {
     private const string AnyFolders = "**";
@@ -13,7 +13,7 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
 
     private sealed record Rule(string[] Names, bool IsNegated, bool NeedsFolder);
 
-    /// <summary>The caller does not look into an ignored folder, so nothing in it can be included again.</summary>
+    /// <summary>Whether a path is ignored. The caller skips ignored folders, so a later rule cannot re-include their files.</summary>
     public bool Ignores(string path, bool isFolder)
     {
         string[] names = path.Split('/');
@@ -24,10 +24,12 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
             && (Matches(rule.Names, names) || (composed != path && Matches(rule.Names, composed.Split('/'))));
     }
 
-    /// <summary>A rule that misses its file publishes it. So it also counts in composed form, and with tidy slashes.</summary>
+    /// <summary>
+    /// Adds each rule in composed Unicode form and with normalized slashes, because a rule that fails to match publishes its file.
+    /// </summary>
     private static IEnumerable<string> WithOtherSpellings(string[] lines)
     {
-        // Exceptions are tidied only along with a rule. Alone, they would add files to a folder that has not changed.
+        // Negated patterns are normalized only if an ignore pattern is too. Otherwise, an unchanged folder would publish more files.
         bool isSloppy = lines.Any(static line => line is not ['!' or '#', ..] && SloppySlash().IsMatch(line));
         return lines.SelectMany(line =>
         {
@@ -51,7 +53,7 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
         bool isNegated = pattern[0] == '!';
         pattern = isNegated ? pattern[1..] : pattern;
         string[] names = pattern.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        // Only a slash before the end ties a pattern to the top.
+        // A pattern is anchored to the root only if it has a slash before its end.
         bool isAnchored = pattern.TrimEnd('/').Contains('/', StringComparison.Ordinal);
         bool needsFolder = pattern.EndsWith('/');
         return names.Length == 0 ? null : new Rule(isAnchored ? names : [AnyFolders, .. names], isNegated, needsFolder);
@@ -75,7 +77,7 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
         if (close <= open + 1)
             return FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-        // A class stands for one letter, somewhere in the name.
+        // A character class matches one character, so try each position in the name.
         for (int at = 0; at < name.Length; at++)
         {
             if (IsInClass(pattern[(open + 1)..close], name[at]) && MatchesName(pattern[..open], name[..at])

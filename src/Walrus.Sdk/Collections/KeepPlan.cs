@@ -9,8 +9,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// The work and the price of keeping some blobs until an epoch (collections 3). It follows from the ledger alone, so a plan that is made
-/// after an interruption has only what is left.
+/// The steps and the cost of keeping blobs until an epoch (collections 3). A plan is derived from the ledger alone, so after an
+/// interruption a new plan contains only the remaining steps.
 /// </summary>
 internal sealed class KeepPlan
 {
@@ -29,12 +29,12 @@ internal sealed class KeepPlan
         Cost = ulong.CreateSaturating(_steps.Aggregate(UInt128.Zero, (sum, step) => sum + step.CostAt(prices)));
     }
 
-    /// <summary>What one blob needs.</summary>
+    /// <summary>The work for one blob.</summary>
     /// <param name="Blob">The blob.</param>
-    /// <param name="Holding">Its copies.</param>
+    /// <param name="Holding">The blob's stored copies.</param>
     /// <param name="Owned">The account's permanent object to share; null if the blob is kept already, or has to be stored.</param>
-    /// <param name="Epochs">By how much that object is extended first.</param>
-    /// <param name="Funds">FROST to add.</param>
+    /// <param name="Epochs">The number of epochs by which that object is extended first.</param>
+    /// <param name="Funds">The funds to add, in FROST.</param>
     private sealed record Step(SizedBlob Blob, HoldingBody? Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
     {
         public bool NeedsCopy => Owned is null && Holding?.Kept is null;
@@ -42,18 +42,18 @@ internal sealed class KeepPlan
         public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs) + prices.StoreFee;
     }
 
-    /// <summary>The epoch at whose start the funds run out.</summary>
+    /// <summary>The funds run out when this epoch begins.</summary>
     public Epoch Until { get; }
 
     public DateTimeOffset UntilDate => _prices.Calendar.StartOf(Until);
 
-    /// <summary>About what the account pays, in FROST.</summary>
+    /// <summary>The estimated cost to the account, in FROST.</summary>
     public ulong Cost { get; }
 
     /// <summary>The bytes that have to be stored again, because the account has no permanent copy of them.</summary>
     public long CopiedBytes => _steps.Where(static step => step.NeedsCopy).Sum(static step => step.Blob.Size);
 
-    /// <exception cref="WalrusException">A blob is gone.</exception>
+    /// <exception cref="WalrusException">A blob has expired or was deleted.</exception>
     public static async Task<KeepPlan> CreateAsync(ClientParts parts, SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)
     {
         _ = parts.Client.Account;
@@ -64,7 +64,9 @@ internal sealed class KeepPlan
         return new KeepPlan(parts, blobs, until, await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false), holdings);
     }
 
-    /// <summary>The price of keeping a blob. It has no holding if it is about to be stored until <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Estimates the cost of keeping a blob. A null holding means that it is about to be stored until <paramref name="end"/>.
+    /// </summary>
     public static UInt128 Estimate(long size, HoldingBody? holding, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
         SizedBlob blob = new(default, size);
@@ -72,7 +74,9 @@ internal sealed class KeepPlan
         return step?.CostAt(prices) ?? 0;
     }
 
-    /// <summary>A warning if the packs hold bytes that the collection does not use, as after an update with release 1.1.</summary>
+    /// <summary>
+    /// Returns a warning if the packs contain bytes that the collection does not use, as after an update with release 1.1.
+    /// </summary>
     public async Task<string?> CheckLeftoversAsync(CancellationToken cancellationToken)
     {
         if (_blobs.Length == 1)
@@ -128,7 +132,9 @@ internal sealed class KeepPlan
         return Share(blob, holding, owned?.ObjectId, end, until, prices, keeping);
     }
 
-    /// <summary>A long first life gives gateways a long time for the first renewal.</summary>
+    /// <summary>
+    /// Plans to share a blob. It is first extended as far as needed and allowed, so gateways have time for the first renewal.
+    /// </summary>
     private static Step Share(SizedBlob blob, HoldingBody? holding, ObjectId? owned, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
         Epoch limit = prices.Calendar.Current.Plus(prices.Info.MaxEpochsAhead);
@@ -139,7 +145,7 @@ internal sealed class KeepPlan
 
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
 
-    /// <summary>A copy only has to outlast the transaction that keeps it, also if its upload takes long.</summary>
+    /// <summary>A new copy only has to last until the transaction that keeps it, even if the upload is slow.</summary>
     private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
 
     private void AddCommands(TransactionBuilder commands, Step step)
@@ -158,7 +164,9 @@ internal sealed class KeepPlan
             commands.Add(new FundSharedBlob(shared, (ulong)step.Funds));
     }
 
-    /// <summary>A deletable object cannot become permanent, and another account's cannot be shared.</summary>
+    /// <summary>
+    /// Stores a permanent copy, because a deletable object cannot become permanent and another account's object cannot be shared.
+    /// </summary>
     private async Task CopyAsync(Step step, CancellationToken cancellationToken)
     {
         StoreOptions options = new() { Permanent = true, Epochs = CopyEpochs(_prices), IsVerbatim = true };

@@ -4,16 +4,16 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>How long a collection lasts: as long as its shortest blob (collections 4).</summary>
-/// <param name="PaidEnd">Its end without further renewals.</param>
-/// <param name="End">Its end after the renewals that its funds pay for at today's price.</param>
+/// <summary>The lifespan of a collection, which ends when its first blob expires (collections 4).</summary>
+/// <param name="PaidEnd">The end epoch without further renewals.</param>
+/// <param name="End">The end epoch after all renewals that the funds cover at the current price.</param>
 /// <param name="IsKept">Whether every blob is kept.</param>
 internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
 {
-    /// <summary>Why the manifest was not read, so that this covers only the root; null if it covers every blob.</summary>
+    /// <summary>The reason that the manifest was not read, in which case the lifespan covers only the root. Otherwise null.</summary>
     public string? ManifestFailure { get; init; }
 
-    /// <summary>Null if a blob is gone.</summary>
+    /// <summary>Computes the lifespan of a set of blobs, or returns null if any of them is missing.</summary>
     public static Lifespan? Of(HoldingBody[] blobs)
     {
         if (Array.Exists(blobs, static blob => blob.EndEpoch is null))
@@ -25,20 +25,20 @@ internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
     public static Epoch EndOf(HoldingBody blob) => new(Math.Max(blob.EndEpoch ?? 0, blob.Kept?.FundedUntilEpoch ?? 0));
 }
 
-/// <summary>Asks the gateway for the <see cref="Lifespan"/> of collections. It never pays for a read.</summary>
+/// <summary>Queries the gateway for the <see cref="Lifespan"/> of collections. It never pays for a read.</summary>
 internal sealed class Lifespans(ClientParts parts)
 {
     private readonly Holdings _holdings = new(parts);
     private readonly ChunkSource _source = new(parts) { MayBuyRoots = false };
 
-    /// <summary>Null if the collection, or a part of it, is gone.</summary>
+    /// <summary>Gets a collection's lifespan, or null if any of its blobs is missing.</summary>
     public async Task<Lifespan?> FindAsync(BlobId collection, CancellationToken cancellationToken)
     {
         HoldingBody root = await _holdings.GetAsync(collection, cancellationToken).ConfigureAwait(false);
         return await FindAsync(root, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The epoch until which a site is kept. After an update that was not funded, its previous version has the date.</summary>
+    /// <summary>Gets the epoch until which a site is kept. If the current version is not kept, the previous version is used.</summary>
     public async Task<Epoch?> FindKeptEndAsync(WalrusSite site, CancellationToken cancellationToken)
     {
         Epoch? end = await FindKeptEndAsync(site.CollectionId, cancellationToken).ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal sealed class Lifespans(ClientParts parts)
         }
         catch (WalrusException unreadable)
         {
-            // A blocked or damaged version must not break a list, or stop its site from moving to another.
+            // A blocked or damaged version must not break a listing, or prevent its site from moving to another version.
             bool hasPrice = unreadable.Error == WalrusError.PaymentRequired;
             return ofRoot with { ManifestFailure = hasPrice ? "Reading its manifest has a price." : unreadable.Message };
         }

@@ -8,14 +8,14 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Publishes one collection (collections 2). Planning hashes the files, finds what the network already has, and prices the rest.
-/// Running stores the packs of the files, then those of the pages, then the root, and extends what it has reused.
+/// Publishes one collection (collections 2). Planning hashes the files, finds the blobs that the network already has, and prices the rest.
+/// Running stores the file packs, then the page packs, then the root, and extends the reused blobs.
 /// </summary>
 internal sealed class Publication
 {
     private const int PacksAtOnce = 3, VerifiedAtOnce = 16 << 20;
 
-    // Computing an id takes all processors and much memory.
+    // Computing a blob id uses all processors and a lot of memory, so only one runs at a time.
     private static readonly SemaphoreSlim Encoder = new(1, 1);
 
     private readonly ClientParts _parts;
@@ -28,7 +28,7 @@ internal sealed class Publication
     private readonly uint _epochs;
     private readonly Epoch? _keptUntil;
 
-    // The blobs of the previous version and of the state file that can be used again.
+    // The reusable blobs from the previous version and from the state file.
     private readonly Dictionary<BlobId, HoldingBody> _usable = [];
     private List<Pack> _filePacks = [];
     private ulong _renewalFee;
@@ -43,7 +43,7 @@ internal sealed class Publication
         _layout = layout;
         _keptUntil = KeptEndOf(options, prices);
         bool isKept = _keptUntil is not null;
-        // Without an account, nothing that an interrupted run has stored can be extended. So its end stays the goal.
+        // Without an account, the packs of an interrupted run cannot be extended, so this run keeps their end epoch.
         Epoch now = prices.Calendar.Current;
         Epoch end = parts.Account is null && _state.End > now ? _state.End.Value : now.Plus(epochs);
         _epochs = end.Value - now.Value;
@@ -54,16 +54,16 @@ internal sealed class Publication
 
     public long Size { get; private set; }
 
-    /// <summary>The bytes that have to be sent.</summary>
+    /// <summary>The number of bytes to upload.</summary>
     public long NewBytes { get; private set; }
 
-    /// <summary>About what the new blobs cost, in FROST. The gateway pays that, unless a verifying client has an account.</summary>
+    /// <summary>The estimated cost of the new blobs, in FROST. The gateway pays it, unless a verifying client has an account.</summary>
     public ulong StoreCost { get; private set; }
 
-    /// <summary>About what the account pays for extending reused blobs, and for keeping.</summary>
+    /// <summary>The estimated cost to the account of extending reused blobs and of keeping the collection.</summary>
     public ulong AccountCost { get; private set; }
 
-    /// <summary>The planned end of the shortest blob, after the renewals that are funded.</summary>
+    /// <summary>The planned end epoch of the first blob to expire, including funded renewals.</summary>
     public Epoch End { get; private set; } = new(uint.MaxValue);
 
     public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(End);
@@ -88,7 +88,7 @@ internal sealed class Publication
         return await GatewayConnection.TranslateAsync(publication.PlanAsync(limits, warn, cancellationToken)).ConfigureAwait(false);
     }
 
-    /// <exception cref="WalrusException">The network failed or refused.</exception>
+    /// <exception cref="WalrusException">The network failed or rejected a request.</exception>
     /// <exception cref="IOException">A file cannot be read, or has changed.</exception>
     public async Task<PublishedCollection> RunAsync(CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ internal sealed class Publication
             : throw new WalrusException(WalrusError.Refused, $"This network stores blobs for 1 to {max} epochs, not {epochs}.");
     }
 
-    /// <summary>Lays everything out once, with each missing pack's digest in place of its blob id. That gives the exact sizes.</summary>
+    /// <summary>Computes exact sizes with a trial layout, in which each missing pack's digest stands in for its blob id.</summary>
     private async Task<Publication> PlanAsync(GatewayLimits limits, Action<string> warn, CancellationToken cancellationToken)
     {
         if ((_options.Previous ?? _state.Collection) is { } previous)
@@ -168,7 +168,7 @@ internal sealed class Publication
             HashSet<BlobId> usable = [.. _usable.Keys];
             Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, usable);
 
-            // A stranger's manifest may claim a known hash for other bytes, and anyone can give the account a collection or a site.
+            // An untrusted manifest may list a known hash for different bytes, and anyone can send the account a collection or a site.
             if (previous != _state.Collection)
                 await VerifyAsync(source, reusable, cancellationToken).ConfigureAwait(false);
             _layout.Reuse(earlier.Root, reusable, usable);
@@ -201,7 +201,7 @@ internal sealed class Publication
     private BlobId? FindStored(Pack pack) =>
         _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
 
-    /// <summary>The account's list of collections, which protects shared blobs from deletion, has only roots that it owns.</summary>
+    /// <summary>The account needs its own copy of the root, because deletion protects only the blobs of collections that it owns.</summary>
     private bool IsUsableRoot(HoldingBody root) =>
         _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
 
@@ -240,13 +240,15 @@ internal sealed class Publication
 
         BlobId blob =
             await StoreAsync(buffer.AsMemory(0, pack.Length), pack.Digest, isRoot: false, cancellationToken).ConfigureAwait(false);
-        // After a failure, a request may still be reading the buffer.
+        // The buffer is returned only on success. After a failure, a request may still be reading it.
         ArrayPool<byte>.Shared.Return(buffer);
         _state.AddPack(pack.Digest, blob);
         return blob;
     }
 
-    /// <summary>The client computes the id itself: otherwise a gateway could choose what the manifest points to.</summary>
+    /// <summary>
+    /// Stores a blob. The client computes the id itself, because otherwise a gateway could choose what the manifest points to.
+    /// </summary>
     private async Task<BlobId> StoreAsync(ReadOnlyMemory<byte> bytes, Bytes32 digest, bool isRoot, CancellationToken cancellationToken)
     {
         BlobId id = await ComputeIdAsync(bytes, cancellationToken).ConfigureAwait(false);
@@ -254,7 +256,7 @@ internal sealed class Publication
         if (IsUsable())
             return id;
 
-        // The key follows from the content, so an interrupted store is not paid for again. It must not find a copy that is of no use.
+        // The key is derived from the content, so an interrupted store is not paid for again. It must not match an unusable copy.
         string owner = _parts.Account?.Address.ToString() ?? "gateway", kind = _need.IsPermanent ? "permanent" : "deletable";
         StoreOptions options = new()
         {
@@ -309,7 +311,7 @@ internal sealed class Publication
 /// <summary>The largest blob that the gateway accepts, and the largest that it serves.</summary>
 internal sealed record GatewayLimits(long Accepted, long Served)
 {
-    // Smaller packs would cost mostly overhead.
+    // With smaller packs, most of the cost would be overhead.
     private const long MinPackBytes = 1 << 20;
 
     public long PackBytes => Math.Max(Accepted, MinPackBytes);
@@ -325,7 +327,9 @@ internal sealed record GatewayLimits(long Accepted, long Served)
 
     public void RequireAccepted(long[] sizes) => Require(sizes.Max(), Accepted, "--max-body-size");
 
-    /// <summary>Smaller packs would fit, but would change the id that these files have always had at this gateway.</summary>
+    /// <summary>
+    /// Throws if a blob is too large to serve. Smaller packs would fit, but would change the collection's id at this gateway.
+    /// </summary>
     public void RequireServed(long[] sizes) => Require(sizes.Max(), Served, "--max-blob-size");
 
     private static void Require(long size, long limit, string option)

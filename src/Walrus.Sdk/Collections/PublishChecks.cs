@@ -9,15 +9,15 @@ using Walrus.Client.Text;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Finds what will not work as the publisher expects, before anything is sent. The TypeScript client makes the same checks, and
-/// <c>tests/vectors/publishing.json</c> holds both to the same messages.
+/// Checks the files for likely mistakes before anything is uploaded. The TypeScript client makes the same checks, and
+/// <c>tests/vectors/publishing.json</c> ensures that both produce the same messages.
 /// </summary>
 internal static partial class PublishChecks
 {
     private const int MaxWarnings = 20, MaxPointerBytes = 1024, SampleBytes = 1 << 20, BlockBytes = 16 << 10;
 
-    /// <summary>The files are sorted, and their paths are valid.</summary>
-    /// <exception cref="FolderException"><c>_headers</c> holds a password.</exception>
+    /// <summary>Runs all checks. The files must be sorted and have valid paths.</summary>
+    /// <exception cref="FolderException"><c>_headers</c> contains a password.</exception>
     public static void Run(CollectionFile[] files, Action<string> warn, CancellationToken cancellationToken)
     {
         Array.ForEach(files, RequireNoPassword);
@@ -29,7 +29,7 @@ internal static partial class PublishChecks
             SiteFiles.ReadRedirects(redirects, warnings.Add);
         Report(warnings, warn);
 
-        // Each kind has its own limit, so that a thousand warnings of one cannot hide another.
+        // Each kind of warning has its own limit, so that many warnings of one kind cannot hide another kind.
         PortablePaths portable = new();
         Func<CollectionFile, string?>[] checks =
             [file => portable.Check(file.Path), CheckName, CheckContent, file => CheckCompressed(file, byPath)];
@@ -41,7 +41,9 @@ internal static partial class PublishChecks
         }
     }
 
-    /// <summary>A misplaced file is just as public. Without its NULs, ASCII is the same in any mix of encodings.</summary>
+    /// <summary>
+    /// Also checks misplaced files, which are just as public. Removing NULs makes ASCII readable in any mix of encodings.
+    /// </summary>
     private static void RequireNoPassword(CollectionFile file)
     {
         if (Path.GetFileName(file.Path) is not (SiteFiles.Headers or "_headers.txt"))
@@ -104,7 +106,7 @@ internal static partial class PublishChecks
         || Utf8.ToUtf16(start, new char[start.Length], out _, out _, replaceInvalidSequences: false, isFinalBlock: isWhole)
             == OperationStatus.NeedMoreData;
 
-    /// <summary>A gateway sends <c>app.js.gz</c> in place of <c>app.js</c>, so a stale one hides an update.</summary>
+    /// <summary>A gateway serves <c>app.js.gz</c> in place of <c>app.js</c>, so a stale compressed file hides an update.</summary>
     private static string? CheckCompressed(CollectionFile file, Dictionary<string, CollectionFile> byPath)
     {
         string extension = Path.GetExtension(file.Path);
@@ -146,7 +148,7 @@ internal static partial class PublishChecks
         return start.AsSpan(0, content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
     }
 
-    /// <summary>A comment counts too, because the file itself is public.</summary>
+    /// <summary>Also matches inside comments, because the file itself is public.</summary>
     [GeneratedRegex(@"(^|[^\w-])Basic-Auth\s*:", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Password();
 }

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// A file with the last collection that was published, and the packs that were stored since. It only saves work: the ledger decides
-/// what is paid for, so a line that is lost or cut short does no harm.
+/// A file that records the last published collection and the packs stored since then. It is only an optimization: the ledger determines
+/// which blobs are paid for, so a lost or truncated line does no harm.
 /// </summary>
 internal sealed class PublishState
 {
@@ -13,7 +13,7 @@ internal sealed class PublishState
     private readonly Dictionary<Bytes32, BlobId> _packs = [];
     private readonly Lock _writing = new();
 
-    /// <summary>The state for a run that stores for so many epochs. With a null path, it remembers nothing.</summary>
+    /// <summary>Loads the state for a run that stores for the given number of epochs. If the path is null, nothing is saved.</summary>
     public PublishState(string? path, uint epochs)
     {
         (_path, _epochs) = (path, $"{epochs}");

@@ -5,7 +5,9 @@ using Walrus.Client.Reading;
 
 namespace Walrus.Sdk;
 
-/// <summary>Content in the network as a stream. It follows one download, and starts another after a seek or a broken connection.</summary>
+/// <summary>
+/// A seekable stream over stored content. It reads from one download, and starts another after a seek or a broken connection.
+/// </summary>
 internal sealed class BlobStream : SeekableReadStream
 {
     private readonly GatewayConnection _gateway;
@@ -41,7 +43,7 @@ internal sealed class BlobStream : SeekableReadStream
     {
         if (_downloadPosition != Position)
             EndDownload();
-        // Stays invalid if the read fails, so that the next one starts a new download.
+        // The position stays invalid if the read fails, so that the next read starts a new download.
         _downloadPosition = -1;
         try
         {
@@ -64,7 +66,7 @@ internal sealed class BlobStream : SeekableReadStream
     }
 }
 
-/// <summary>Bytes that arrive in order, from an offset to the end of the content, as fast as they are consumed.</summary>
+/// <summary>A sequential download from an offset to the end of the content. It advances only as fast as it is read.</summary>
 internal sealed class Download(Stream body, long totalLength, Action stop) : IDisposable
 {
     public Stream Body => body;
@@ -111,7 +113,7 @@ internal sealed class Download(Stream body, long totalLength, Action stop) : IDi
     {
         Pipe pipe = new(new PipeOptions(minimumSegmentSize: 64 << 10, useSynchronizationContext: false));
         CancellationTokenSource stop = new();
-        // The reader receives the failure of the copy through the pipe.
+        // If the copy fails, the reader receives the exception through the pipe.
         _ = copy(pipe.Writer.AsStream(), stop.Token)
             .ContinueWith(done => pipe.Writer.Complete(done.Exception?.InnerException), TaskScheduler.Default);
         return new Download(pipe.Reader.AsStream(), totalLength, stop.Cancel);

@@ -6,7 +6,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Sdk;
 
-/// <summary>Recognizes key files and backups by their content, so that a copy under another name counts.</summary>
+/// <summary>Recognizes key files and backups by their content, so that renamed copies are detected too.</summary>
 internal static partial class SecretContent
 {
     private const int SampleBytes = 16 << 10;
@@ -36,14 +36,14 @@ internal static partial class SecretContent
         return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
     }
 
-    /// <summary>A document or a program that only mentions a key has no such lines.</summary>
+    /// <summary>Requires a line of key data, so that documents and programs that only mention a key do not match.</summary>
     [GeneratedRegex(@"^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n([A-Za-z0-9+/]{40}|Proc-Type:)", RegexOptions.Multiline)]
     private static partial Regex PrivatePem();
 
     [GeneratedRegex("""^(export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$<'"]{8}""", RegexOptions.Multiline)]
     private static partial Regex S3Secret();
 
-    /// <summary>A ZIP archive ends with the names of its entries, and these two are the last of a backup.</summary>
+    /// <summary>A ZIP archive ends with the names of its entries. In a backup, these two entries come last.</summary>
     private static bool IsBackup(IBlobSource archive)
     {
         string end = Encoding.Latin1.GetString(ReadSample(archive, Math.Max(0, archive.Length - SampleBytes)));

@@ -6,8 +6,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Makes the streams of one store readable by position, as encoding and retries need. A stream that cannot seek, and ciphertext, are
-/// copied: into memory while they are small, otherwise into a temporary file.
+/// Provides random access to the streams of one store, which encoding and retries need. Non-seekable streams and ciphertext are buffered in
+/// memory if they are small, and otherwise in a temporary file.
 /// </summary>
 internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? encryption, string idempotencyKey) : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     private readonly List<(Stream Content, long Start)> _given = [];
     private long _usedBytes;
 
-    /// <summary>Whether the store has succeeded. Otherwise the caller's streams go back to their start, ready for another try.</summary>
+    /// <summary>Whether the store succeeded. If not, disposal rewinds the caller's streams so that the caller can retry.</summary>
     public bool IsStored { get; set; }
 
     public async Task<IBlobSource> AddAsync(Stream content, CancellationToken cancellationToken)
@@ -37,7 +37,7 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
         return new StreamSource(encrypted);
     }
 
-    /// <summary>Says how to get a network with a higher limit.</summary>
+    /// <summary>Returns advice on how to create a network with a higher limit.</summary>
     public static string Advise(RedStuffParameters larger, string limit) =>
         $"With {larger.Shards} shards it holds {limit}: set Shards = {larger.Shards} in the WalrusNetworkOptions of a test, "
         + $"or start a new server with --shards {larger.Shards}.";

@@ -15,16 +15,17 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.
+/// Stores a blob without a publisher. The account registers the blob, and the client uploads the slivers and certifies the blob with the
+/// nodes' confirmations.
 /// </summary>
 internal sealed class DirectUpload(
     GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
 {
-    // A gateway marks its stores in the same way.
+    // Gateways record idempotency keys in the same attribute.
     private readonly KeyValuePair<string, string> _mark =
         new("_walrusIdempotencyKey", Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(key))));
 
-    /// <summary>The object that an earlier call with the same key paid for.</summary>
+    /// <summary>Finds the object that an earlier call with the same idempotency key paid for.</summary>
     public Task<LedgerBlob?> FindRegistrationAsync(Epoch now, CancellationToken cancellationToken) => gateway.RequestAsync(
         limit => new OwnedObjects(gateway.Ledger, account.Address).GetBlobsAsync(blob.Metadata.BlobId, limit)
             .FirstOrDefaultAsync(

@@ -8,7 +8,7 @@ namespace Walrus.Sdk;
 /// <param name="Now">The time of the ledger's latest block.</param>
 /// <param name="Current">The epoch of that block.</param>
 /// <param name="NextStart">The earliest start of the next epoch.</param>
-/// <param name="Duration">The shortest length of an epoch.</param>
+/// <param name="Duration">The minimum length of an epoch.</param>
 internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTimeOffset NextStart, TimeSpan Duration)
 {
     public static EpochCalendar Of(NetworkDetails network)
@@ -19,14 +19,14 @@ internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTime
         return new EpochCalendar(now, network.Info.Epoch, due > now ? due : now, network.EpochDuration);
     }
 
-    /// <summary>A proof does not say when its epoch began, so that epoch may end at once.</summary>
+    /// <summary>A proof does not include the start time of its epoch, so this assumes that the epoch may end immediately.</summary>
     public static EpochCalendar Of(AvailabilityStatement proven, TimeSpan duration) =>
         new(proven.Time, proven.Epoch, proven.Time, duration);
 
     public DateTimeOffset StartOf(Epoch epoch) => Add(NextStart, epoch.Value - (Current.Value + 1L), Duration);
 
-    /// <summary>The fewest epochs that last until a date, the current one included.</summary>
-    /// <exception cref="WalrusException">The date is in the past, or further ahead than the network stores.</exception>
+    /// <summary>Returns the number of epochs, including the current one, that are needed to last until a date.</summary>
+    /// <exception cref="WalrusException">The date is in the past, or beyond the network's maximum storage period.</exception>
     public uint EpochsUntil(DateTimeOffset date, uint maxEpochs)
     {
         DateTimeOffset latest = StartOf(Current.Plus(maxEpochs));
@@ -40,7 +40,7 @@ internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTime
         return (uint)(1 + (beyond + Duration.Ticks - 1) / Duration.Ticks);
     }
 
-    // Long epochs can reach beyond the year 9999.
+    // The result is clamped, because long epochs can reach beyond the year 9999.
     private static DateTimeOffset Add(DateTimeOffset time, long epochs, TimeSpan duration) => new(
         (long)Int128.Clamp(time.UtcTicks + (Int128)epochs * duration.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero);
 }

@@ -19,7 +19,9 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Sdk;
 
-/// <summary>A gateway with the client's rules for requests: time limit, retries, and one type of exception.</summary>
+/// <summary>
+/// Sends requests to a gateway with the client's timeout and retry policy, and translates failures to one exception type.
+/// </summary>
 internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions options)
 {
     private const int MaxErrorBytes = 64 << 10;
@@ -46,14 +48,14 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     public Task<T> GetAsync<T>(string path, CancellationToken cancellationToken) where T : class =>
         RequestAsync(limit => Ledger.GetJsonAsync(path, ApiJson.Read<T>, limit), cancellationToken);
 
-    /// <summary>The address of a collection or a site.</summary>
+    /// <summary>Gets the URL of a collection or a site.</summary>
     public async Task<Uri> GetOriginAsync(string id, CancellationToken cancellationToken)
     {
         OriginBody origin = await GetAsync<OriginBody>($"/v1/origins/{id}", cancellationToken).ConfigureAwait(false);
         if (!Uri.TryCreate(origin.Url, UriKind.Absolute, out Uri? url))
             throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports an invalid address for {id}.");
 
-        // Behind a proxy that drops the Host header, a gateway takes every client for a local one.
+        // Behind a proxy that drops the Host header, a gateway treats every client as local.
         if (IsLocal(url) && http.BaseAddress is { Scheme: "http" or "https" } gateway && IsRemote(gateway))
             return new Uri(gateway, BlobId.TryParse(id, out _) ? $"/v1/collections/{id}/" : $"/v1/sites/{id}/");
         return url;
@@ -64,7 +66,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         static bool IsRemote(Uri address) => !IsLocal(address) && address.Host.AsSpan().ContainsAny('.', ':');
     }
 
-    /// <summary>An account's objects of a kind: <c>collections</c> or <c>sites</c>.</summary>
+    /// <summary>Lists an account's objects of one kind: <c>collections</c> or <c>sites</c>.</summary>
     public IAsyncEnumerable<LedgerBlob> ListOwnedAsync(string kind, Address owner, CancellationToken cancellationToken) =>
         ListObjectsAsync($"/v1/{kind}?owner={owner}", cancellationToken);
 
@@ -82,7 +84,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         }
     }
 
-    /// <summary>Runs a request that is safe to repeat, each attempt within the time limit.</summary>
+    /// <summary>Runs an idempotent request with retries. The timeout applies to each attempt.</summary>
     public Task<T> RequestAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) => RetryAsync(
         async () =>
         {
@@ -92,7 +94,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         },
         cancellationToken);
 
-    /// <summary>Runs work that is safe to repeat and may take any time. Waiting for a storage challenge uses up no attempts.</summary>
+    /// <summary>Runs idempotent work with retries and no timeout. Waiting for a storage challenge does not count as an attempt.</summary>
     public async Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         Backoff backoff = new(options.RetryDelay, MaxDelay, TimeProvider.System);
@@ -117,7 +119,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         }
     }
 
-    /// <summary>Sends a request and returns a successful answer, whose body has not been read.</summary>
+    /// <summary>Sends a request and returns the response without reading its body. Throws if the status is not a success.</summary>
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         HttpResponseMessage answer =
@@ -142,7 +144,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         }
     }
 
-    /// <summary>A 404 from another kind of server must not pass for a missing blob.</summary>
+    /// <summary>Throws if the server is not a gateway, so that its 404 is not mistaken for a missing blob.</summary>
     private async Task RequireGatewayAsync(CancellationToken cancellationToken)
     {
         Task<LedgerInfo> probe = Ledger.GetInfoAsync(cancellationToken);
@@ -151,7 +153,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             throw Translate(other)!;
     }
 
-    /// <summary>Enumerates what the ledger API lists, with its failures translated.</summary>
+    /// <summary>Enumerates a listing from the ledger API and translates its exceptions.</summary>
     public static async IAsyncEnumerable<T> TranslateAsync<T>(IAsyncEnumerable<T> items)
     {
         await using var each = items.ConfigureAwait(false).GetAsyncEnumerator();
@@ -171,7 +173,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         }
     }
 
-    /// <summary>Awaits work on a collection, with its failures translated.</summary>
+    /// <summary>Awaits an operation on a collection and translates its exceptions.</summary>
     public static async Task<T> TranslateAsync<T>(Task<T> work)
     {
         try
@@ -184,7 +186,9 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         }
     }
 
-    /// <summary>The public form of a failure of the network; null for others, such as a file that cannot be read.</summary>
+    /// <summary>
+    /// Converts a network failure to the public exception type. Returns null for other failures, such as an unreadable file.
+    /// </summary>
     public static WalrusException? Translate(Exception failure) => failure switch
     {
         WalrusException known => known,

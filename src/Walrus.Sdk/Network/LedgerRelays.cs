@@ -5,8 +5,9 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Those who relay proofs and addresses to a verifying client: its gateway and, while that cannot be reached, the storage nodes. The client
-/// knows those of the genesis and of the last committee that it has seen. It verifies every answer, so any of them will do.
+/// The servers that relay proofs and node addresses to a verifying client: its gateway or, while the gateway is unreachable, the storage
+/// nodes. The client knows the nodes of the genesis and of the last committee it saw. It verifies every response, so it can use any of
+/// them.
 /// </summary>
 internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnector connector, Genesis genesis)
 {
@@ -18,7 +19,9 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
     /// <summary>Remembers the addresses of the current committee.</summary>
     public void Learn(IEnumerable<(Uri Url, ReadOnlyMemory<byte> Key)> nodes) => _committee = [.. nodes];
 
-    /// <summary>Asks the gateway. If it is down or does not answer, the first valid answer of a node counts, or else its failure.</summary>
+    /// <summary>
+    /// Queries the gateway, and falls back to the first valid response from a node. If there is none, the gateway's result is used.
+    /// </summary>
     public async Task<T> AskAsync<T>(Func<GatewayConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -46,7 +49,7 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
         return await first.ConfigureAwait(false);
     }
 
-    /// <summary>Whether nothing answered, a proxy has no gateway behind it, or the URL is that of a storage node.</summary>
+    /// <summary>Whether the connection failed, a proxy could not reach the gateway, or the URL belongs to a storage node.</summary>
     private static bool IsAway(Exception? failure) => failure
         is HttpRequestException
         or LedgerApiException { Code: null, InnerException: HttpRequestException or IOException }
@@ -55,7 +58,7 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
 
     private IEnumerable<GatewayConnection> Nodes()
     {
-        // The client's own URL may be that of a node, which lists the committee on another route.
+        // The client's own URL may belong to a node, which lists the committee at a different route.
         yield return new GatewayConnection(gateway.Http, gateway.Options);
         var founders = genesis.Nodes.Where(static node => Uri.IsWellFormedUriString(node.Url, UriKind.Absolute))
             .Select(static node => (Url: new Uri(node.Url), Key: node.NetworkKey));

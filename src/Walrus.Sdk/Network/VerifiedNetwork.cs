@@ -21,8 +21,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// The network as a client sees it that trusts only the genesis. The gateway relays proofs and the addresses of nodes; bytes come from
-/// the nodes and are checked against the blob id. A lie can fail a call, but cannot change its result.
+/// Accesses the network while trusting only the genesis. The gateway relays proofs and node addresses. Content comes from the nodes and is
+/// verified against the blob id. A dishonest server can make a call fail, but cannot change its result.
 /// </summary>
 internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
 {
@@ -78,7 +78,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         }
         catch (InvalidProofException) when (_light.Trusted.Epoch != epoch)
         {
-            // A concurrent call has moved the trust to a later committee.
+            // A concurrent call has advanced the light client to a later committee.
             return await ProveAsync(relay, blob, cancellationToken).ConfigureAwait(false);
         }
 
@@ -89,7 +89,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
                 WalrusError.StaleState, $"The gateway shows the ledger as of {claim.Time:u}, more than {maxAge} ago (MaxProofAge).");
     }
 
-    /// <summary>Requires that the ledger proves what the gateway reported of a blob.</summary>
+    /// <summary>Throws unless a ledger proof confirms the gateway's report about a blob.</summary>
     public async Task ConfirmAsync(BlobId blob, Func<AvailabilityProof, bool> holds, string report, CancellationToken cancellationToken)
     {
         try
@@ -107,14 +107,15 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     }
 
     /// <summary>
-    /// Whether a proof shows this copy of a blob. A proof lists deletable objects, and of permanent ones only the latest end.
+    /// Whether a proof includes this copy of a blob. A proof lists each deletable object, but only the latest end epoch of permanent
+    /// objects.
     /// </summary>
     public static bool Shows(AvailabilityProof proof, WalrusBlob blob, bool permanent) => proof.Evidence.Value is { Invalid: false } value
         && (permanent
             ? value.PermanentEnd >= blob.EndEpoch
             : value.Deletable.Any(copy => copy.Object == blob.ObjectId && copy.End >= blob.EndEpoch));
 
-    /// <summary>The committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
+    /// <summary>Gets the committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
     public async Task<CommitteeSnapshot> GetCommitteeAsync(CancellationToken cancellationToken)
     {
         CommitteeSnapshot committee = await _relays.AskAsync(GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
@@ -184,7 +185,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
                 new RosterMember(member.NodeId, Core.Signatures.BlsPublicKey.Parse(member.PublicKey.Span), (ushort)member.Weight))]);
         if (claimed.Hash != proven.Hash)
             throw new FormatException($"it is not the committee that the ledger proves for epoch {proven.Epoch}.");
-        // Shards may still be on their way from the previous committee. It only serves slivers, which are verified.
+        // Shards may still be moving from the previous committee. That committee needs no proof, because its slivers are verified.
         CommitteeMember[] previous = info.TryGetProperty("previousCommittee", out JsonElement json)
             && json.ValueKind == JsonValueKind.Object
             ? ReadMembers(json)
@@ -209,5 +210,5 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     ];
 }
 
-/// <summary>The values of the genesis that bound a store.</summary>
+/// <summary>The genesis parameters that limit a store.</summary>
 internal sealed record NetworkLimits(RedStuffParameters Encoding, TimeSpan EpochDuration, uint MaxEpochs);
