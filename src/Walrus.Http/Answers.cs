@@ -7,7 +7,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Http;
 
-/// <summary>Sends answers with their exact length. <c>HEAD</c> gets the same headers and no body (HTTP API 2, 3, 7).</summary>
+/// <summary>Sends responses with their exact length. <c>HEAD</c> gets the same headers and no body (HTTP API 2, 3, 7).</summary>
 internal static class Answers
 {
     public static async Task SendAsync(this HttpContext http, int code, string mediaType, ReadOnlyMemory<byte> body)
@@ -35,7 +35,7 @@ internal static class Answers
     public static Task JsonAsync(this HttpContext http, Action<Utf8JsonWriter> write, int code = StatusCodes.Status200OK) =>
         http.SendAsync(code, WalrusJson.MediaType, WalrusJson.ToUtf8(write));
 
-    /// <summary>Sends a record that <see cref="ApiJson"/> knows.</summary>
+    /// <summary>Sends a record whose type is registered with <see cref="ApiJson"/>.</summary>
     public static Task RecordAsync(this HttpContext http, object body, int code = StatusCodes.Status200OK) =>
         http.JsonAsync(json => ApiJson.Write(json, body), code);
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Walrus.Http;
 
-/// <summary>The pages that a server writes for people: errors, and the frame of a folder's listing. They load nothing else.</summary>
+/// <summary>Renders error pages and the layout of folder listings for browsers. The pages load no other resources.</summary>
 internal static class BrowserPages
 {
     public const string MediaType = "text/html; charset=utf-8";
@@ -34,7 +34,7 @@ internal static class BrowserPages
         """;
 
     /// <summary>
-    /// Whether a browser will show the response as a page. <c>Accept</c> alone does not tell, because Java's client asks for HTML too.
+    /// Whether a browser will show the response as a page. <c>Accept</c> alone is not enough, because Java's client also accepts HTML.
     /// Browsers send <c>Sec-Fetch-Mode</c> only to secure origins.
     /// </summary>
     public static bool IsNavigation(this HttpRequest request) =>
@@ -52,7 +52,7 @@ internal static class BrowserPages
         <main>
         """;
 
-    /// <summary>Sends an error as a page, with the message and the reason that a program would get.</summary>
+    /// <summary>Sends an error as an HTML page, with the same message and reason that an API client would get.</summary>
     public static Task ErrorPageAsync(this HttpContext http, int code, string message, string? reason = null)
     {
         string title = ReasonPhrases.GetReasonPhrase(code);
@@ -65,7 +65,7 @@ internal static class BrowserPages
             <samp>{WebUtility.HtmlEncode(message)}</samp>
             {End}
             """;
-        // A cache must not give this page to a program.
+        // A cache must not serve this page to an API client.
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
         return http.SendAsync(code, MediaType, Encoding.UTF8.GetBytes(page));

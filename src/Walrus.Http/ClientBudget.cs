@@ -5,12 +5,12 @@ using Walrus.Core.Buffers;
 namespace Walrus.Http;
 
 /// <summary>
-/// Limits the rate of costly work for each client address, so that one client cannot take what is meant for all. Work beyond the rate
-/// waits for its turn, or is refused if that is too far away.
+/// Limits the rate of expensive work for each client address, so that one client cannot starve the others. Work that exceeds the rate is
+/// delayed, or rejected if the delay would be too long.
 /// </summary>
 /// <param name="burst">The cost that an idle client may incur at once.</param>
-/// <param name="perSecond">The cost that it may incur in the long run.</param>
-/// <param name="maxWait">The longest that work waits.</param>
+/// <param name="perSecond">The sustained cost that a client may incur per second.</param>
+/// <param name="maxWait">The maximum delay.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ClientBudget(int burst, int perSecond, TimeSpan maxWait, TimeProvider time)
 {
@@ -24,13 +24,13 @@ internal sealed class ClientBudget(int burst, int perSecond, TimeSpan maxWait, T
         public TimeSpan PaidAt { get; set; }
     }
 
-    /// <summary>Whether the client is on this machine. It may be a proxy, whose one address stands for all its clients.</summary>
+    /// <summary>Whether the client is on this machine. A local client may be a proxy, whose address is shared by all its clients.</summary>
     public static bool IsLocal(IPAddress? client) => client is null || IPAddress.IsLoopback(client);
 
-    /// <summary>Waits for the client's turn. Returns false, and charges nothing, if the wait would be too long.</summary>
-    /// <param name="client">Its address; all clients without one count as one.</param>
-    /// <param name="cost">The cost of its work.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>
+    /// Waits until the client's budget covers the cost. Returns false, and charges nothing, if the wait would be too long. All clients
+    /// without an address share one budget.
+    /// </summary>
     public async ValueTask<bool> TryPayAsync(IPAddress? client, int cost, CancellationToken cancellationToken)
     {
         if (Reserve(client, cost) is not { } wait)
@@ -40,7 +40,7 @@ internal sealed class ClientBudget(int burst, int perSecond, TimeSpan maxWait, T
         return true;
     }
 
-    /// <summary>One customer of an IPv6 provider has at least a whole /64.</summary>
+    /// <summary>Groups IPv6 addresses by /64 prefix, because a single customer has at least a whole /64.</summary>
     private static IPAddress NetworkOf(IPAddress? client) => client switch
     {
         null => IPAddress.None,

@@ -5,32 +5,32 @@ using Walrus.Client.Text;
 namespace Walrus.Http;
 
 /// <summary>
-/// Ends a request with an error answer (HTTP API 2). Throw it where the reason is known; the guard around the route sends it.
+/// Ends a request with an error response (HTTP API 2). Throw it where the reason is known; the route's guard sends the response.
 /// </summary>
 internal sealed class RefusalException : Exception
 {
-    /// <summary>A refusal that is sent as the JSON envelope.</summary>
+    /// <summary>Creates an error that is sent as a JSON envelope.</summary>
     public RefusalException(ErrorStatus status, string reason, string message, string domain = ErrorDomains.Daemon)
         : this(new ErrorEnvelope(status, reason, domain, message))
     {
     }
 
-    /// <summary>A refusal that is sent as this envelope.</summary>
+    /// <summary>Creates an error that is sent as the given envelope.</summary>
     public RefusalException(ErrorEnvelope envelope, Exception? cause = null) : base(envelope.Message, cause) =>
         (StatusCode, Envelope) = (envelope.HttpCode, envelope);
 
-    /// <summary>A refusal that is sent as plain text. The message may quote the request, so control characters are escaped.</summary>
+    /// <summary>Creates a plain-text error. The message may quote the request, so control characters are escaped.</summary>
     public RefusalException(int statusCode, string message) : base(message.Visible()) => StatusCode = statusCode;
 
-    /// <summary>The HTTP status of the answer.</summary>
+    /// <summary>The HTTP status code of the response.</summary>
     public int StatusCode { get; }
 
-    /// <summary>The body of the answer; null for plain text.</summary>
+    /// <summary>The response body, or null for a plain-text error.</summary>
     public ErrorEnvelope? Envelope { get; }
 
     /// <summary>The code that clients switch on; null for plain text.</summary>
     public string? Reason => Envelope?.Reason;
 
-    /// <summary>A path, query, header or body that does not parse: 400 in plain text (HTTP API 2.2).</summary>
+    /// <summary>Creates a plain-text 400 for a path, query, header or body that cannot be parsed (HTTP API 2.2).</summary>
     public static RefusalException Malformed(string message) => new(StatusCodes.Status400BadRequest, message);
 }

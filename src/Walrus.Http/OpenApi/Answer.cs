@@ -3,16 +3,16 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>An answer to a call.</summary>
-/// <param name="Status">HTTP status.</param>
-/// <param name="Description">When it is given.</param>
-/// <param name="Contents">Forms that its body may have; none: it has no body.</param>
+/// <summary>A possible response to an operation.</summary>
+/// <param name="Status">The HTTP status code.</param>
+/// <param name="Description">When the server sends this response.</param>
+/// <param name="Contents">The possible formats of the body. Empty if the response has no body.</param>
 public sealed record Answer(int Status, string Description, params ImmutableArray<Content> Contents)
 {
-    /// <summary>Headers that clients use.</summary>
+    /// <summary>The response headers that clients use.</summary>
     public ImmutableArray<AnswerHeader> Headers { get; init; } = [];
 
-    /// <summary>All of <paramref name="own"/>, and those of <paramref name="common"/> that have another status.</summary>
+    /// <summary>Merges two lists of responses. For the same status, <paramref name="own"/> overrides <paramref name="common"/>.</summary>
     public static ImmutableArray<Answer> Join(IEnumerable<Answer> common, params ReadOnlySpan<Answer> own) =>
         [.. own.ToArray().UnionBy(common, static answer => answer.Status)];
 

@@ -2,11 +2,11 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>A header of an answer.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Description">What it tells.</param>
-/// <param name="Schema">Its form; text if none is given.</param>
-/// <param name="IsAlwaysThere">Whether every such answer has it.</param>
+/// <summary>A response header.</summary>
+/// <param name="Name">The header name.</param>
+/// <param name="Description">The meaning of the header.</param>
+/// <param name="Schema">The schema of the value. The default is a string.</param>
+/// <param name="IsAlwaysThere">Whether the response always includes the header.</param>
 public sealed record AnswerHeader(string Name, string Description, Schema? Schema = null, bool IsAlwaysThere = true)
 {
     internal JsonObject ToJson()

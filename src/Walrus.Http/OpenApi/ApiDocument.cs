@@ -6,11 +6,11 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>An HTTP interface as an OpenAPI document, for code generators and for the page that people read.</summary>
-/// <param name="Title">Its name.</param>
-/// <param name="Description">What it is for, in a few sentences.</param>
-/// <param name="Sections">Its calls, by subject.</param>
-/// <param name="Schemas">Schemas that the calls refer to, beside those that every interface has.</param>
+/// <summary>Describes an HTTP API as an OpenAPI document, for code generators and for the API reference page.</summary>
+/// <param name="Title">The name of the API.</param>
+/// <param name="Description">The purpose of the API, in a few sentences.</param>
+/// <param name="Sections">The operations, grouped by subject.</param>
+/// <param name="Schemas">The schemas that the operations refer to, in addition to those that all APIs share.</param>
 public sealed record ApiDocument(string Title, string Description, ImmutableArray<ApiSection> Sections, JsonObject Schemas)
 {
     private const string OpenApiVersion = "3.1.0";
@@ -19,7 +19,7 @@ public sealed record ApiDocument(string Title, string Description, ImmutableArra
     private static readonly JsonSerializerOptions Readable =
         new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Reads the schemas of an interface, which are a resource of its assembly called <c>schemas.json</c>.</summary>
+    /// <summary>Reads an API's schemas from the <c>schemas.json</c> resource of its assembly.</summary>
     public static JsonObject ReadSchemas(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
@@ -28,7 +28,7 @@ public sealed record ApiDocument(string Title, string Description, ImmutableArra
         return JsonNode.Parse(stream)!.AsObject();
     }
 
-    /// <summary>The document in UTF-8.</summary>
+    /// <summary>Serializes the document as UTF-8 JSON.</summary>
     public byte[] ToUtf8() => JsonSerializer.SerializeToUtf8Bytes(ToJson(), Readable);
 
     private JsonObject ToJson() => new()

@@ -10,8 +10,8 @@ using Walrus.Http;
 namespace Walrus.OpenApi.Pages;
 
 /// <summary>
-/// <c>GET /openapi/v1.json</c>: an interface as an OpenAPI document; <c>GET /v1/api</c>: the same as a page to read and to try calls on.
-/// The page loads nothing from elsewhere and sends no telemetry.
+/// Serves an API's OpenAPI document at <c>GET /openapi/v1.json</c>, and an interactive reference page at <c>GET /v1/api</c>. The page loads
+/// nothing from other servers and sends no telemetry.
 /// </summary>
 public static class ApiPage
 {
@@ -19,13 +19,13 @@ public static class ApiPage
     private const string PagePath = "/v1/api";
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
 
-    /// <summary>The call that gives the page.</summary>
+    /// <summary>The operation that returns the page.</summary>
     public static Operation Operation { get; } = new("GET", PagePath, "getApiPage", "This document as a page")
     {
         Answers = [new Answer(200, "HTML.", new Content("text/html", Schema.Text))],
     };
 
-    /// <summary>Serves the document and its page; both are made when they are first asked for.</summary>
+    /// <summary>Maps the routes of the document and the page. Both are generated on first request.</summary>
     public static void MapApiPage(this IEndpointRouteBuilder routes, Func<ApiDocument> describe)
     {
         Lazy<ApiDocument> document = new(describe);
@@ -34,7 +34,7 @@ public static class ApiPage
             DocumentPath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "application/json", json.Value)));
         routes.MapMethods(
             PagePath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", page.Value)));
-        // Brings the script. Its own page answers with a redirect first, which clients of the interface do not expect.
+        // This only serves the script. Scalar's own page starts with a redirect, which API clients do not expect.
         routes.MapScalarApiReference(PagePath, Configure);
     }
 
@@ -68,10 +68,10 @@ public static class ApiPage
     }
 }
 
-/// <summary>A document as plain HTML, for readers without scripts: text browsers, <c>curl</c>, search engines.</summary>
+/// <summary>Renders a document as plain HTML for clients without JavaScript, such as text browsers, <c>curl</c> and crawlers.</summary>
 internal static class ApiSummary
 {
-    /// <summary>A list of all calls with their parameters and answers.</summary>
+    /// <summary>Renders all operations with their parameters and responses.</summary>
     public static string Render(ApiDocument document, string path)
     {
         StringBuilder page = new();

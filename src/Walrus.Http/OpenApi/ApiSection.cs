@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Walrus.OpenApi;
 
-/// <summary>Calls about one subject.</summary>
-/// <param name="Name">The subject, in a word.</param>
-/// <param name="Description">What these calls do.</param>
-/// <param name="Operations">The calls.</param>
+/// <summary>A group of related operations.</summary>
+/// <param name="Name">A one-word name for the group.</param>
+/// <param name="Description">The purpose of the operations.</param>
+/// <param name="Operations">The operations in the group.</param>
 public sealed record ApiSection(string Name, string Description, params ImmutableArray<Operation> Operations);

@@ -28,7 +28,9 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
         [typeof(Address)] = Schema.Of("ObjectId"),
     };
 
-    /// <summary>Adds the named schemas. Keywords that <paramref name="schemas"/> has for one of them, such as examples, are kept.</summary>
+    /// <summary>
+    /// Adds the named schemas, preserving any keywords, such as examples, that <paramref name="schemas"/> already has for them.
+    /// </summary>
     public JsonObject AddTo(JsonObject schemas)
     {
         foreach (Type type in named)
@@ -60,7 +62,7 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
         return Merge(schema, type.GetCustomAttribute<KeywordsAttribute>()?.Json);
     }
 
-    /// <summary>Adds the member that tells one kind of object from the others of its family.</summary>
+    /// <summary>Adds the type discriminator property to the schema of a derived type.</summary>
     public static JsonObject WithLabel(string label, string value, JsonObject schema)
     {
         schema["required"]!.AsArray().Insert(0, label);
@@ -94,7 +96,7 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
 
     private static JsonObject OneOf(IEnumerable<JsonObject?> cases) => new() { ["oneOf"] = new JsonArray([.. cases.OfType<JsonObject>()]) };
 
-    /// <summary>Keywords replace those of the same name; a reference replaces the whole schema.</summary>
+    /// <summary>Merges keywords into a schema, overwriting those with the same name. A reference replaces the whole schema.</summary>
     private static JsonObject Merge(JsonObject schema, string? keywords)
     {
         JsonObject added = JsonNode.Parse(keywords ?? "{}")!.AsObject();

@@ -2,27 +2,27 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>A body: its media type and its form.</summary>
+/// <summary>The media type and schema of a request or response body.</summary>
 /// <param name="MediaType">The media type.</param>
-/// <param name="Schema">The form.</param>
+/// <param name="Schema">The schema of the body.</param>
 public sealed record Content(string MediaType, Schema Schema)
 {
     /// <summary>Human-readable plain text.</summary>
     public static Content Text { get; } = new("text/plain", Schema.Text);
 
-    /// <summary>Bytes as they are.</summary>
+    /// <summary>Raw bytes.</summary>
     public static Content Bytes { get; } = new("application/octet-stream", Schema.Bytes);
 
-    /// <summary>Bytes of whatever media type was asked for, or stored with them.</summary>
+    /// <summary>Bytes of any media type, either the requested type or the stored type.</summary>
     public static Content Anything { get; } = new("*/*", Schema.Bytes);
 
-    /// <summary>The envelope of errors.</summary>
+    /// <summary>The JSON error envelope.</summary>
     public static Content Error { get; } = Json("Error");
 
-    /// <summary>JSON of a schema that the document has.</summary>
+    /// <summary>Describes a JSON body with one of the document's named schemas.</summary>
     public static Content Json(string schema) => Json(Schema.Of(schema));
 
-    /// <summary>JSON.</summary>
+    /// <summary>Describes a JSON body with the given schema.</summary>
     public static Content Json(Schema schema) => new("application/json", schema);
 
     internal static JsonObject ToJson(IEnumerable<Content> contents) =>

@@ -3,31 +3,31 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>One call: what is sent, and every answer to it.</summary>
-/// <param name="Method">HTTP method.</param>
-/// <param name="Path">Path, as the route is mapped.</param>
-/// <param name="Id">Name that code generators give the call.</param>
-/// <param name="Summary">What it does, in a line.</param>
+/// <summary>An API operation, with its request and all possible responses.</summary>
+/// <param name="Method">The HTTP method.</param>
+/// <param name="Path">The route pattern.</param>
+/// <param name="Id">The name that code generators give the operation.</param>
+/// <param name="Summary">A one-line description.</param>
 public sealed record Operation(string Method, string Path, string Id, string Summary)
 {
-    /// <summary>Parts of the path, the query and the headers.</summary>
+    /// <summary>The path, query and header parameters.</summary>
     public ImmutableArray<Parameter> Parameters { get; init; } = [];
 
-    /// <summary>Forms that the body may have; none: the call has no body.</summary>
+    /// <summary>The possible formats of the request body. Empty if the request has no body.</summary>
     public ImmutableArray<Content> Body { get; init; } = [];
 
-    /// <summary>The possible answers.</summary>
+    /// <summary>The possible responses.</summary>
     public ImmutableArray<Answer> Answers { get; init; } = [];
 
-    /// <summary>Whether it is for code generators alone: the page does not show it.</summary>
+    /// <summary>Whether the operation is hidden from the reference page. Code generators still see it.</summary>
     public bool IsHidden { get; init; }
 
     /// <summary>
-    /// The same call with <c>HEAD</c>: equal answers without their bodies. The page says nothing new about it, and its sample would have
-    /// <c>curl</c> wait for a body.
+    /// Creates the <c>HEAD</c> variant, which has the same responses without bodies. It is hidden from the page, because it adds nothing
+    /// there and its sample would make <c>curl</c> wait for a body.
     /// </summary>
-    /// <param name="summary">What it does, in a line.</param>
-    /// <param name="id">Name that code generators give it; made from this call's if none is given.</param>
+    /// <param name="summary">A one-line description.</param>
+    /// <param name="id">The name for code generators. By default, it is derived from this operation's id.</param>
     public Operation AsHead(string summary, string? id = null) =>
         this with
         {
@@ -38,7 +38,7 @@ public sealed record Operation(string Method, string Path, string Id, string Sum
             Answers = [.. Answers.Select(static answer => answer with { Contents = [] })],
         };
 
-    /// <summary><c>headStatus</c> for <c>getStatus</c>, <c>headReadBlob</c> for <c>readBlob</c>.</summary>
+    /// <summary>Derives <c>headStatus</c> from <c>getStatus</c>, and <c>headReadBlob</c> from <c>readBlob</c>.</summary>
     private string NameOfHead() =>
         Id.StartsWith("get", StringComparison.Ordinal) ? $"head{Id[3..]}" : $"head{char.ToUpperInvariant(Id[0])}{Id[1..]}";
 

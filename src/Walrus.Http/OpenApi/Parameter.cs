@@ -2,38 +2,38 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.OpenApi;
 
-/// <summary>A part of a path, a query or the headers.</summary>
-/// <param name="Place">Its location: <c>path</c>, <c>query</c> or <c>header</c>.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Description">What it means.</param>
-/// <param name="Schema">Its form.</param>
-/// <param name="Example">A value, as one would send it.</param>
-/// <param name="IsRequired">Whether the call fails without it.</param>
+/// <summary>A path, query or header parameter.</summary>
+/// <param name="Place">The location: <c>path</c>, <c>query</c> or <c>header</c>.</param>
+/// <param name="Name">The parameter name.</param>
+/// <param name="Description">The meaning of the parameter.</param>
+/// <param name="Schema">The schema of the value.</param>
+/// <param name="Example">An example value.</param>
+/// <param name="IsRequired">Whether the parameter is required.</param>
 public sealed record Parameter(
     string Place, string Name, string Description, Schema Schema, JsonNode? Example = null, bool IsRequired = false)
 {
-    // Tells the page not to put the example into sample calls, which would ask for everything at once.
+    // Tells the page to omit the example from sample requests, which would otherwise use every option at once.
     private const string LeftOut = "x-disabled";
 
-    /// <summary>A segment of the path.</summary>
+    /// <summary>Creates a path parameter.</summary>
     public static Parameter InPath(string name, string description, JsonNode example, Schema? schema = null) =>
         new("path", name, description, schema ?? Schema.Text, example, IsRequired: true);
 
-    /// <summary>A parameter of the query.</summary>
+    /// <summary>Creates a query parameter.</summary>
     public static Parameter Query(string name, string description, Schema? schema = null, JsonNode? example = null) =>
         new("query", name, description, schema ?? Schema.Text, example);
 
-    /// <summary>A header.</summary>
+    /// <summary>Creates a header parameter.</summary>
     public static Parameter Header(string name, string description, JsonNode? example = null) =>
         new("header", name, description, Schema.Text, example);
 
-    /// <summary>Whether sample calls have it although the call works without it.</summary>
+    /// <summary>Whether sample requests include the parameter even though it is optional.</summary>
     public bool IsUsual { get; init; }
 
-    /// <summary>The same, and the call fails without it.</summary>
+    /// <summary>Returns a copy that is required.</summary>
     public Parameter Required() => this with { IsRequired = true };
 
-    /// <summary>The same, and sample calls have it.</summary>
+    /// <summary>Returns a copy that sample requests include.</summary>
     public Parameter Usual() => this with { IsUsual = true };
 
     internal JsonObject ToJson()
