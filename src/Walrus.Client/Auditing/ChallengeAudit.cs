@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// Recomputes the challenge of an epoch from its transcript, and says for each shard why it was paid or not.
-/// It uses neither files nor HTTP, and trusts only that the committee and the chain are the network's.
+/// Recomputes an epoch's challenge from its transcript, and explains why each shard was or was not paid. It does no I/O, and assumes only
+/// that the transcript has the network's real committee and hash chain.
 /// </summary>
 public sealed class ChallengeAudit
 {
@@ -27,8 +27,8 @@ public sealed class ChallengeAudit
         }
     }
 
-    /// <summary>Recomputes everything that the transcript shows.</summary>
-    /// <exception cref="ChallengeAuditException">It contradicts itself.</exception>
+    /// <summary>Recomputes and verifies all results in the transcript.</summary>
+    /// <exception cref="ChallengeAuditException">The transcript is inconsistent.</exception>
     public static ChallengeAuditReport Verify(ChallengeTranscript transcript)
     {
         ArgumentNullException.ThrowIfNull(transcript);

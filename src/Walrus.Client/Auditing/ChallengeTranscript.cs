@@ -7,22 +7,22 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// Everything that an epoch's challenge left behind, as gateways give it from its end on. It shows
-/// why each shard was paid or not, without further requests; see <see cref="ChallengeAudit"/>.
+/// The complete record of an epoch's challenge, which gateways serve after the epoch ends. It is sufficient to verify why each shard was or
+/// was not paid; see <see cref="ChallengeAudit"/>.
 /// </summary>
 /// <param name="NetworkId">The network.</param>
-/// <param name="ChallengeChainEnd">End of the hash chain in the genesis; zero once the committee orders the ledger.</param>
+/// <param name="ChallengeChainEnd">The end of the hash chain in the genesis, or zero once the committee orders the ledger.</param>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Committee">Its members.</param>
-/// <param name="Transactions">What the ledger took in of the challenge, in its order.</param>
-/// <param name="Events">What the ledger said about the challenge, in its order.</param>
+/// <param name="Committee">The members of the epoch's committee.</param>
+/// <param name="Transactions">The challenge commands that the ledger accepted, in order.</param>
+/// <param name="Events">The challenge events that the ledger emitted, in order.</param>
 /// <param name="Rounds">The rounds that were opened.</param>
 public sealed record ChallengeTranscript(
     Bytes32 NetworkId, Bytes32 ChallengeChainEnd, uint Epoch, ImmutableArray<TranscriptMember> Committee,
     ImmutableArray<TranscriptCommand> Transactions, ImmutableArray<TranscriptEvent> Events, ImmutableArray<TranscriptRound> Rounds)
 {
-    /// <summary>Reads the JSON form.</summary>
-    /// <exception cref="JsonException">It is something else.</exception>
+    /// <summary>Reads a transcript from JSON.</summary>
+    /// <exception cref="JsonException">The JSON is not a valid transcript.</exception>
     public static ChallengeTranscript Read(Stream json)
     {
         ArgumentNullException.ThrowIfNull(json);
@@ -31,7 +31,7 @@ public sealed record ChallengeTranscript(
         return Parse(file.GetBuffer().AsMemory(0, (int)file.Length));
     }
 
-    /// <summary>Writes the JSON form.</summary>
+    /// <summary>Writes the transcript as JSON.</summary>
     public void Write(Stream json) => JsonSerializer.Serialize(json, this, TranscriptJson.Default.ChallengeTranscript);
 
     /// <inheritdoc cref="Read"/>
@@ -42,11 +42,11 @@ public sealed record ChallengeTranscript(
 
 /// <summary>A member of the committee.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="PublicKey">Its BLS key.</param>
-/// <param name="Shards">Its shards.</param>
+/// <param name="PublicKey">The node's BLS public key.</param>
+/// <param name="Shards">The node's shards.</param>
 public sealed record TranscriptMember(ObjectId Node, ReadOnlyMemory<byte> PublicKey, ImmutableArray<ShardIndex> Shards);
 
-/// <summary>A command about the challenge. Kinds that are added later read as this.</summary>
+/// <summary>A challenge command. Unknown kinds from later releases are deserialized as this base type.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "command", IgnoreUnrecognizedTypeDiscriminators = true)]
 [JsonDerivedType(typeof(RevealedNonce), "revealNonce")]
 [JsonDerivedType(typeof(OpenedRound), "openChallenge")]
@@ -54,7 +54,7 @@ public sealed record TranscriptMember(ObjectId Node, ReadOnlyMemory<byte> Public
 [JsonDerivedType(typeof(DisputedAnswers), "disputeAnswers")]
 public record TranscriptCommand;
 
-/// <summary>A node showed that it had stopped serving.</summary>
+/// <summary>A node revealed its nonce, which shows that it had stopped serving.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Round">The round.</param>
 /// <param name="Signature">The nonce.</param>
@@ -68,20 +68,20 @@ public sealed record OpenedRound(byte Round, Bytes32 Preimage) : TranscriptComma
 /// <summary>A node committed to the answers of its shards.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Round">The round.</param>
-/// <param name="Commitments">One for each shard that can answer.</param>
+/// <param name="Commitments">One commitment for each shard that can answer.</param>
 public sealed record CommittedAnswers(ObjectId Node, byte Round, ImmutableArray<TranscriptCommitment> Commitments) : TranscriptCommand;
 
-/// <summary>A node found answers wrong.</summary>
+/// <summary>A node disputed the answers of some shards.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Shards">Whose answers.</param>
+/// <param name="Shards">The shards whose answers are disputed.</param>
 public sealed record DisputedAnswers(ObjectId Node, ImmutableArray<ShardIndex> Shards) : TranscriptCommand;
 
 /// <summary>A shard's commitment to its answers.</summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="Hash">Hash of its answers.</param>
+/// <param name="Hash">The hash of the shard's answers.</param>
 public sealed record TranscriptCommitment(ShardIndex Shard, Bytes32 Hash);
 
-/// <summary>An event about the challenge. Kinds that tell nothing more than the commands read as this.</summary>
+/// <summary>A challenge event. Kinds that add nothing to the commands are deserialized as this base type.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "event", IgnoreUnrecognizedTypeDiscriminators = true)]
 [JsonDerivedType(typeof(TranscriptOpening), "challengeOpened")]
 [JsonDerivedType(typeof(TranscriptSettlement), "challengeSettled")]
@@ -89,20 +89,20 @@ public record TranscriptEvent;
 
 /// <summary>The parameters that the ledger derived when a round opened.</summary>
 /// <param name="Round">The round.</param>
-/// <param name="Seed">R.</param>
-/// <param name="Eligible">M, how many blobs were eligible.</param>
-/// <param name="Windows">K, how many windows were laid.</param>
+/// <param name="Seed">The round's seed (R in the specification).</param>
+/// <param name="Eligible">The number of eligible blobs (M).</param>
+/// <param name="Windows">The number of windows (K).</param>
 public sealed record TranscriptOpening(byte Round, Bytes32 Seed, ulong Eligible, uint Windows) : TranscriptEvent;
 
 /// <summary>The result on which the ledger based its payments.</summary>
-/// <param name="Applied">Whether unproven shards lost anything.</param>
+/// <param name="Applied">Whether unproven shards went unpaid.</param>
 /// <param name="Unproven">The shards that were not proven.</param>
 public sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardIndex> Unproven) : TranscriptEvent;
 
 /// <summary>The evidence that nodes exchanged in a round.</summary>
 /// <param name="Round">The round.</param>
-/// <param name="Blobs">C, ascending.</param>
-/// <param name="Answers">Answers of the shards that showed them.</param>
+/// <param name="Blobs">The challenged blobs (C in the specification), in ascending order.</param>
+/// <param name="Answers">The answers of the shards that revealed them.</param>
 /// <param name="Disputes">Pairs of shards that disagreed.</param>
 public sealed record TranscriptRound(
     byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers,
@@ -110,21 +110,21 @@ public sealed record TranscriptRound(
 
 /// <summary>A challenged blob.</summary>
 /// <param name="Id">The blob.</param>
-/// <param name="Size">Its unencoded bytes.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
 public sealed record TranscriptBlob(BlobId Id, long Size);
 
-/// <summary>The answers of a shard with shards 0 … n − 1.</summary>
+/// <summary>A shard's answers, one for each of the shards 0 to n − 1.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Answers">The answers.</param>
 public sealed record TranscriptAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers);
 
-/// <summary>Why a shard was disputed: what was compared, and what it showed for itself.</summary>
+/// <summary>The evidence in a dispute: the values that were compared, and the symbols that the disputed shard presented.</summary>
 /// <param name="Shard">The disputed shard.</param>
-/// <param name="By">The shard that found another answer.</param>
-/// <param name="Values">What the disputed shard says its answer was computed from; null if it said nothing.</param>
-/// <param name="OwnValues">What the answer of the other was computed from.</param>
-/// <param name="Excused">Blobs that do not count, because they are invalid or were denied.</param>
-/// <param name="Symbols">What the disputed shard showed for values that differ.</param>
+/// <param name="By">The shard that computed a different answer.</param>
+/// <param name="Values">The values from which the disputed shard claims to have computed its answer, or null if it sent none.</param>
+/// <param name="OwnValues">The values from which the disputing shard computed its answer.</param>
+/// <param name="Excused">The blobs that are excluded because they are invalid or were denied.</param>
+/// <param name="Symbols">The symbols that the disputed shard presented for the values that differ.</param>
 public sealed record TranscriptDispute(
     ShardIndex Shard, ShardIndex By, ReadOnlyMemory<byte>? Values, ReadOnlyMemory<byte> OwnValues,
     ImmutableArray<BlobId> Excused, ImmutableArray<TranscriptSymbol> Symbols);

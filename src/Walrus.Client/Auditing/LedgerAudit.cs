@@ -11,31 +11,30 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Client.Auditing;
 
-/// <summary>A ledger does not hold: what its committee signed, or its invariants, differ from what its blocks come to.</summary>
+/// <summary>Thrown when replaying a ledger contradicts its committee's signatures or violates an invariant.</summary>
 public sealed class LedgerAuditException : ProtocolException
 {
     internal LedgerAuditException(string message) : base(message) { }
 }
 
-/// <summary>The extent of an audit.</summary>
+/// <summary>A summary of what an audit verified.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="Height">Height of the last block.</param>
-/// <param name="Hash">Hash of its header.</param>
+/// <param name="Height">The height of the last block.</param>
+/// <param name="Hash">The hash of the last block's header.</param>
 /// <param name="Epoch">The current epoch.</param>
-/// <param name="Blocks">Blocks executed.</param>
-/// <param name="Transactions">Transactions in them, each with its signature checked.</param>
-/// <param name="Turns">Changes of the epoch.</param>
-/// <param name="Handovers">Those of which the committee's signatures were there and hold.</param>
-/// <param name="CheckpointHeight">Height of the newest checkpoint that holds, if there was one.</param>
-/// <param name="StateHash">Hash of the whole state.</param>
+/// <param name="Blocks">The number of blocks executed.</param>
+/// <param name="Transactions">The number of transactions. The signature of each was verified.</param>
+/// <param name="Turns">The number of epoch changes.</param>
+/// <param name="Handovers">The number of epoch changes whose hand-over was available and valid.</param>
+/// <param name="CheckpointHeight">The height of the newest verified checkpoint, if any.</param>
+/// <param name="StateHash">The hash of the whole state.</param>
 public sealed record LedgerAuditReport(
     NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions,
     ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
 
 /// <summary>
-/// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything
-/// that a header commits to, every transaction's signature and every certificate is checked on the way, the invariants
-/// at the end. It uses neither files nor HTTP.
+/// Replays a whole ledger block by block, and verifies it against the signatures of its committees. Header commitments, transaction
+/// signatures and certificates are checked for each block, and the invariants are checked at the end. It uses neither files nor HTTP.
 /// </summary>
 public sealed class LedgerAudit
 {
@@ -45,27 +44,27 @@ public sealed class LedgerAudit
     private ulong _blocks, _transactions, _turns, _handovers;
     private ulong? _checkpointHeight;
 
-    /// <summary>An audit that begins with a genesis.</summary>
-    /// <exception cref="Walrus.Ledger.Errors.LedgerException">No network can start from it.</exception>
+    /// <summary>Creates an audit that starts at a genesis.</summary>
+    /// <exception cref="Walrus.Ledger.Errors.LedgerException">The genesis is invalid.</exception>
     public LedgerAudit(Genesis genesis, ICertificateVerifier? certificates = null, LedgerOptions? options = null)
     {
         _certificates = new CheckedCertificates(certificates ?? new CertificateVerifier());
         _machine = new LedgerMachine(genesis, _certificates, options);
     }
 
-    /// <summary>An audit that keeps the state in an empty store instead of in memory.</summary>
+    /// <summary>Creates an audit that keeps the state in an empty store instead of in memory.</summary>
     internal LedgerAudit(StoreOptions store, Genesis genesis)
     {
         _certificates = new CheckedCertificates(new CertificateVerifier());
         _machine = LedgerMachine.Create(genesis, _certificates, store);
     }
 
-    /// <summary>Height of the last block.</summary>
+    /// <summary>The height of the last block.</summary>
     public ulong Height => _machine.Head.Height;
 
     /// <summary>
-    /// Checks the signatures of blocks that come next, on all processors. Their execution, which has to go in order, takes little more.
-    /// Certificates of later epochs are left out, as their committees are not known yet.
+    /// Verifies the signatures of upcoming blocks in parallel, so that their sequential execution is fast. Certificates of later epochs are
+    /// skipped, because their committees are not known yet.
     /// </summary>
     public void CheckAhead(IReadOnlyCollection<Block> blocks)
     {
@@ -83,9 +82,9 @@ public sealed class LedgerAudit
             });
     }
 
-    /// <summary>Executes the next block. Returns the change of the epoch, if it makes one: then its hand-over can be checked.</summary>
-    /// <exception cref="Walrus.Ledger.Errors.LedgerDivergedException">It does not follow.</exception>
-    /// <exception cref="LedgerAuditException">The committee signed another block at this height.</exception>
+    /// <summary>Executes the next block. If it changes the epoch, returns the change so that its hand-over can be checked.</summary>
+    /// <exception cref="Walrus.Ledger.Errors.LedgerDivergedException">The block does not follow from the current state.</exception>
+    /// <exception cref="LedgerAuditException">The committee signed a different block at this height.</exception>
     public EpochTurn? Apply(Block block)
     {
         ArgumentNullException.ThrowIfNull(block);
@@ -100,9 +99,9 @@ public sealed class LedgerAudit
         return turn;
     }
 
-    /// <summary>Checks what the outgoing committee signed at a change of the epoch.</summary>
-    /// <exception cref="LedgerAuditException">It signed something else.</exception>
-    /// <exception cref="Walrus.Ledger.Proofs.InvalidProofException">It did not sign.</exception>
+    /// <summary>Verifies the hand-over that the outgoing committee signed at an epoch change.</summary>
+    /// <exception cref="LedgerAuditException">The hand-over is for a different block.</exception>
+    /// <exception cref="Walrus.Ledger.Proofs.InvalidProofException">The outgoing committee did not sign the hand-over.</exception>
     public void Check(EpochTurn turn, CommitteeHandover handover)
     {
         ArgumentNullException.ThrowIfNull(turn);
@@ -114,15 +113,15 @@ public sealed class LedgerAudit
         _handovers++;
     }
 
-    /// <summary>A checkpoint to be checked when its block comes.</summary>
+    /// <summary>Registers a checkpoint to verify when its block is applied.</summary>
     public void Expect(Checkpoint checkpoint)
     {
         ArgumentNullException.ThrowIfNull(checkpoint);
         _expected[checkpoint.Header.Height] = checkpoint;
     }
 
-    /// <summary>Checks the invariants of the last state.</summary>
-    /// <exception cref="LedgerAuditException">One is violated, or a block that the committee signed never came.</exception>
+    /// <summary>Checks the invariants of the final state and returns the report.</summary>
+    /// <exception cref="LedgerAuditException">An invariant is violated, or a block that the committee signed is missing.</exception>
     public LedgerAuditReport Finish()
     {
         if (_expected.Count > 0)
@@ -149,13 +148,13 @@ public sealed class LedgerAudit
     }
 }
 
-/// <summary>Remembers the good ones of the certificates that were checked before the ledger asks for them. Thread-safe.</summary>
+/// <summary>Caches certificates that were verified before the ledger needs them. This class is thread-safe.</summary>
 internal sealed class CheckedCertificates(ICertificateVerifier inner) : ICertificateVerifier
 {
     private readonly ConcurrentDictionary<Certificate, (CertificateCheck Check, CertifiedMessage Message)> _good =
         new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Forgets what was not asked for.</summary>
+    /// <summary>Discards the cached results that were not used.</summary>
     public void Forget() => _good.Clear();
 
     public void CheckAhead(CertificateCheck check)

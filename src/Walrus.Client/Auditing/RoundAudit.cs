@@ -15,10 +15,10 @@ namespace Walrus.Client.Auditing;
 /// <summary>Recomputes an opened round: nonces, seed, challenged blobs, commitments and disputes (proof of storage 2 to 4).</summary>
 internal sealed class RoundAudit
 {
-    // Hashing three times as often takes seconds; no network gets there.
+    // Verifying the hash chain for this epoch (three hashes per epoch) takes seconds. No real network gets this far.
     private const uint LastEpoch = 1 << 22;
 
-    // The governed number cannot be greater.
+    // The upper limit of the governance parameter.
     private const uint MaxWindows = 65_536;
 
     private readonly ChallengeTranscript _transcript;
@@ -27,9 +27,7 @@ internal sealed class RoundAudit
     private readonly ChallengeQuestion _question;
     private readonly Dictionary<ShardIndex, ShardAnswers> _answers = [];
 
-    /// <param name="transcript">All that is known.</param>
-    /// <param name="committee">Its committee.</param>
-    /// <param name="opening">The command that opened the round.</param>
+    /// <summary>Verifies the round that <paramref name="opening"/> opened.</summary>
     /// <exception cref="ChallengeAuditException">The opening does not follow from what was revealed before.</exception>
     public RoundAudit(ChallengeTranscript transcript, TranscriptCommittee committee, OpenedRound opening)
     {
@@ -52,8 +50,8 @@ internal sealed class RoundAudit
         }
     }
 
-    /// <summary>Whether a shard showed the answers that it committed to; false when it showed none.</summary>
-    /// <exception cref="ChallengeAuditException">They are others.</exception>
+    /// <summary>Verifies a shard's revealed answers against its commitment. Returns false if it revealed none.</summary>
+    /// <exception cref="ChallengeAuditException">The answers do not match the commitment.</exception>
     public bool IsShown(TranscriptCommitment commitment)
     {
         if (!_answers.TryGetValue(commitment.Shard, out ShardAnswers? answers))
@@ -63,8 +61,8 @@ internal sealed class RoundAudit
         return true;
     }
 
-    /// <summary>The verdict on each recorded dispute with a shard.</summary>
-    /// <exception cref="ChallengeAuditException">What is shown of a dispute does not belong to it.</exception>
+    /// <summary>Returns the verdict on each recorded dispute against a shard.</summary>
+    /// <exception cref="ChallengeAuditException">The evidence does not match its dispute.</exception>
     public IEnumerable<PairVerdict> Judge(ShardIndex disputed) => _round.Disputes.Where(dispute => dispute.Shard == disputed).Select(Judge);
 
     private PairVerdict Judge(TranscriptDispute dispute)
@@ -111,7 +109,7 @@ internal sealed class RoundAudit
             throw Wrong("was opened with a hash that is not the next in the network's chain");
     }
 
-    /// <summary>The inputs of the seed, by ascending node id.</summary>
+    /// <summary>Returns the nonces from which the seed is derived, ordered by node id.</summary>
     private RevealedNonce[] NoncesBefore(OpenedRound opening)
     {
         RevealedNonce[] nonces =
@@ -145,7 +143,7 @@ internal sealed class RoundAudit
         }
     }
 
-    /// <summary>Every blob lies in a window. That none is left out shows only with the whole ledger.</summary>
+    /// <summary>Checks that every listed blob is in a window. Checking that no blob is omitted would need the whole ledger.</summary>
     private void RequireBlobs(ChallengeSeed seed, TranscriptOpening said)
     {
         BigInteger length = ChallengeWindow.LengthFor(said.Eligible);
@@ -160,7 +158,7 @@ internal sealed class RoundAudit
             if (blob.Size < 0 || blob.Size > _committee.Parameters.MaxBlobSize || (i > 0 && _round.Blobs[i - 1].Id >= blob.Id))
                 throw Wrong($"lists blob {blob.Id} out of order, or with an invalid size");
             int next = Array.BinarySearch(starts, blob.Id.Bytes);
-            // Windows are of one length: if any reaches the blob, then the one that begins last before it.
+            // All windows have the same length, so only the last window that starts before the blob needs to be checked.
             int last = next >= 0 ? next : (~next + starts.Length - 1) % Math.Max(starts.Length, 1);
             if (starts.Length == 0 || !ChallengeWindow.From(starts[last], length).Contains(blob.Id.Bytes))
                 throw Wrong($"does not challenge blob {blob.Id}");

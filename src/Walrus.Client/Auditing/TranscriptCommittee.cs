@@ -3,13 +3,13 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Auditing;
 
-/// <summary>The committee of a transcript, to look things up in.</summary>
+/// <summary>The committee of a transcript, indexed by node and by shard.</summary>
 internal sealed class TranscriptCommittee
 {
     private readonly Dictionary<ObjectId, TranscriptMember> _members = [];
     private readonly SortedDictionary<ShardIndex, ObjectId> _holders = [];
 
-    /// <exception cref="ChallengeAuditException">The members do not share all shards of a network.</exception>
+    /// <exception cref="ChallengeAuditException">The members do not hold each shard of a network exactly once.</exception>
     public TranscriptCommittee(IEnumerable<TranscriptMember> members)
     {
         foreach (TranscriptMember member in members)
@@ -26,7 +26,7 @@ internal sealed class TranscriptCommittee
 
     public RedStuffParameters Parameters { get; }
 
-    /// <summary>Every shard with its node, ascending.</summary>
+    /// <summary>Every shard with its node, in ascending order.</summary>
     public IReadOnlyCollection<KeyValuePair<ShardIndex, ObjectId>> Holders => _holders;
 
     /// <exception cref="ChallengeAuditException">The node is not in the committee.</exception>
@@ -37,6 +37,6 @@ internal sealed class TranscriptCommittee
 
     public bool Holds(ObjectId node, ShardIndex shard) => _holders.TryGetValue(shard, out ObjectId holder) && holder == node;
 
-    /// <summary>How many shards some nodes have, each counted once.</summary>
+    /// <summary>Returns the total number of shards that the nodes hold, ignoring duplicate nodes.</summary>
     public int WeightOf(IEnumerable<ObjectId> nodes) => nodes.Distinct().Sum(node => this[node].Shards.Length);
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Client.Auditing;
 
-/// <summary>The JSON form of transcripts: ids as everywhere, other bytes in hex.</summary>
+/// <summary>The JSON serializer context for transcripts. Ids use their usual format, and other bytes use hex.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     AllowOutOfOrderMetadataProperties = true, Converters = [typeof(BytesConverter)])]

@@ -3,15 +3,15 @@ using Walrus.Client.Work;
 namespace Walrus.Client.Buffers;
 
 /// <summary>
-/// A number of bytes that concurrent work may use at a time. Requests are served in order, so that a large one is not
-/// starved by small ones. Safe for concurrent use.
+/// Limits the memory that concurrent operations use. Requests are served in order, so that small requests cannot starve a large one. This
+/// class is thread-safe.
 /// </summary>
 public sealed class MemoryBudget
 {
     // Smaller requests are never paced: they must not queue behind large blobs.
     private const long MinPacedBytes = 16 << 20;
 
-    // A lease that is held for longer is stuck on the network. Much less would admit ever more work on a slow machine.
+    // A lease that is held longer is assumed to be waiting for the network. A much shorter time would overload a slow machine.
     private static readonly TimeSpan MaxWorkingTime = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider _time;
@@ -21,9 +21,7 @@ public sealed class MemoryBudget
     private readonly Progress _returns;
     private long _free;
 
-    /// <summary>A budget of <paramref name="totalBytes"/>.</summary>
-    /// <param name="totalBytes">The bytes that may be in use at a time.</param>
-    /// <param name="time">The clock that bounds waiting.</param>
+    /// <summary>Creates a budget of <paramref name="totalBytes"/>. The time provider is used for timeouts.</summary>
     public MemoryBudget(long totalBytes, TimeProvider time)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(totalBytes);
@@ -32,12 +30,13 @@ public sealed class MemoryBudget
         TotalBytes = _free = totalBytes;
     }
 
-    /// <summary>The bytes that may be in use at a time.</summary>
+    /// <summary>The maximum number of bytes in use at a time.</summary>
     public long TotalBytes { get; }
 
     /// <summary>
-    /// The bytes that keep all processors busy; by default the whole budget. Large requests beyond it wait until earlier leases are
-    /// disposed or only wait for the network: starting them sooner would take memory and gain nothing. It never causes a refusal.
+    /// The number of bytes that keeps all processors busy. The default is the whole budget. Large requests beyond this limit wait until
+    /// earlier leases are disposed or are only waiting for the network, because starting sooner would use memory for no gain. This limit
+    /// never causes a request to fail.
     /// </summary>
     public long WorkingBytes
     {
@@ -45,7 +44,7 @@ public sealed class MemoryBudget
         init => _working = value < TotalBytes ? new MemoryBudget(value, _time) : null;
     }
 
-    /// <summary>The bytes that are free now.</summary>
+    /// <summary>The number of bytes that are currently free.</summary>
     public long FreeBytes
     {
         get
@@ -55,10 +54,10 @@ public sealed class MemoryBudget
         }
     }
 
-    /// <summary>Whether most of it is free, so that a read may take more than it needs in order to be faster.</summary>
+    /// <summary>Whether more than half of the budget is free, so that a read may use extra memory for speed.</summary>
     internal bool IsAmple => FreeBytes > TotalBytes / 2;
 
-    /// <summary>Whether any request waits.</summary>
+    /// <summary>Whether any request is waiting.</summary>
     internal bool HasWaiters
     {
         get
@@ -68,8 +67,7 @@ public sealed class MemoryBudget
         }
     }
 
-    /// <summary>Takes bytes without waiting; null when they are not free now or others wait for theirs.</summary>
-    /// <param name="bytes">How many.</param>
+    /// <summary>Takes bytes without waiting. Returns null if not enough are free, or if other requests are waiting.</summary>
     public MemoryLease? TryTake(long bytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
@@ -83,14 +81,14 @@ public sealed class MemoryBudget
     }
 
     /// <summary>Takes <paramref name="bytes"/> out of the budget until the lease is disposed.</summary>
-    /// <param name="bytes">How many.</param>
-    /// <param name="wait">The maximum time to wait for others to give theirs back.</param>
-    /// <param name="cancellation">Gives up waiting.</param>
-    /// <exception cref="MemoryBudgetException">More than the whole budget, or still not free after waiting.</exception>
+    /// <param name="bytes">The number of bytes.</param>
+    /// <param name="wait">The maximum time to wait for other leases to be released.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="MemoryBudgetException">The request exceeds the whole budget, or the wait timed out.</exception>
     public ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation) =>
         TakeAsync(bytes, wait, progress: null, cancellation);
 
-    /// <summary>Takes bytes, with a <see cref="Deadline"/> that moves whenever others give theirs back: nobody overtakes.</summary>
+    /// <summary>Takes bytes in queue order, with a <see cref="Deadline"/> that is extended whenever another lease is released.</summary>
     internal ValueTask<MemoryLease> TakeInTurnAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken) =>
         TakeAsync(bytes, wait, _returns, cancellationToken);
 
@@ -113,7 +111,7 @@ public sealed class MemoryBudget
         }
     }
 
-    /// <summary>As <see cref="TryTake"/>, after waiting for a turn within <see cref="WorkingBytes"/>.</summary>
+    /// <summary>Like <see cref="TryTake"/>, but first waits for capacity within <see cref="WorkingBytes"/>.</summary>
     internal async ValueTask<MemoryLease?> TryTakeAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
     {
         WorkingShare? share = await PaceAsync(bytes, wait, cancellationToken).ConfigureAwait(false);
@@ -137,7 +135,7 @@ public sealed class MemoryBudget
         }
         catch (MemoryBudgetException)
         {
-            // It has waited long enough: only the total limits it now.
+            // The request has waited long enough, so only the total budget limits it now.
             return null;
         }
     }
@@ -162,7 +160,7 @@ public sealed class MemoryBudget
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         await waiter.Granted.Task.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // The grant may have come in between; then it is as good as any.
+        // If the request was granted concurrently with the timeout, accept the grant.
         if (!waiter.Granted.Task.IsCompleted && Withdraw(waiter))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -229,7 +227,7 @@ public sealed class MemoryBudget
     }
 }
 
-/// <summary>Bytes taken out of a <see cref="MemoryBudget"/>; disposing gives them back, once.</summary>
+/// <summary>Bytes taken from a <see cref="MemoryBudget"/>. Disposing the lease returns them, and is idempotent.</summary>
 public sealed class MemoryLease : IDisposable
 {
     private MemoryBudget? _budget;
@@ -240,16 +238,16 @@ public sealed class MemoryLease : IDisposable
         Bytes = bytes;
     }
 
-    /// <summary>For memory that is accounted for elsewhere.</summary>
+    /// <summary>An empty lease, for memory that is accounted for elsewhere.</summary>
     internal static MemoryLease None => new(budget: null, bytes: 0);
 
-    /// <summary>How many bytes.</summary>
+    /// <summary>The number of leased bytes.</summary>
     public long Bytes { get; }
 
-    /// <summary>Its part of <see cref="MemoryBudget.WorkingBytes"/>.</summary>
+    /// <summary>The lease's share of <see cref="MemoryBudget.WorkingBytes"/>.</summary>
     internal MemoryBudget.WorkingShare? Share { get; set; }
 
-    /// <summary>Says that the holder, if it is not done within this time, only waits for the network: the next may start then.</summary>
+    /// <summary>Lets the next request start after this delay, because by then the holder is only waiting for the network.</summary>
     internal void EndWorkAfter(TimeSpan grace) => Share?.EndAfter(grace);
 
     /// <inheritdoc/>

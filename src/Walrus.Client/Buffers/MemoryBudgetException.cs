@@ -1,19 +1,19 @@
 namespace Walrus.Client.Buffers;
 
-/// <summary>Work needs more memory than is allowed at all, or than came free in time.</summary>
+/// <summary>Thrown when an operation needs more memory than the budget allows, or than became free in time.</summary>
 public sealed class MemoryBudgetException : Exception
 {
-    /// <summary>With sizes in bytes.</summary>
+    /// <summary>Creates the exception. The sizes are in bytes.</summary>
     public MemoryBudgetException(long wanted, long limit, string message) : base(message)
     {
         Wanted = wanted;
         Limit = limit;
     }
 
-    /// <summary>Bytes asked for.</summary>
+    /// <summary>The number of bytes requested.</summary>
     public long Wanted { get; }
 
-    /// <summary>Bytes of the whole budget.</summary>
+    /// <summary>The size of the whole budget, in bytes.</summary>
     public long Limit { get; }
 
     /// <summary>Whether waiting longer may help.</summary>

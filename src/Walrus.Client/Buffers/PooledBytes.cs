@@ -14,14 +14,14 @@ public sealed class PooledBytes : IMemoryOwner<byte>
         _length = length;
     }
 
-    /// <summary>The bytes, of exactly the length asked for.</summary>
-    /// <exception cref="ObjectDisposedException">They were given back.</exception>
+    /// <summary>The bytes, with exactly the requested length.</summary>
+    /// <exception cref="ObjectDisposedException">The buffer has been returned to the pool.</exception>
     public Memory<byte> Memory => new(_array ?? throw new ObjectDisposedException(nameof(PooledBytes)), 0, _length);
 
-    /// <summary>A buffer of <paramref name="length"/> bytes, with whatever was in it.</summary>
+    /// <summary>Rents an uninitialized buffer of <paramref name="length"/> bytes.</summary>
     public static PooledBytes Rent(int length) => new(ArrayPool<byte>.Shared.Rent(length), length);
 
-    /// <summary>A pooled copy of <paramref name="bytes"/>.</summary>
+    /// <summary>Copies <paramref name="bytes"/> into a pooled buffer.</summary>
     public static PooledBytes Copy(ReadOnlySpan<byte> bytes)
     {
         PooledBytes copy = Rent(bytes.Length);
@@ -37,7 +37,7 @@ public sealed class PooledBytes : IMemoryOwner<byte>
         return new PooledBytes(array, length);
     }
 
-    /// <summary>A stream over the bytes, valid until this is disposed.</summary>
+    /// <summary>Returns a stream over the bytes, which is valid until this instance is disposed.</summary>
     internal Stream AsStream() => new MemoryStream(_array ?? throw new ObjectDisposedException(nameof(PooledBytes)), 0, _length);
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ internal sealed record Piece(Bytes32 Hash, int Length, ReadPiece Read);
 
 internal delegate void ReadPiece(Span<byte> destination);
 
-/// <summary>A file that has been hashed and cut, but has no place yet.</summary>
+/// <summary>A file that has been hashed and split into pieces, but not yet assigned to packs.</summary>
 internal sealed record HashedFile(string Path, string ContentType, long Size, Bytes32 Hash, Piece[] Pieces);
 
 /// <summary>Pieces that are stored as one blob. The digest identifies them before their blob id is known.</summary>
@@ -36,7 +36,9 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
 
     public static int ChunkBytes(long maxBlobSize) => (int)Math.Min(Chunk.MaxBytes, maxBlobSize);
 
-    /// <summary>The type of a file by its name. A name without an extension, as NFT metadata have, may hold JSON.</summary>
+    /// <summary>
+    /// Guesses a file's content type from its name. A file without an extension, such as NFT metadata, is checked for JSON.
+    /// </summary>
     public static string GuessType(string path, ReadOnlySpan<byte> onlyChunk)
     {
         string name = path[(path.LastIndexOf('/') + 1)..];
@@ -45,7 +47,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         return onlyChunk.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
     }
 
-    /// <summary>The chunks of an earlier version in usable packs, unless these hold leftovers or are too small.</summary>
+    /// <summary>Finds the reusable chunks of an earlier version. Packs that contain leftovers or are too small are not reused.</summary>
     public Chunk[] FindReusable(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
     {
         Dictionary<Bytes32, int> needed = Pieces().ToDictionary(static piece => piece.Hash, static piece => piece.Length);
@@ -66,7 +68,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
             : CoverExactly(pack, SizeOf(pack.Key));
     }
 
-    /// <summary>Lets these chunks keep their places. <see cref="PackPages"/> decides about the pages in usable packs.</summary>
+    /// <summary>Keeps these chunks at their existing locations. <see cref="PackPages"/> decides which pages to reuse.</summary>
     public void Reuse(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
     {
         foreach (ListedBlob blob in earlier.Blobs)
@@ -76,10 +78,10 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         _earlierPages = [.. PageRef.PlacesOf(earlier.Pages).Where(page => usable.Contains(page.Blob))];
     }
 
-    /// <summary>The packs of the chunks that have no place.</summary>
+    /// <summary>Packs the chunks that have no location yet.</summary>
     public List<Pack> PackFiles() => PackAll(Pieces().Where(piece => !_places.ContainsKey(piece.Hash)));
 
-    /// <summary>Notes the blob that holds a pack. A later call for the same pack replaces it.</summary>
+    /// <summary>Records the blob that holds a pack. A later call for the same pack replaces it.</summary>
     public void Place(Pack pack, BlobId blob)
     {
         _sizes[blob] = (uint)pack.Length;
@@ -91,14 +93,14 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         }
     }
 
-    /// <summary>Takes back the places of a pack.</summary>
+    /// <summary>Removes the recorded locations of a pack's pieces.</summary>
     public void Remove(Pack pack)
     {
         foreach (Piece piece in pack.Pieces)
             _places.Remove(piece.Hash);
     }
 
-    /// <summary>Writes the pages, once every chunk has its place. Returns the packs of new pages, unless the root holds them.</summary>
+    /// <summary>Writes the pages after all chunks are placed. Returns the packs of new pages, or none if they fit in the root.</summary>
     /// <exception cref="CollectionTooLargeException">A file has too many chunks for one page.</exception>
     public List<Pack> PackPages()
     {
@@ -112,8 +114,8 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         return unplaced.Sum(static page => (long)page.Length) <= MaxInlineBytes ? [] : PackAll(unplaced);
     }
 
-    /// <summary>Writes the root, once the packs of the pages have their places.</summary>
-    /// <exception cref="CollectionTooLargeException">It exceeds its limit.</exception>
+    /// <summary>Writes the root after the page packs are placed.</summary>
+    /// <exception cref="CollectionTooLargeException">The root exceeds its size limit.</exception>
     public (ManifestRoot Root, byte[] Bytes) WriteRoot()
     {
         PageRef[] pages = [.. _pages.Select(page => _places.TryGetValue(page.Hash, out Chunk place)
@@ -150,7 +152,9 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         return end == packSize;
     }
 
-    /// <summary>A stale page would reveal the names, hashes and places of removed files.</summary>
+    /// <summary>
+    /// By default, reuses only packs without stale pages, which would reveal the names, hashes and locations of removed files.
+    /// </summary>
     private void ReusePages()
     {
         HashSet<Bytes32> current = [.. _pages.Select(static page => page.Hash)];
@@ -197,5 +201,5 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
     }
 }
 
-/// <summary>A folder exceeds a limit of the manifest.</summary>
+/// <summary>Thrown when a folder exceeds a limit of the manifest format.</summary>
 internal sealed class CollectionTooLargeException(string message) : Exception($"{message} Split it.");

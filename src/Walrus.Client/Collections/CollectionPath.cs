@@ -8,7 +8,7 @@ internal static class CollectionPath
 {
     public const int MaxBytes = 1024;
 
-    /// <summary>The order of the paths' UTF-8 bytes.</summary>
+    /// <summary>Orders paths by their UTF-8 bytes.</summary>
     public static IComparer<string> Order { get; } = Comparer<string>.Create(Compare);
 
     public static int Compare(string left, string right)
@@ -20,7 +20,7 @@ internal static class CollectionPath
         static int Rank(char letter) => char.IsSurrogate(letter) ? letter + char.MaxValue : letter;
     }
 
-    /// <summary>Why a text is not a path; null if it is one.</summary>
+    /// <summary>Returns the reason that a path is invalid, or null if it is valid.</summary>
     public static string? FindFault(string path)
     {
         if (path.AsSpan().ContainsAnyInRange('\0', '\u001f') || path.Contains('\u007f', StringComparison.Ordinal))
@@ -38,7 +38,7 @@ internal static class CollectionPath
         return null;
     }
 
-    /// <summary>The path as it is written in a URL.</summary>
+    /// <summary>Escapes a path for use in a URL.</summary>
     public static string Escape(string path) => string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
 
     private static bool IsUnicode(ReadOnlySpan<char> text)

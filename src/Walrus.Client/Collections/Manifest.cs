@@ -4,16 +4,16 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>Fetches the bytes of chunks, in their order. It need not verify them.</summary>
+/// <summary>Fetches the bytes of chunks, in the given order. It does not need to verify them.</summary>
 internal delegate Task<ReadOnlyMemory<byte>[]> FetchChunks(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken);
 
 /// <summary>An entry of a folder. The name of a subfolder ends in a slash, and it has no file.</summary>
 internal readonly record struct FolderEntry(string Name, ManifestFile? File);
 
-/// <summary>Recently used pages, by their collection and position.</summary>
+/// <summary>Caches recently used pages by collection and page index.</summary>
 internal sealed class PageCache(long bytes)
 {
-    // Parsed, a page takes about four times its bytes, and at most eight.
+    // A parsed page uses about four times its encoded size in memory, and at most eight times.
     private const int Growth = 4;
 
     private readonly LruCache<(BlobId, int), ManifestFile[]> _pages = new(bytes);
@@ -33,7 +33,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
 
     public ManifestRoot Root => root;
 
-    /// <summary>The root's blob and all that it lists.</summary>
+    /// <summary>All blobs that the root lists, followed by the root itself.</summary>
     public IEnumerable<BlobId> Blobs => root.Blobs.Select(static blob => blob.Id).Append(id);
 
     public async ValueTask<ManifestFile?> FindAsync(string path, CancellationToken cancellationToken)
@@ -46,11 +46,11 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         return index < files.Length && files[index].Path == path ? files[index] : null;
     }
 
-    /// <summary>The files and subfolders of a folder, whose path is empty or ends in a slash.</summary>
+    /// <summary>Lists the files and subfolders of a folder. Its path must be empty or end in a slash.</summary>
     public IAsyncEnumerable<FolderEntry> ListAsync(string folder, CancellationToken cancellationToken) =>
         ListAsync(folder, firstName: "", cancellationToken);
 
-    /// <summary>The same from a name on.</summary>
+    /// <summary>Lists a folder, starting at a given name.</summary>
     public async IAsyncEnumerable<FolderEntry> ListAsync(
         string folder, string firstName, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         }
     }
 
-    /// <summary>Every file, in order.</summary>
+    /// <summary>Reads all files in path order.</summary>
     /// <exception cref="InvalidManifestException">A page is invalid, or the files do not add up to the root's totals.</exception>
     public async IAsyncEnumerable<ManifestFile> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -102,7 +102,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         return found >= 0 ? found : ~found;
     }
 
-    /// <summary>Fetches many pages at once, and keeps none in the cache.</summary>
+    /// <summary>Fetches the pages in batches, bypassing the cache.</summary>
     private async IAsyncEnumerable<ManifestFile[]> ReadPagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (int first = 0, end; first < root.Pages.Length; first = end)

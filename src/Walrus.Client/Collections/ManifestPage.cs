@@ -15,7 +15,7 @@ internal static class ManifestPage
 
     private const int MaxTypeLength = 255;
 
-    // Content-defined ends keep the other pages unchanged when a file comes or goes.
+    // Content-defined boundaries keep the other pages unchanged when a file is added or removed.
     private const int MaxWeight = 128 << 10;
     private const int ChunksOfLargeFile = 1024;
 
@@ -25,7 +25,7 @@ internal static class ManifestPage
         text is { Length: >= 1 and <= MaxTypeLength } and not ([' ', ..] or [.., ' ']) && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     /// <summary>Parses a page, and checks it against its root.</summary>
-    /// <exception cref="InvalidManifestException">The bytes break a rule.</exception>
+    /// <exception cref="InvalidManifestException">The page is invalid.</exception>
     public static ManifestFile[] Parse(ManifestRoot root, int index, ReadOnlySpan<byte> bytes)
     {
         try
@@ -69,7 +69,7 @@ internal static class ManifestPage
         return writer.ToArray();
     }
 
-    /// <summary>Cuts sorted files into pages (collections 2).</summary>
+    /// <summary>Splits sorted files into pages (collections 2).</summary>
     public static IEnumerable<List<ManifestFile>> Split(IEnumerable<ManifestFile> files)
     {
         List<ManifestFile> page = [];

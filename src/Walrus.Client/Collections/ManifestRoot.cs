@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>The blob that names a collection: its totals, all its other blobs, and its pages (collections 1).</summary>
+/// <summary>The root blob, which identifies a collection and lists its totals, its other blobs and its pages (collections 1).</summary>
 internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blobs, PageRef[] Pages)
 {
     public const int MaxBytes = 16 << 20;
@@ -16,7 +16,7 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
 
     public static ReadOnlySpan<byte> Magic => "WCOL"u8;
 
-    /// <exception cref="InvalidManifestException">The bytes break a rule.</exception>
+    /// <exception cref="InvalidManifestException">The root is invalid.</exception>
     public static ManifestRoot Parse(ReadOnlySpan<byte> bytes)
     {
         Require(bytes.StartsWith(Magic), "the blob is not a collection");
@@ -61,10 +61,10 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
         return writer.ToArray();
     }
 
-    /// <summary>The position of a blob in <see cref="Blobs"/>; negative if it is not listed.</summary>
+    /// <summary>Returns the index of a blob in <see cref="Blobs"/>, or a negative number if it is not listed.</summary>
     public int IndexOf(BlobId blob) => Array.BinarySearch(Blobs, new ListedBlob(blob, 0), ListedBlob.Order);
 
-    /// <summary>The only page that can have a path; -1 if the path comes before all.</summary>
+    /// <summary>Returns the index of the only page that can contain a path, or -1 if the path sorts before all pages.</summary>
     public int FindPage(string path)
     {
         int found = Array.BinarySearch(Pages, new PageRef(path, null, default), PageRef.Order);
@@ -120,7 +120,7 @@ internal readonly record struct ListedBlob(BlobId Id, uint Size)
     public static IComparer<ListedBlob> Order { get; } = Comparer<ListedBlob>.Create(static (left, right) => left.Id.CompareTo(right.Id));
 }
 
-/// <summary>A page: at a place in another blob, or else inline in the root.</summary>
+/// <summary>A reference to a page, which is either stored in another blob or inline in the root.</summary>
 internal sealed record PageRef(string FirstPath, Chunk? Place, ReadOnlyMemory<byte> Inline)
 {
     public static IComparer<PageRef> Order { get; } =
@@ -145,7 +145,7 @@ internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Byte
         return new Bytes32(hash);
     }
 
-    /// <summary>Reads everything but the hash.</summary>
+    /// <summary>Reads a chunk's location, without its hash.</summary>
     public static Chunk ReadPlace(ref BcsReader reader, ListedBlob[] blobs)
     {
         int index = reader.Uleb();
@@ -164,7 +164,7 @@ internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Byte
         writer.U32((uint)Length);
     }
 
-    /// <exception cref="InvalidManifestException">The bytes have another hash.</exception>
+    /// <exception cref="InvalidManifestException">The bytes do not match the hash.</exception>
     public void Verify(ReadOnlySpan<byte> bytes)
     {
         if (HashOf(bytes) != Hash)
@@ -172,9 +172,9 @@ internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Byte
     }
 }
 
-/// <summary>A manifest breaks a rule, or content does not match it.</summary>
+/// <summary>Thrown when a manifest is invalid, or content does not match it.</summary>
 internal sealed class InvalidManifestException(string fault) : ProtocolException($"Invalid collection: {fault.TrimEnd('.')}.")
 {
-    /// <summary>Whether a newer release may be able to read it.</summary>
+    /// <summary>Whether the manifest has a later format version, which a newer release may be able to read.</summary>
     public bool IsOfLaterVersion { get; init; }
 }

@@ -12,7 +12,7 @@ internal sealed partial class PortablePaths
 
     public static bool IsValidOnWindows(string path) => !path.AsSpan().ContainsAny(NotOnWindows) && !ReservedOnWindows().IsMatch(path);
 
-    /// <summary>A warning about this path, given all that were checked before; null if there is none.</summary>
+    /// <summary>Returns a warning if the path is not portable or collides with an earlier path, and otherwise null.</summary>
     public string? Check(string path)
     {
         string folded = UnicodeForms.Decompose(path);
@@ -21,7 +21,7 @@ internal sealed partial class PortablePaths
         return IsValidOnWindows(path) ? null : $"'{path}' is not a valid path on Windows.";
     }
 
-    /// <summary>The names of devices, and names that end in a dot or a space.</summary>
+    /// <summary>Matches device names, and names that end in a dot or a space.</summary>
     [GeneratedRegex(@"(^|/)(CON|CONIN\$|CONOUT\$|PRN|AUX|NUL|COM[0-9¹²³]|LPT[0-9¹²³]) *(\.|/|$)|[. ](/|$)", RegexOptions.IgnoreCase)]
     private static partial Regex ReservedOnWindows();
 }

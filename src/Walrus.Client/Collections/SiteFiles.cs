@@ -6,19 +6,19 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>Sends requests elsewhere.</summary>
-/// <param name="FindTarget">The escaped path or URL for a path without its first slash; null if the rule does not apply.</param>
+/// <summary>A redirect or rewrite rule.</summary>
+/// <param name="FindTarget">Maps a path without its leading slash to an escaped path or URL, or to null if the rule does not match.</param>
 /// <param name="Status">3xx redirects the client. Any other status serves the target's file.</param>
-/// <param name="IsForced">Whether it also applies where a file exists.</param>
+/// <param name="IsForced">Whether the rule applies even if a file exists at the path.</param>
 internal sealed record RedirectRule(Func<string, string?> FindTarget, int Status, bool IsForced)
 {
-    /// <summary>A target which says that the request has arrived: neither this rule nor a later one applies.</summary>
+    /// <summary>A special target that stops rule processing: neither this rule nor a later one applies.</summary>
     public const string Stay = "";
 }
 
 internal sealed record HeaderRule(PathPattern Pattern, string Name, string Value);
 
-/// <summary>Reads <c>_redirects</c> and <c>_headers</c>, in Netlify's format. It skips and reports lines that cannot apply.</summary>
+/// <summary>Reads <c>_redirects</c> and <c>_headers</c>, in Netlify's format. Unsupported lines are skipped and reported.</summary>
 internal static partial class SiteFiles
 {
     public const string Redirects = "_redirects", Headers = "_headers";
@@ -33,13 +33,13 @@ internal static partial class SiteFiles
     private static readonly SearchValues<char> NameLetters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789!#$%&'*+-.^_`|~");
 
-    // The server frames its responses. Alt-Svc and Set-Cookie would reach beyond the site's own origin.
+    // The server controls response framing. Alt-Svc and Set-Cookie could affect more than the site's own origin.
     private static readonly FrozenSet<string> Reserved = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "accept-ranges", "connection", "content-length", "content-range", "date", "etag", "keep-alive", "location", "te", "trailer",
         "transfer-encoding", "upgrade", "alt-svc", "set-cookie", PasswordHeader);
 
-    /// <summary>The rules match paths in the form of <see cref="UrlPath.Normalize"/>.</summary>
+    /// <summary>Parses redirect rules. They match paths that were normalized with <see cref="UrlPath.Normalize"/>.</summary>
     public static List<RedirectRule> ReadRedirects(string text, Action<string> warn)
     {
         List<RedirectRule> rules = [];
@@ -63,7 +63,7 @@ internal static partial class SiteFiles
         return rules;
     }
 
-    /// <summary>The rules match decoded paths, so a file has its headers however its URL is escaped.</summary>
+    /// <summary>Parses header rules. They match decoded paths, so a file gets its headers regardless of how its URL is escaped.</summary>
     public static List<HeaderRule> ReadHeaders(string text, Action<string> warn)
     {
         List<HeaderRule> rules = [];
@@ -92,7 +92,7 @@ internal static partial class SiteFiles
     /// <summary>Whether a proxy or a CDN would obey this header, for example by sending one of its own files.</summary>
     public static bool IsForProxies(string header) => ProxyHeader().IsMatch(header);
 
-    /// <summary>Escapes only what cannot stand in a <c>Location</c> header.</summary>
+    /// <summary>Escapes only the characters that are not allowed in a <c>Location</c> header.</summary>
     public static string EscapeTarget(string target) =>
         NotVisibleAscii().Replace(target, static match => Uri.EscapeDataString(match.Value));
 
@@ -128,7 +128,9 @@ internal static partial class SiteFiles
         _ => IsUrl(words[1]) ? "a site cannot proxy another server" : null,
     };
 
-    /// <summary>Such a rule applies here, while Netlify ignores it or matches other paths.</summary>
+    /// <summary>
+    /// Explains why Netlify would ignore a rule or match different paths with it. Returns null if there is no difference.
+    /// </summary>
     private static string? FindDifference(string line, string path, string target, int status)
     {
         if (UnusualStar().IsMatch(path))
@@ -154,7 +156,7 @@ internal static partial class SiteFiles
     private static bool IsHeader(string name, string value) => name.Length > 0 && !name.AsSpan().ContainsAnyExcept(NameLetters)
         && value.Length > 0 && !value.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
-    /// <summary>As on Netlify, the first name that fits counts, even within a word. Values are not searched for placeholders.</summary>
+    /// <summary>Substitutes placeholders, but not recursively. As on Netlify, the first matching name wins, even within a word.</summary>
     private static string Fill(string target, List<Placeholder> values)
     {
         StringBuilder filled = new();
@@ -188,18 +190,18 @@ internal static partial class SiteFiles
     private static partial Regex NotVisibleAscii();
 }
 
-/// <summary>What a part of a pattern has matched. The name includes its colon.</summary>
+/// <summary>A placeholder and the text that it matched. The name includes the leading colon.</summary>
 internal sealed record Placeholder(string Name, string Value);
 
 /// <summary>
-/// A path with placeholders. <c>:name</c> matches one name. <c>*</c> matches a part of one, or in the last name the rest of the path.
-/// A slash at the end does not matter.
+/// A path with placeholders. <c>:name</c> matches one segment. <c>*</c> matches part of a segment or, in the last segment, the rest of the
+/// path. A trailing slash is ignored.
 /// </summary>
 internal sealed class PathPattern(string pattern)
 {
     private readonly string[] _names = pattern.Split('/', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The values of the placeholders, with that of <c>*</c> as <c>:splat</c>; null if the path does not match.</summary>
+    /// <summary>Returns the placeholder values, with <c>*</c> named <c>:splat</c>, or null if the path does not match.</summary>
     public List<Placeholder>? Match(string path)
     {
         List<Placeholder>? values = null;

@@ -5,12 +5,12 @@ using System.Text;
 namespace Walrus.Client.Collections;
 
 /// <summary>
-/// Splits letters from their accents, as macOS does in file names, and joins them again. The programs run without ICU, where
-/// <see cref="string.Normalize()"/> does nothing.
+/// Decomposes accented letters, as macOS does in file names, and composes them again. The programs run without ICU, so
+/// <see cref="string.Normalize()"/> has no effect.
 /// </summary>
 internal static class UnicodeForms
 {
-    // Hangul syllables decompose by arithmetic (Unicode 3.12).
+    // Hangul syllables are decomposed algorithmically (Unicode 3.12).
     private const int FirstSyllable = 0xac00, LastSyllable = 0xd7a3, Lead = 0x1100, Vowel = 0x1161, Tail = 0x11a7, Vowels = 21, Tails = 28;
 
     private static FrozenDictionary<char, string> Decompositions => field ??= ReadTable();
@@ -19,7 +19,7 @@ internal static class UnicodeForms
 
     public static string Decompose(string text) => Ascii.IsValid(text) ? text : string.Concat(text.Select(Decompose));
 
-    /// <summary>Makes equivalent strings equal, with one character for each accented letter that Unicode has.</summary>
+    /// <summary>Composes accented letters into single characters where Unicode has them, so that equivalent strings are equal.</summary>
     public static string Compose(string text)
     {
         if (Ascii.IsValid(text))
@@ -35,7 +35,7 @@ internal static class UnicodeForms
         return composed.ToString();
     }
 
-    /// <summary>A base letter and its accents, which keyboards produce in different orders.</summary>
+    /// <summary>Returns a base letter with its accents sorted, because keyboards produce them in different orders.</summary>
     private static string PartsOf(string letter) => string.Concat(
         Decompose(letter).OrderBy(static part => char.GetUnicodeCategory(part) == UnicodeCategory.NonSpacingMark ? part : 0));
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>Paths in the URLs of websites. Tools read meaning from names such as <c>year=2024</c>, so little is escaped.</summary>
+/// <summary>Escapes and normalizes URL paths. Escaping is minimal, because tools interpret names such as <c>year=2024</c>.</summary>
 internal static partial class UrlPath
 {
     /// <summary>Escapes a decoded path for a <c>Location</c> header.</summary>
@@ -14,10 +14,12 @@ internal static partial class UrlPath
     /// </summary>
     public static string EscapeLink(string name) => NotInLink().Replace(name, EscapeMatch);
 
-    /// <summary>Gives equivalent escaped paths one spelling (RFC 3986, 6.2.2). <c>%2F</c> and <c>/</c> stay different.</summary>
+    /// <summary>Normalizes the escapes in a path (RFC 3986, 6.2.2). <c>%2F</c> and <c>/</c> remain distinct.</summary>
     public static string Normalize(string escaped) => EscapedOrNotInPath().Replace(escaped, NormalizeMatch);
 
-    /// <summary>What redirect rules match: the path as it was sent, and then without needless escapes, as files are found.</summary>
+    /// <summary>
+    /// Returns the forms that redirect rules are matched against: the path as sent, then the minimally escaped file path.
+    /// </summary>
     public static string[] SpellingsOf(string escaped)
     {
         string sent = Normalize(MergeSlashes(escaped));

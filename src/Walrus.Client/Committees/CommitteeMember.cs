@@ -3,15 +3,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Committees;
 
-/// <summary>One storage node as the committee of an epoch knows it. Immutable.</summary>
+/// <summary>A storage node in an epoch's committee. This class is immutable.</summary>
 public sealed class CommitteeMember
 {
-    /// <summary>A member with its shards.</summary>
-    /// <param name="nodeId">The node's object on the ledger.</param>
-    /// <param name="name">Name its operator gave it.</param>
-    /// <param name="url">Base URL of its HTTP API.</param>
-    /// <param name="publicKey">BLS public key, 48 bytes compressed.</param>
-    /// <param name="shards">Shards it is assigned.</param>
+    /// <summary>Creates a member. The URL must be absolute.</summary>
     public CommitteeMember(ObjectId nodeId, string name, Uri url, ReadOnlyMemory<byte> publicKey, IEnumerable<ShardIndex> shards)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -25,27 +20,27 @@ public sealed class CommitteeMember
         Shards = [.. shards.Order()];
     }
 
-    /// <summary>The node's object on the ledger.</summary>
+    /// <summary>The id of the node's object on the ledger.</summary>
     public ObjectId NodeId { get; }
 
-    /// <summary>Name its operator gave it.</summary>
+    /// <summary>The name that the operator gave the node.</summary>
     public string Name { get; }
 
-    /// <summary>Base URL of its HTTP API.</summary>
+    /// <summary>The base URL of the node's HTTP API.</summary>
     public Uri Url { get; }
 
-    /// <summary>BLS public key, 48 bytes compressed.</summary>
+    /// <summary>The BLS public key, compressed to 48 bytes.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }
 
-    /// <summary>The key that its TLS certificate must carry; empty if it has registered none.</summary>
+    /// <summary>The key that the node's TLS certificate must contain. Empty if the node has not registered one.</summary>
     public ReadOnlyMemory<byte> NetworkKey { get; init; }
 
-    /// <summary>Shards it is assigned, in order.</summary>
+    /// <summary>The node's shards, in ascending order.</summary>
     public ImmutableArray<ShardIndex> Shards { get; }
 
-    /// <summary>How many shards it is assigned: its weight in every quorum.</summary>
+    /// <summary>The number of shards, which is the node's weight in every quorum.</summary>
     public int Weight => Shards.Length;
 
-    /// <summary>Name and URL.</summary>
+    /// <summary>Returns the name and URL.</summary>
     public override string ToString() => $"{Name} ({Url})";
 }

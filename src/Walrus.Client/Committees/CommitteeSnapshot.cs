@@ -7,8 +7,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Client.Committees;
 
 /// <summary>
-/// Which node holds which shard in one epoch, and the order of the members in certificates. Immutable: a new epoch
-/// is a new snapshot.
+/// The assignment of shards to nodes in one epoch, and the order of the members in certificates. It is immutable, so each epoch has its own
+/// snapshot.
 /// </summary>
 public sealed class CommitteeSnapshot
 {
@@ -18,7 +18,7 @@ public sealed class CommitteeSnapshot
     private readonly Lazy<CommitteeSnapshot> _forOlderBlobs;
     private readonly CommitteeSnapshot? _fallback;
 
-    /// <summary>A committee whose members are in certificate order and have each shard exactly once.</summary>
+    /// <summary>Creates a committee. The members must be in certificate order, and hold each shard exactly once.</summary>
     /// <exception cref="ArgumentException">A shard is out of range, assigned twice or not at all, or a node is listed twice.</exception>
     public CommitteeSnapshot(Epoch epoch, RedStuffParameters parameters, IEnumerable<CommitteeMember> members)
     {
@@ -43,26 +43,26 @@ public sealed class CommitteeSnapshot
     /// <summary>The epoch in which this committee serves.</summary>
     public Epoch Epoch { get; }
 
-    /// <summary>Encoding parameters of the network.</summary>
+    /// <summary>The network's encoding parameters.</summary>
     public RedStuffParameters Parameters { get; }
 
     /// <summary>The members; a member's position is its index in certificates.</summary>
     public ImmutableArray<CommitteeMember> Members { get; }
 
-    /// <summary>The committee before, while shards are on the move: its nodes still hold what this one's do not have yet.</summary>
+    /// <summary>The previous committee while shards are being transferred. Its nodes still hold the data that has not moved yet.</summary>
     public CommitteeSnapshot? Previous { get; init; }
 
-    /// <summary>Whom readers turn to for what a node of this committee does not give.</summary>
+    /// <summary>The committee that readers try when a node of this committee does not return the data.</summary>
     public CommitteeSnapshot? Fallback => _fallback ?? Previous;
 
     /// <summary>
-    /// Whom to ask for blobs of former epochs while shards move: the committee before, and this one for what it does not give. This one
-    /// itself when there is none before.
+    /// The committee to query for blobs from earlier epochs. During a shard transfer, this is the previous committee with the current one
+    /// as its fallback. Otherwise it is the current committee.
     /// </summary>
     public CommitteeSnapshot ForOlderBlobs => _forOlderBlobs.Value;
 
-    /// <summary>The same committee as certificates see it; its keys are read when first asked for.</summary>
-    /// <exception cref="InvalidKeyException">A member's key is none.</exception>
+    /// <summary>The committee in the form that is used to verify certificates. Its keys are parsed on first access.</summary>
+    /// <exception cref="InvalidKeyException">A member's public key is invalid.</exception>
     public CertifyingCommittee Certifying => _certifying.Value;
 
     /// <summary>The member that is assigned <paramref name="shard"/>.</summary>
@@ -78,10 +78,10 @@ public sealed class CommitteeSnapshot
         return member.Shards.Select(shard => Parameters.PairOf(shard, blob));
     }
 
-    /// <summary>Position of a node in certificates, or null when it is not a member.</summary>
+    /// <summary>Returns a node's index in certificates, or null if it is not a member.</summary>
     public int? IndexOf(ObjectId node) => _indexOfNode.TryGetValue(node, out int index) ? index : null;
 
-    /// <summary>The member that this node is, or null.</summary>
+    /// <summary>Finds a member by its node id, or returns null.</summary>
     public CommitteeMember? Find(ObjectId node) => IndexOf(node) is { } index ? Members[index] : null;
 
     private CertifyingCommittee ToCertifying() =>

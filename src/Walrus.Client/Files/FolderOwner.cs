@@ -25,23 +25,23 @@ internal sealed partial class FolderOwner
         _before = [.. ListOwnedByRoot()];
     }
 
-    /// <summary>The owner of the first folder that exists and is not root's; null if there is none.</summary>
+    /// <summary>Finds the owner of the first existing folder that root does not own, or returns null if there is none.</summary>
     /// <param name="folders">The folders in which root may create files.</param>
-    /// <param name="file">A file elsewhere that it may create.</param>
+    /// <param name="file">A file outside these folders that root may create.</param>
     public static FolderOwner? Find(string[] folders, string? file)
     {
         Status? owner = folders.Select(static folder => FindStatus(folder, flags: 0)).FirstOrDefault(static found => found?.User > Root);
         return owner is { } user ? new FolderOwner(user, file is null ? folders : [.. folders, file]) : null;
     }
 
-    /// <summary>Gives the owner what root has created since <see cref="Find"/>. What root had before stays root's.</summary>
-    /// <exception cref="IOException">The file system refuses.</exception>
+    /// <summary>Transfers the files that root created since <see cref="Find"/> to the owner. Root keeps its older files.</summary>
+    /// <exception cref="IOException">The owner of a file cannot be changed.</exception>
     public void TakeNewFiles()
     {
-        // A folder goes last, so that its new owner cannot put a link in the way of what is in it.
+        // A folder is transferred after its contents, so that its new owner cannot replace them with links first.
         foreach ((string path, _) in ListOwnedByRoot().Except(_before).OrderByDescending(static entry => entry.Path.Length))
         {
-            // A path that now leads elsewhere has a link in it.
+            // If the path now resolves to a different location, it contains a link and is skipped.
             using SafeFileHandle file = Open(path, PathOnly);
             if (RealPathOf(file) == path && ChangeOwner(file, "", _owner.User, _owner.Group, EmptyPath) != 0)
                 throw new IOException($"Cannot give '{path}' to user {_owner.User}: {Marshal.GetLastPInvokeErrorMessage()}.");
@@ -68,7 +68,7 @@ internal sealed partial class FolderOwner
         return contents.Append(place);
     }
 
-    /// <summary>The end of the path need not exist yet.</summary>
+    /// <summary>Resolves the links in a path. Its last segments do not need to exist yet.</summary>
     private static string ResolveLinks(string path)
     {
         using SafeFileHandle file = Open(path, PathOnly);
@@ -93,7 +93,7 @@ internal sealed partial class FolderOwner
     [LibraryImport("libc", EntryPoint = "fchownat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int ChangeOwner(SafeFileHandle file, string path, uint user, uint group, int flags);
 
-    /// <summary>The structure of <c>statx</c>, which is the same on all processors.</summary>
+    /// <summary>The <c>statx</c> structure, which has the same layout on all architectures.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Status
     {

@@ -10,7 +10,7 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Client.Files;
 
-/// <summary>A file holds something else than it should.</summary>
+/// <summary>Thrown when a file does not have the expected content.</summary>
 /// <param name="predicate">A sentence without its subject, such as "is not a genesis."</param>
 /// <param name="advice">How to get the right file.</param>
 internal sealed class WrongFileException(string predicate, string advice) : Exception(predicate)
@@ -19,12 +19,12 @@ internal sealed class WrongFileException(string predicate, string advice) : Exce
 }
 
 /// <summary>
-/// Reads the files that people fetch from a network and pass on, for the server, the command and the client alike. JSON may have any
-/// encoding that <see cref="TextFile"/> knows. Every method throws <see cref="WrongFileException"/> for other content.
+/// Reads the files that users download from a network and share. The server, the CLI and the client all use it. JSON may have any encoding
+/// that <see cref="TextFile"/> supports. Every method throws <see cref="WrongFileException"/> for unexpected content.
 /// </summary>
 internal static class LedgerFiles
 {
-    /// <summary>The binary form, or a gateway's JSON.</summary>
+    /// <summary>Reads either the binary format or the JSON that a gateway serves.</summary>
     public static Genesis ReadGenesis(ReadOnlyMemory<byte> file) => ReadBcs<Genesis>(file, "genesis");
 
     /// <inheritdoc cref="ReadGenesis"/>
@@ -53,7 +53,7 @@ internal static class LedgerFiles
 
     private static T ReadBcs<T>(ReadOnlyMemory<byte> file, string name) where T : IBcs<T>
     {
-        // The numbers of the ledger format always include zeros, and text never does.
+        // The numbers in the ledger format always include zero bytes, and text never does.
         ReadOnlyMemory<byte> text = TextFile.ToUtf8(file);
         bool isText = !text.IsEmpty && !text.Span.Contains((byte)0);
         bool isJson = isText && text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..];
@@ -63,7 +63,7 @@ internal static class LedgerFiles
         }
         catch (Exception damaged) when (damaged is JsonException or FormatException or ProtocolException or LedgerException)
         {
-            // The decoder's complaint about plain text would be about a version that the first letter happens to spell.
+            // For plain text, the decoder would report the first letter as an unknown version, so omit its message.
             string detail = isText && !isJson ? "." : $", or it is damaged: {damaged.Message}";
             throw Refuse(file, $"is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
         }
@@ -90,7 +90,7 @@ internal static class LedgerFiles
         }
     }
 
-    /// <summary>Programs such as curl save whatever is answered, so the file may hold a gateway's error.</summary>
+    /// <summary>Creates the exception. Tools such as curl also save error responses, so the file may contain a gateway's error.</summary>
     private static WrongFileException Refuse(ReadOnlyMemory<byte> file, string predicate, string advice) => FindError(file) is { } message
         ? new WrongFileException($"contains a gateway error: {message}", "Correct the request, then fetch the file again.")
         : new WrongFileException(predicate, advice);

@@ -1,12 +1,12 @@
 namespace Walrus.Client.Http;
 
-/// <summary>The service that raised an error, as the envelope names it.</summary>
+/// <summary>The names that identify the failing service in an error envelope.</summary>
 public static class ErrorDomains
 {
     /// <summary>Aggregator and publisher.</summary>
     public const string Daemon = "daemon.walrus.space";
 
-    /// <summary>Tokens of an authenticated publisher.</summary>
+    /// <summary>Token validation in an authenticated publisher.</summary>
     public const string PublisherAuthentication = "auth.publisher.walrus.space";
 
     /// <summary>Storage nodes.</summary>

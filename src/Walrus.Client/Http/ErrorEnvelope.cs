@@ -5,32 +5,32 @@ using System.Text.Json;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// An error that a service raised on purpose, in the JSON form that all Walrus services share.
-/// The HTTP code follows from <paramref name="Status"/>, so that the two can never disagree.
+/// An error response in the JSON format that all Walrus services share. The HTTP status code is derived from <paramref name="Status"/>, so
+/// the two always agree.
 /// </summary>
-/// <param name="Status">Class of the error.</param>
-/// <param name="Reason">What clients switch on, such as <c>BLOB_NOT_FOUND</c>.</param>
-/// <param name="Domain">Who raised it, one of <see cref="ErrorDomains"/>.</param>
+/// <param name="Status">The error category.</param>
+/// <param name="Reason">The code that clients switch on, such as <c>BLOB_NOT_FOUND</c>.</param>
+/// <param name="Domain">The service that raised the error, from <see cref="ErrorDomains"/>.</param>
 /// <param name="Message">A human-readable message.</param>
 public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Domain, string Message)
 {
-    /// <summary>Reason of unexpected failures.</summary>
+    /// <summary>The reason code for unexpected failures.</summary>
     public const string InternalReason = "INTERNAL_ERROR";
 
-    /// <summary>Details by name, usually none.</summary>
+    /// <summary>Additional details by name. Usually empty.</summary>
     public ImmutableSortedDictionary<string, string> Metadata { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>Identifier of the failure's log line; only unexpected failures carry one.</summary>
+    /// <summary>The id of the failure's log entry. Only unexpected failures have one.</summary>
     public string? TraceId { get; init; }
 
-    /// <summary>The HTTP status code of the answer.</summary>
+    /// <summary>The HTTP status code of the response.</summary>
     public int HttpCode => Status.HttpCode();
 
-    /// <summary>An unexpected failure: says nothing of the inside, and where the log tells more.</summary>
+    /// <summary>Creates the error for an unexpected failure. It reveals no internal details, only the id of the log entry.</summary>
     public static ErrorEnvelope Internal(string traceId) =>
         new(ErrorStatus.Internal, InternalReason, ErrorDomains.Global, "an internal server error occurred") { TraceId = traceId };
 
-    /// <summary>The compact JSON body.</summary>
+    /// <summary>Serializes the envelope as compact JSON.</summary>
     public byte[] ToJsonUtf8() => WalrusJson.ToUtf8(writer =>
     {
         writer.WriteStartObject();
@@ -72,8 +72,8 @@ public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Dom
     }
 
     /// <summary>
-    /// Reads the body of an answer with <paramref name="httpCode"/>. False when it is not an envelope, or an inconsistent
-    /// one: then only the HTTP status may be believed.
+    /// Parses the body of a response that had the status <paramref name="httpCode"/>. Returns false if the body is not a consistent
+    /// envelope, in which case only the HTTP status can be trusted.
     /// </summary>
     public static bool TryParse(ReadOnlyMemory<byte> body, int httpCode, [NotNullWhen(true)] out ErrorEnvelope? envelope)
     {
@@ -84,14 +84,14 @@ public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Dom
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // Errors raised before a handler runs are plain text (HTTP API 2.2); text in JSON may not be Unicode.
+            // Errors raised before a handler runs are plain text (HTTP API 2.2), and JSON strings may contain invalid Unicode.
             envelope = null;
             return false;
         }
     }
 }
 
-/// <summary>Reads an <see cref="ErrorEnvelope"/> from JSON of any origin.</summary>
+/// <summary>Reads an <see cref="ErrorEnvelope"/> from untrusted JSON.</summary>
 internal static class ErrorEnvelopeReader
 {
     private const string TracePrefix = "TraceID: ";

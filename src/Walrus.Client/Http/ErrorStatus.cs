@@ -1,6 +1,6 @@
 namespace Walrus.Client.Http;
 
-/// <summary>Classes of errors in the JSON envelope.</summary>
+/// <summary>The error categories of the JSON envelope.</summary>
 public enum ErrorStatus
 {
     /// <summary>400: the request can never succeed as it is.</summary>
@@ -9,41 +9,41 @@ public enum ErrorStatus
     /// <summary>400: the request cannot succeed in the present state.</summary>
     FailedPrecondition,
 
-    /// <summary>401.</summary>
+    /// <summary>401: the request is not authenticated.</summary>
     Unauthenticated,
 
-    /// <summary>402: a voucher has to be sent along; only gateways of networks whose reads have a price say so.</summary>
+    /// <summary>402: the request needs a voucher. Only gateways of networks with paid reads return this.</summary>
     PaymentRequired,
 
-    /// <summary>403: known, but not allowed.</summary>
+    /// <summary>403: the caller is authenticated, but not authorized.</summary>
     PermissionDenied,
 
-    /// <summary>403: a size limit of the service.</summary>
+    /// <summary>403: the request exceeds a size limit of the service.</summary>
     SizeExceeded,
 
-    /// <summary>404.</summary>
+    /// <summary>404: the resource does not exist.</summary>
     NotFound,
 
-    /// <summary>416.</summary>
+    /// <summary>416: the requested range cannot be satisfied.</summary>
     RangeNotSatisfiable,
 
-    /// <summary>429.</summary>
+    /// <summary>429: there are too many requests.</summary>
     ResourceExhausted,
 
-    /// <summary>451: blocked.</summary>
+    /// <summary>451: the content is blocked.</summary>
     UnavailableForLegalReasons,
 
     /// <summary>500: a failure of the service itself.</summary>
     Internal,
 
-    /// <summary>503.</summary>
+    /// <summary>503: the service is unavailable.</summary>
     Unavailable,
 
-    /// <summary>504.</summary>
+    /// <summary>504: the operation timed out.</summary>
     DeadlineExceeded,
 }
 
-/// <summary>The table of <see cref="ErrorStatus"/>: wire names and HTTP codes.</summary>
+/// <summary>Maps each <see cref="ErrorStatus"/> to its wire name and HTTP status code.</summary>
 public static class ErrorStatusTable
 {
     private static readonly (ErrorStatus Status, string Name, int Code)[] Rows =
@@ -69,7 +69,7 @@ public static class ErrorStatusTable
     /// <summary>The name in JSON, such as <c>NOT_FOUND</c>.</summary>
     public static string WireName(this ErrorStatus status) => Rows[(int)status].Name;
 
-    /// <summary>The status of a name in JSON.</summary>
+    /// <summary>Parses the JSON name of a status.</summary>
     public static bool TryParse(string? name, out ErrorStatus status)
     {
         int row = Array.FindIndex(Rows, r => r.Name == name);

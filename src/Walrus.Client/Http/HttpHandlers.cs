@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// Makes the connections of every HTTP client, so that all have the same rules for proxies. <see cref="ConnectionFailure"/> explains
-/// their failures.
+/// Creates the handlers for all HTTP clients, so that they share the same proxy rules. <see cref="ConnectionFailure"/> describes their
+/// failures.
 /// </summary>
 internal static class HttpHandlers
 {
@@ -12,7 +12,7 @@ internal static class HttpHandlers
     private const int SecondsBetweenProbes = 10;
     private const int Probes = 3;
 
-    /// <summary>For a server whose URL a user has given. It obeys <see cref="ProxyRules"/>, and its errors name the proxy.</summary>
+    /// <summary>Creates a handler for a user-supplied URL. It follows <see cref="ProxyRules"/>, and its errors name the proxy.</summary>
     public static HttpMessageHandler Create(Action<SocketsHttpHandler>? configure = null)
     {
         SocketsHttpHandler sockets = CreateSockets();
@@ -20,19 +20,19 @@ internal static class HttpHandlers
         return new ProxyBlame { InnerHandler = sockets };
     }
 
-    /// <summary>The lowest handler of <see cref="Create"/>, for a pipeline that adds <see cref="ProxyBlame"/> itself.</summary>
+    /// <summary>Creates the innermost handler of <see cref="Create"/>, for a pipeline that adds <see cref="ProxyBlame"/> itself.</summary>
     public static SocketsHttpHandler CreateSockets() => new()
     {
         Proxy = ProxyRules.OfProcess(),
         ConnectCallback = ConnectAsync,
-        // Connections are renewed, so that a client that lives as long as its program follows changes of DNS.
+        // Connections are recycled, so that a long-lived client picks up DNS changes.
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
     };
 
-    /// <summary>For storage nodes and the processes of a cluster: no proxy, no redirects and no cookies.</summary>
+    /// <summary>Creates a handler for storage nodes and cluster processes, without a proxy, redirects or cookies.</summary>
     public static SocketsHttpHandler CreateDirect() => new() { UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
 
-    /// <summary>An upload has no time limit, so the system finds out whether the other side is still there.</summary>
+    /// <summary>Enables TCP keep-alive to detect a dead peer, because uploads have no timeout.</summary>
     private static void KeepAlive(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);

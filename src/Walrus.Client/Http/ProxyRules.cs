@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for loopback addresses, which it
-/// could not reach, and for what <c>NO_PROXY</c> lists, as <c>curl</c> reads it.
+/// Selects the proxy from <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c>. The proxy is bypassed for loopback addresses, which it
+/// could not reach, and for the hosts in <c>NO_PROXY</c>, which is interpreted as in <c>curl</c>.
 /// </summary>
 internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWebProxy
 {
@@ -33,22 +33,22 @@ internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWe
         : name == "*" || $".{host}".EndsWith($".{name.TrimStart('.')}", StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>A request through a proxy has failed, which says nothing about the server behind it.</summary>
+/// <summary>Thrown when a request through a proxy fails. The server behind the proxy may still be healthy.</summary>
 internal sealed class ProxiedRequestException(HttpRequestError error, string message, Exception cause, HttpStatusCode? status)
     : HttpRequestException(error, message, cause, status);
 
-/// <summary>Names the proxy where a request fails that went through one: the fault may be its own.</summary>
+/// <summary>Adds the proxy's address to the errors of proxied requests, because the proxy may be at fault.</summary>
 internal sealed class ProxyBlame : DelegatingHandler
 {
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        // Without its user and password.
+        // Authority omits the proxy's user name and password.
         if (FindProxy(InnerHandler, request.RequestUri!)?.Authority is not { } proxy)
             return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
-            // An answer inside a tunnel never comes from the proxy.
+            // A response inside an HTTPS tunnel never comes from the proxy.
             HttpResponseMessage answer = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
             return request.RequestUri!.Scheme == Uri.UriSchemeHttp ? RefusePage(answer) : answer;
         }
@@ -69,7 +69,7 @@ internal sealed class ProxyBlame : DelegatingHandler
         _ => null,
     };
 
-    /// <summary>Proxies explain themselves in HTML, and our servers never do.</summary>
+    /// <summary>Treats an HTML error response as a proxy failure, because our servers do not send HTML errors to API clients.</summary>
     private static HttpResponseMessage RefusePage(HttpResponseMessage answer)
     {
         if (answer.StatusCode < HttpStatusCode.BadRequest || answer.Content.Headers.ContentType?.MediaType != "text/html")

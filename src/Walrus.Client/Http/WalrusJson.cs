@@ -3,19 +3,19 @@ using System.Text.Json;
 
 namespace Walrus.Client.Http;
 
-/// <summary>How every service writes JSON: compact, and with base64 left readable.</summary>
+/// <summary>Writes JSON in the style that all services use: compact, and without escaping Base64 characters.</summary>
 public static class WalrusJson
 {
-    /// <summary>Media type of JSON bodies.</summary>
+    /// <summary>The media type of JSON bodies.</summary>
     public const string MediaType = "application/json";
 
-    /// <summary>Media type of BCS bodies.</summary>
+    /// <summary>The media type of BCS bodies.</summary>
     public const string BcsMediaType = "application/octet-stream";
 
     /// <summary>Options for <see cref="Utf8JsonWriter"/>: <c>+</c> and non-ASCII characters stay as they are.</summary>
     public static JsonWriterOptions WriterOptions { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The UTF-8 bytes of what <paramref name="write"/> writes.</summary>
+    /// <summary>Runs <paramref name="write"/> and returns its output as UTF-8.</summary>
     public static byte[] ToUtf8(Action<Utf8JsonWriter> write)
     {
         using MemoryStream buffer = new();
@@ -24,7 +24,7 @@ public static class WalrusJson
         return buffer.ToArray();
     }
 
-    /// <summary>A success as storage nodes wrap it: <c>{"success":{"code":200,"data":…}}</c>.</summary>
+    /// <summary>Writes a success response in the storage nodes' wrapper: <c>{"success":{"code":200,"data":…}}</c>.</summary>
     public static byte[] SuccessToUtf8(int code, Action<Utf8JsonWriter> writeData) => ToUtf8(writer =>
     {
         writer.WriteStartObject();

@@ -7,14 +7,14 @@ namespace Walrus.Client.Ledger;
 
 /// <summary>Signs transactions of one account and sends them through a gateway's ledger API.</summary>
 /// <param name="ledger">The ledger API.</param>
-/// <param name="account">The account; not disposed.</param>
+/// <param name="account">The account. The caller disposes it.</param>
 public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
 {
     private const int Attempts = 3;
 
-    /// <summary>Submits a transaction of these commands.</summary>
-    /// <exception cref="TransactionAbortedException">The ledger refuses what it asks for.</exception>
-    /// <exception cref="LedgerApiException">The ledger cannot be reached, or takes no such transaction.</exception>
+    /// <summary>Signs and submits a transaction with these commands.</summary>
+    /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>
+    /// <exception cref="LedgerApiException">The ledger cannot be reached, or rejected the transaction.</exception>
     public async Task<TransactionEffects> SubmitAsync(TransactionBuilder commands, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(commands);
@@ -32,7 +32,7 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
             }
             catch (LedgerApiException refused) when (refused.Reason == Reason.EWrongNonce && attempt < Attempts)
             {
-                // The account sent another transaction first. A refused one is in no block, so signing again cannot spend twice.
+                // Another transaction used the nonce. This one was not included in a block, so signing it again cannot spend twice.
             }
         }
     }

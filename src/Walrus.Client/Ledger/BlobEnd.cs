@@ -6,27 +6,27 @@ using Walrus.Ledger.Availability;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>How a blob ended that the network no longer stores.</summary>
-/// <param name="Epoch">The epoch with whose start it expired, or in which it was deleted.</param>
-/// <param name="Time">When that was.</param>
-/// <param name="IsDeleted">Whether it was deleted before it expired.</param>
+/// <summary>Describes when a blob expired or was deleted.</summary>
+/// <param name="Epoch">The epoch at whose start the blob expired, or in which it was deleted.</param>
+/// <param name="Time">The time of the expiry or deletion.</param>
+/// <param name="IsDeleted">Whether the blob was deleted before it expired.</param>
 public sealed record BlobEnd(Epoch Epoch, DateTimeOffset Time, bool IsDeleted);
 
-/// <summary>Asks the ledger until when a blob is stored, and how one ended that it has forgotten.</summary>
+/// <summary>Queries the ledger for the expiry of a stored blob, or for the history of a blob that is no longer stored.</summary>
 public static class BlobEnds
 {
     private const string Certified = "BlobCertified", Deleted = "BlobDeleted", EpochBegan = "EpochChangeStart";
     private const string Events = "/v1/ledger/events";
 
-    // Newer ones are looked through in a second or so.
+    // Scanning this many recent events takes about a second.
     private const ulong MaxEvents = 250_000;
 
-    /// <summary>The epoch with whose start a stored blob ends, unless it is deleted earlier; null if it is not stored.</summary>
+    /// <summary>Gets the epoch at whose start a blob expires, or null if the blob is not stored.</summary>
     /// <param name="ledger">The ledger API.</param>
     /// <param name="blob">The blob.</param>
     /// <param name="now">The current epoch.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or the storage nodes do not sign what it says.</exception>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or the storage nodes did not sign its state.</exception>
     public static async Task<Epoch?> FindComingEndAsync(
         this LedgerClient ledger, BlobId blob, Epoch now, CancellationToken cancellation = default)
     {
@@ -35,7 +35,7 @@ public static class BlobEnds
         return value is null ? null : value.Deletable.Select(static item => (Epoch?)item.End).Append(value.PermanentEnd).Max();
     }
 
-    /// <summary>How a blob ended, as the newest events tell; null if they do not.</summary>
+    /// <summary>Searches recent events for a blob's expiry or deletion. Returns null if it finds neither.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or does not have the events.</exception>
     public static async Task<BlobEnd?> FindPastEndAsync(this LedgerClient ledger, BlobId blob, CancellationToken cancellation = default)
     {
@@ -55,16 +55,16 @@ public static class BlobEnds
         return new BlobEnd(epoch, DateTimeOffset.FromUnixTimeMilliseconds((long)time), isDeleted);
     }
 
-    /// <summary>Follows the blob objects of a blob.</summary>
+    /// <summary>Tracks a blob's objects through the event log.</summary>
     private sealed class BlobStory(BlobId blob)
     {
         private readonly string _blob = blob.ToString();
         private readonly Dictionary<string, uint> _ends = new(StringComparer.Ordinal);
 
-        /// <summary>Where and how the last one ended, unless there is a newer one.</summary>
+        /// <summary>When and how the blob's last object ended, or null while any object is live.</summary>
         public (ulong Height, Epoch Epoch, bool IsDeleted)? End { get; private set; }
 
-        /// <summary>Reads a page of events; returns where the next begins.</summary>
+        /// <summary>Processes a page of events and returns the position of the next page.</summary>
         public ulong Add(JsonElement page)
         {
             LedgerEventPage events = EventPageBody.Read(page);

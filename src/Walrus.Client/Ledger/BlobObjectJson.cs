@@ -3,10 +3,10 @@ using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>A blob object as publishers and the command show it.</summary>
+/// <summary>Writes a blob object in the JSON format that publishers and the CLI use.</summary>
 public static class BlobObjectJson
 {
-    /// <summary>Writes the object as a value.</summary>
+    /// <summary>Writes the object as a JSON value.</summary>
     public static void Write(Utf8JsonWriter json, LedgerBlob blob)
     {
         ArgumentNullException.ThrowIfNull(json);

@@ -6,17 +6,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The faucet of a development network, which gives WAL away.</summary>
-/// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
+/// <summary>A client for the faucet of a development network, which hands out free WAL.</summary>
+/// <param name="http">An HTTP client with the gateway as its base address. The caller disposes it.</param>
 public sealed class FaucetClient(HttpClient http)
 {
     private readonly LedgerClient _ledger = new(http);
 
-    /// <summary>Asks for WAL.</summary>
-    /// <param name="recipient">The account that gets it.</param>
-    /// <param name="frost">How much.</param>
-    /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="LedgerApiException">The gateway cannot be reached, has no faucet, or refuses.</exception>
+    /// <summary>Requests an amount of FROST for an account.</summary>
+    /// <exception cref="LedgerApiException">The gateway cannot be reached, has no faucet, or rejected the request.</exception>
     public async Task GetWalAsync(Address recipient, ulong frost, CancellationToken cancellation = default)
     {
         string order = string.Create(CultureInfo.InvariantCulture, $$"""{"address":"{{recipient}}","amount":"{{frost}}"}""");

@@ -6,66 +6,66 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Ledger;
 
 /// <summary>The current state of a network.</summary>
-/// <param name="NetworkId">Its id.</param>
+/// <param name="NetworkId">The network's id.</param>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="EpochState"><c>ChangeSync</c>, <c>ChangeDone</c> or <c>NextSelected</c>.</param>
-/// <param name="Shards">Shards of the network.</param>
-/// <param name="MaxEpochsAhead">Longest period that can be bought, in epochs.</param>
-/// <param name="StoragePrice">FROST per unit of encoded bytes and epoch.</param>
-/// <param name="WritePrice">FROST per unit of encoded bytes, once.</param>
-/// <param name="HeadHeight">Height of the last block.</param>
+/// <param name="Shards">The number of shards.</param>
+/// <param name="MaxEpochsAhead">The maximum storage period, in epochs.</param>
+/// <param name="StoragePrice">The price in FROST per unit of encoded size, per epoch.</param>
+/// <param name="WritePrice">The one-time price in FROST per unit of encoded size.</param>
+/// <param name="HeadHeight">The height of the last block.</param>
 /// <param name="Members">The committee, in certificate order.</param>
 public sealed record LedgerInfo(
     Bytes32 NetworkId, Epoch Epoch, string EpochState, int Shards, uint MaxEpochsAhead,
     ulong StoragePrice, ulong WritePrice, ulong HeadHeight,
     ImmutableArray<LedgerMember> Members)
 {
-    /// <summary>FROST per MiB read.</summary>
+    /// <summary>The price of reads, in FROST per MiB.</summary>
     public ulong ReadPrice { get; init; }
 
-    /// <summary>What transactions pay; null where they are free.</summary>
+    /// <summary>The transaction fees, or null if transactions are free.</summary>
     internal FeesBody? Fees { get; init; }
 }
 
 /// <summary>A member of the committee.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Url">Where it listens.</param>
-/// <param name="Shards">Its shards.</param>
+/// <param name="Node">The node's id.</param>
+/// <param name="Name">The node's name.</param>
+/// <param name="Url">The node's URL.</param>
+/// <param name="Shards">The node's shards.</param>
 public sealed record LedgerMember(ObjectId Node, string Name, Uri Url, ImmutableArray<ShardIndex> Shards)
 {
-    /// <summary>The key that its TLS certificate must carry; empty if it has registered none.</summary>
+    /// <summary>The key that the node's TLS certificate must contain. Empty if the node has not registered one.</summary>
     public ReadOnlyMemory<byte> NetworkKey { get; init; }
 }
 
-/// <summary>An account, with a page of what it owns.</summary>
+/// <summary>An account, with one page of the objects that it owns.</summary>
 /// <param name="Address">The account.</param>
-/// <param name="Balance">FROST.</param>
-/// <param name="Nonce">Nonce of its next transaction.</param>
-/// <param name="Objects">Ids and types of objects it owns, in ascending order.</param>
-/// <param name="After">Where the next page begins; null on the last.</param>
+/// <param name="Balance">The balance in FROST.</param>
+/// <param name="Nonce">The nonce of the account's next transaction.</param>
+/// <param name="Objects">The ids and types of the owned objects, in ascending order.</param>
+/// <param name="After">The cursor for the next page, or null on the last page.</param>
 public sealed record LedgerAccount(Address Address, ulong Balance, ulong Nonce, ImmutableArray<OwnedObject> Objects, ObjectId? After);
 
 /// <summary>An object that an account owns.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Type">What it is: <c>blob</c>, <c>storage</c> ….</param>
+/// <param name="Id">The object's id.</param>
+/// <param name="Type">The object's type, such as <c>blob</c> or <c>storage</c>.</param>
 public sealed record OwnedObject(ObjectId Id, string Type);
 
-/// <summary>An object, with the fields of its type.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Type">What it is.</param>
-/// <param name="Fields">The whole object as the API describes it.</param>
+/// <summary>A ledger object with its type-specific fields.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Type">The object's type.</param>
+/// <param name="Fields">The whole object, as the API returns it.</param>
 public sealed record LedgerObjectAnswer(ObjectId Id, string Type, JsonElement Fields);
 
-/// <summary>An event.</summary>
-/// <param name="Position">Position in the stream of the whole network.</param>
-/// <param name="Height">Block that holds it.</param>
-/// <param name="Kind">What happened, such as <c>BlobCertified</c>.</param>
-/// <param name="Fields">The fields of the kind.</param>
+/// <summary>A ledger event.</summary>
+/// <param name="Position">The event's position in the network's event log.</param>
+/// <param name="Height">The height of the block that contains the event.</param>
+/// <param name="Kind">The kind of event, such as <c>BlobCertified</c>.</param>
+/// <param name="Fields">The event's fields, which depend on its kind.</param>
 public sealed record LedgerEventAnswer(ulong Position, ulong Height, string Kind, JsonElement Fields);
 
 /// <summary>A page of events.</summary>
-/// <param name="Events">Events, in order.</param>
-/// <param name="Next">Position to continue from.</param>
-/// <param name="End">Position that the next event will have.</param>
+/// <param name="Events">The events, in order.</param>
+/// <param name="Next">The position at which the next page starts.</param>
+/// <param name="End">The position that the next new event will have.</param>
 public sealed record LedgerEventPage(ImmutableArray<LedgerEventAnswer> Events, ulong Next, ulong End);

@@ -3,11 +3,11 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The ledger API refused a request, could not be reached, or answered what it must not.</summary>
+/// <summary>Thrown when the ledger API rejects a request, cannot be reached, or sends an invalid response.</summary>
 public sealed class LedgerApiException : Exception
 {
     /// <summary>
-    /// The <see cref="Reason"/> when another kind of server answered. The <see cref="Code"/> is then 421, whatever it sent.
+    /// The <see cref="Reason"/> if the server is not a gateway. The <see cref="Code"/> is then 421, regardless of the actual status.
     /// </summary>
     public const string NotAGateway = "NOT_A_GATEWAY";
 
@@ -22,14 +22,14 @@ public sealed class LedgerApiException : Exception
 
     internal LedgerApiException(string message, Exception? inner = null) : base(message, inner) { }
 
-    /// <summary>HTTP status; null when there was no answer, or a nonsensical one.</summary>
+    /// <summary>The HTTP status code, or null if there was no valid response.</summary>
     public HttpStatusCode? Code { get; }
 
-    /// <summary>Class of the error, when the answer carried the envelope.</summary>
+    /// <summary>The error category, if the response had an error envelope.</summary>
     public ErrorStatus? Status { get; }
 
     /// <summary>
-    /// The code to switch on, such as <c>EWrongNonce</c> or <c>OBJECT_NOT_FOUND</c>, when the answer carried the envelope.
+    /// The code to switch on, such as <c>EWrongNonce</c> or <c>OBJECT_NOT_FOUND</c>, if the response had an error envelope.
     /// </summary>
     public string? Reason { get; }
 }

@@ -3,22 +3,22 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>A blob object on the ledger: who stores a blob, and until when.</summary>
-/// <param name="Id">Its id.</param>
+/// <summary>A blob object, which is the ledger's record of one stored copy of a blob.</summary>
+/// <param name="Id">The object's id.</param>
 /// <param name="BlobId">The blob.</param>
-/// <param name="Size">Unencoded bytes.</param>
-/// <param name="RegisteredEpoch">Epoch in which it was registered.</param>
-/// <param name="CertifiedEpoch">Epoch in which the nodes confirmed to hold it; null before.</param>
-/// <param name="Deletable">Whether its owner may delete it before its end.</param>
-/// <param name="Storage">Its space.</param>
-/// <param name="Attributes">Names and values, in the order in which they were set.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="RegisteredEpoch">The epoch in which the blob was registered.</param>
+/// <param name="CertifiedEpoch">The epoch in which the blob was certified, or null if it is not certified yet.</param>
+/// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
+/// <param name="Storage">The space that the blob occupies.</param>
+/// <param name="Attributes">The attributes, in the order in which they were set.</param>
 public sealed record LedgerBlob(
     ObjectId Id, BlobId BlobId, ulong Size, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, bool Deletable, LedgerStorage Storage,
     ImmutableArray<KeyValuePair<string, string>> Attributes);
 
-/// <summary>Space that was bought.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Start">First epoch.</param>
-/// <param name="End">Epoch in which it ends, itself not covered.</param>
-/// <param name="Size">Encoded bytes.</param>
+/// <summary>Purchased storage space.</summary>
+/// <param name="Id">The storage object's id.</param>
+/// <param name="Start">The first epoch.</param>
+/// <param name="End">The end epoch, exclusive.</param>
+/// <param name="Size">The encoded size in bytes.</param>
 public sealed record LedgerStorage(ObjectId Id, Epoch Start, Epoch End, ulong Size);

@@ -5,10 +5,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>Blob objects of the ledger API.</summary>
+/// <summary>Reads blob objects from the ledger API.</summary>
 public static class LedgerBlobs
 {
-    /// <summary>A blob object, or the one that a shared blob holds; null if the object is something else.</summary>
+    /// <summary>Gets a blob object, unwrapping a shared blob. Returns null if the object has another type.</summary>
     /// <exception cref="LedgerApiException">There is no such object, or the ledger API cannot be reached.</exception>
     public static async Task<LedgerBlob?> GetBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellation = default)
     {

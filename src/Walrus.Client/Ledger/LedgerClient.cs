@@ -17,10 +17,10 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Client.Ledger;
 
 /// <summary>
-/// The ledger API of a gateway. Blocks, proofs and effects come as the bytes of the ledger format; nothing that this returns
-/// is verified: <see cref="LightClient.LightClient"/> does that.
+/// A client for a gateway's ledger API. Blocks, proofs and effects are transferred in the binary ledger format. Results are not verified;
+/// use <see cref="LightClient.LightClient"/> for that.
 /// </summary>
-/// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
+/// <param name="http">An HTTP client with the gateway as its base address. The caller disposes it.</param>
 public sealed class LedgerClient(HttpClient http)
 {
     private const string InfoPath = "/v1/ledger/info";
@@ -28,52 +28,52 @@ public sealed class LedgerClient(HttpClient http)
     private const int MaxBcsBytes = 64 << 20;
 
     /// <summary>Gets the network's current state.</summary>
-    /// <exception cref="LedgerApiException">It cannot be reached, or refuses. So with every method here.</exception>
+    /// <exception cref="LedgerApiException">The gateway is unreachable or rejected the request. Every method can throw this.</exception>
     public Task<LedgerInfo> GetInfoAsync(CancellationToken cancellation = default) =>
         GetJsonAsync(InfoPath, static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);
 
-    /// <summary>An account and a page of what it owns.</summary>
+    /// <summary>Gets an account and one page of the objects that it owns.</summary>
     public Task<LedgerAccount> GetAccountAsync(
         Address address, ObjectId? after = null, int limit = 100, CancellationToken cancellation = default) =>
         GetJsonAsync(Path($"/v1/ledger/accounts/{address}?limit={limit}{(after is { } id ? $"&after={id}" : "")}"),
             static json => ApiJson.Read<AccountBody>(json).ToAccount(), cancellation);
 
-    /// <summary>An object.</summary>
+    /// <summary>Gets an object by its id.</summary>
     public Task<LedgerObjectAnswer> GetObjectAsync(ObjectId id, CancellationToken cancellation = default) =>
         GetJsonAsync(
             $"/v1/ledger/objects/{id}",
             static json => new LedgerObjectAnswer(ObjectId.Parse(json.Text("id")), json.Text("type"), json.Clone()), cancellation);
 
-    /// <summary>A page of events from a position on, of some kinds if any are named.</summary>
+    /// <summary>Gets a page of events, starting at a position and optionally filtered by kind.</summary>
     public Task<LedgerEventPage> GetEventsAsync(
         ulong from, int limit = 100, IReadOnlyCollection<string>? kinds = null, CancellationToken cancellation = default) =>
         GetJsonAsync(Path($"/v1/ledger/events?from={from}&limit={limit}{Kinds(kinds)}"), EventPageBody.Read, cancellation);
 
-    /// <summary>A block.</summary>
+    /// <summary>Gets the block at a height.</summary>
     public Task<Block> GetBlockAsync(ulong height, CancellationToken cancellation = default) =>
         GetBcsAsync<Block>(Path($"/v1/ledger/blocks/{height}"), cancellation);
 
-    /// <summary>The genesis of the network, as the gateway says.</summary>
+    /// <summary>Gets the network's genesis, as reported by the gateway.</summary>
     public Task<Genesis> GetGenesisAsync(CancellationToken cancellation = default) =>
         GetBcsAsync<Genesis>("/v1/ledger/genesis", cancellation);
 
-    /// <summary>The newest checkpoint, of the head if its committee signs in time.</summary>
+    /// <summary>Gets the newest checkpoint. It is for the latest block if the committee signs that block in time.</summary>
     public Task<Checkpoint> GetCheckpointAsync(CancellationToken cancellation = default) =>
         GetBcsAsync<Checkpoint>("/v1/ledger/checkpoint", cancellation);
 
-    /// <summary>The hand-over of an epoch's committee.</summary>
+    /// <summary>Gets the hand-over of an epoch's committee.</summary>
     public Task<CommitteeHandover> GetHandoverAsync(Epoch epoch, CancellationToken cancellation = default) =>
         GetBcsAsync<CommitteeHandover>($"/v1/ledger/handovers/{epoch}", cancellation);
 
     /// <summary>
-    /// An availability proof of a height of at least <paramref name="minHeight"/>, with the hand-overs from the committee of
-    /// <paramref name="fromEpoch"/> on.
+    /// Gets an availability proof for a height of at least <paramref name="minHeight"/>. It includes all hand-overs since
+    /// <paramref name="fromEpoch"/>.
     /// </summary>
     public Task<AvailabilityProof> GetProofAsync(
         BlobId blob, Epoch fromEpoch, ulong minHeight = 0, CancellationToken cancellation = default) =>
         GetBcsAsync<AvailabilityProof>(Path($"/v1/ledger/proofs/blobs/{blob}?fromEpoch={fromEpoch}&minHeight={minHeight}"), cancellation);
 
-    /// <summary>Orders a transaction. When the outcome stays unknown, send the same once more: it is applied once.</summary>
+    /// <summary>Submits a transaction. If the outcome is unknown, resend the same transaction; it is applied only once.</summary>
     public Task<TransactionEffects> SubmitAsync(SignedTransaction transaction, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -92,7 +92,7 @@ public sealed class LedgerClient(HttpClient http)
 
     internal static string Path(FormattableString path) => path.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Sends a request; the caller disposes the answer, which has a success status.</summary>
+    /// <summary>Sends a request and returns a successful response, which the caller must dispose.</summary>
     internal async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         try
@@ -117,7 +117,7 @@ public sealed class LedgerClient(HttpClient http)
         }
     }
 
-    /// <summary>A gateway explains every 404 in JSON or plain text, and its ledger API sends neither XML nor web pages.</summary>
+    /// <summary>Detects other servers: a gateway's 404 has a JSON or plain-text body, and its ledger API never sends XML or HTML.</summary>
     internal static string? FindSignOfOtherServer(HttpResponseMessage answer)
     {
         bool asksForInfo = answer.RequestMessage?.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;

@@ -6,15 +6,15 @@ using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>Events as they happen, over as many connections as it takes: each resumes after the last event that was seen.</summary>
+/// <summary>Streams ledger events. If the connection is lost, it reconnects and resumes after the last event received.</summary>
 /// <param name="ledger">The ledger API.</param>
-/// <param name="time">Clock of the pauses between connections.</param>
+/// <param name="time">The clock for the delay between connections.</param>
 public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>All events from a position on, until cancelled.</summary>
-    /// <exception cref="LedgerApiException">The position is no longer kept, or the API refuses for another reason that lasts.</exception>
+    /// <summary>Streams events from a position until cancelled.</summary>
+    /// <exception cref="LedgerApiException">The position is no longer retained, or the API returned another permanent error.</exception>
     public async IAsyncEnumerable<LedgerEventAnswer> FollowAsync(
         ulong from, IReadOnlyCollection<string>? kinds = null, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -32,7 +32,7 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
         }
     }
 
-    /// <summary>False when the connection has ended, however it did.</summary>
+    /// <summary>Advances to the next event. Returns false if the connection ended or failed transiently.</summary>
     private static async ValueTask<bool> MovesAsync(IAsyncEnumerator<LedgerEventAnswer> connection, CancellationToken cancellationToken)
     {
         try

@@ -6,18 +6,18 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>A storage node as the ledger knows it, in a committee or not.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Profile">What it is called and where it is reached.</param>
-/// <param name="Votes">Its standing votes.</param>
+/// <summary>A storage node that is registered on the ledger, whether or not it is in a committee.</summary>
+/// <param name="Id">The node's id.</param>
+/// <param name="Profile">The node's name and address.</param>
+/// <param name="Votes">The node's current votes.</param>
 public sealed record LedgerNode(ObjectId Id, NodeProfile Profile, NodeVotes Votes);
 
-/// <summary>Storage nodes of the ledger API.</summary>
+/// <summary>Reads storage nodes from the ledger API.</summary>
 public static class LedgerNodes
 {
     private const string NodeType = "storageNode";
 
-    /// <summary>A storage node, or null if the object is something else.</summary>
+    /// <summary>Gets a storage node, or null if the object has another type.</summary>
     /// <exception cref="LedgerApiException">There is no such object, or the ledger API cannot be reached.</exception>
     public static async Task<LedgerNode?> GetNodeAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellation = default)
     {

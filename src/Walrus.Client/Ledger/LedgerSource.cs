@@ -12,7 +12,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>A gateway or storage node from which a ledger is copied. Nothing that it returns is verified.</summary>
 internal sealed class LedgerSource(HttpClient http)
 {
-    /// <summary>The reason for refusing blocks from before the snapshot with which the source joined.</summary>
+    /// <summary>The error reason for blocks that predate the snapshot from which the source joined.</summary>
     public const string NotKept = "BLOCK_NOT_KEPT";
 
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
@@ -24,7 +24,7 @@ internal sealed class LedgerSource(HttpClient http)
 
     public LedgerClient Ledger { get; } = new(http);
 
-    /// <summary>A storage node. If it has a network key, only a server that proves this key is accepted.</summary>
+    /// <summary>Creates a source for a storage node. If the node has a network key, the server must prove that it holds the key.</summary>
     public static LedgerSource OfNode(IStorageNodeConnector connector, Uri url, ReadOnlyMemory<byte> networkKey)
     {
         if (!networkKey.IsEmpty)
@@ -32,8 +32,8 @@ internal sealed class LedgerSource(HttpClient http)
         return new(new HttpClient(connector.HandlerFor(url, networkKey), disposeHandler: false) { BaseAddress = url, Timeout = Timeout });
     }
 
-    /// <summary>The blocks from a height on. If the first of them is the next to be made, the source waits for it.</summary>
-    /// <exception cref="LedgerApiException">The source cannot be reached, or refuses. So with every method here.</exception>
+    /// <summary>Gets blocks, starting at a height. If that is the next block to be produced, the source waits for it.</summary>
+    /// <exception cref="LedgerApiException">The source is unreachable or rejected the request. Every method can throw this.</exception>
     public async Task<BlockRange> GetBlocksAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)
     {
         try
@@ -48,34 +48,36 @@ internal sealed class LedgerSource(HttpClient http)
         }
     }
 
-    /// <summary>The header of the source's last block.</summary>
+    /// <summary>Gets the header of the source's last block.</summary>
     public async Task<BlockHeader> GetHeadAsync(CancellationToken cancellationToken) =>
         (await GetBlocksAsync(long.MaxValue, limit: 1, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Head;
 
-    /// <summary>The committee's nodes and their addresses.</summary>
+    /// <summary>Gets the committee's nodes and their addresses.</summary>
     public Task<ImmutableArray<LedgerMember>> GetMembersAsync(CancellationToken cancellationToken) =>
         Ledger.GetJsonAsync("/v1/ledger/members", static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo().Members, cancellationToken);
 
-    /// <summary>The committee's certificate for the newest snapshot that the source offers.</summary>
+    /// <summary>Gets the committee's certificate for the newest snapshot that the source offers.</summary>
     public Task<Certificate> GetSnapshotCertificateAsync(CancellationToken cancellationToken) =>
         Ledger.GetBcsAsync<Certificate>("/v1/ledger/snapshot", cancellationToken);
 
-    /// <summary>A node's own signature for the snapshot of a height.</summary>
+    /// <summary>Gets the node's own signature for the snapshot at a height.</summary>
     public Task<SignedMessage> GetSnapshotSignatureAsync(ulong height, CancellationToken cancellationToken) =>
         Ledger.GetBcsAsync<SignedMessage>(LedgerClient.Path($"/v1/ledger/snapshots/{height}/signature"), cancellationToken);
 
-    /// <summary>A node's own signature for a storage statement. All members get the same request, so it is encoded already.</summary>
+    /// <summary>
+    /// Gets the node's signature for a storage statement. The request is pre-encoded, because all members get the same one.
+    /// </summary>
     public Task<SignedMessage> SignStatementAsync(byte[] request, CancellationToken cancellationToken) =>
         Ledger.PostAsync<SignedMessage>(StatementRequest.Route, request, cancellationToken);
 
-    /// <summary>Starts to download the snapshot of a height. The caller disposes the answer.</summary>
+    /// <summary>Starts to download the snapshot at a height. The caller disposes the response.</summary>
     public async Task<HttpResponseMessage> OpenSnapshotAsync(ulong height, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, LedgerClient.Path($"/v1/ledger/snapshots/{height}"));
         return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A gateway of an earlier release serves one block at a time, and does not wait.</summary>
+    /// <summary>Falls back to polling, because gateways of earlier releases serve one block at a time and do not wait.</summary>
     private async Task<BlockRange> PollAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)
     {
         ulong head = (await Ledger.GetInfoAsync(cancellationToken).ConfigureAwait(false)).HeadHeight;
@@ -92,12 +94,12 @@ internal sealed class LedgerSource(HttpClient http)
     }
 }
 
-/// <summary>The answer of <c>GET /v1/ledger/blocks</c>. BCS: <c>head ‖ blocks</c>.</summary>
+/// <summary>The response to <c>GET /v1/ledger/blocks</c>. BCS: <c>head ‖ blocks</c>.</summary>
 /// <param name="Head">The header of the source's last block.</param>
-/// <param name="Blocks">Consecutive blocks; none if the source has not reached the first.</param>
+/// <param name="Blocks">Consecutive blocks. Empty if the source has not reached the requested height.</param>
 internal sealed record BlockRange(BlockHeader Head, ImmutableArray<Block> Blocks) : IBcs<BlockRange>
 {
-    /// <summary>The most blocks in one answer.</summary>
+    /// <summary>The maximum number of blocks in one response.</summary>
     public const int MaxBlocks = 1000;
 
     private const int MinBlockBytes = 200;

@@ -6,7 +6,7 @@ namespace Walrus.Client.Ledger;
 public static class NetworkDetailsReader
 {
     /// <summary>Reads the network's current state in detail.</summary>
-    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
     public static Task<NetworkDetails> GetDetailsAsync(this LedgerClient ledger, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(ledger);

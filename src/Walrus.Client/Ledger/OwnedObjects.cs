@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The objects that an account owns on the ledger, with all fields.</summary>
+/// <summary>Lists the objects that an account owns on the ledger, with all their fields.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="owner">The account.</param>
 public sealed class OwnedObjects(LedgerClient ledger, Address owner)
@@ -14,8 +14,8 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     private const int AtOnce = 16;
     private const string BlobType = "blob";
 
-    /// <summary>The account's blob objects, in the order of their ids; of one blob only, if one is named.</summary>
-    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
+    /// <summary>Lists the account's blob objects in id order, optionally only those of one blob.</summary>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
     public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(
         BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -24,8 +24,8 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
             yield return ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
     }
 
-    /// <summary>The account's objects of a type, such as <c>stakedWal</c>, in the order of their ids.</summary>
-    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
+    /// <summary>Lists the account's objects of one type, such as <c>stakedWal</c>, in id order.</summary>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
     public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) =>
         GetAsync(type, static _ => true, cancellation);
 
@@ -53,7 +53,7 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
         while (after is not null);
     }
 
-    /// <summary>A page; null for an account that the ledger does not know, because it never got anything.</summary>
+    /// <summary>Gets a page, or null if the account is not on the ledger because it has never received anything.</summary>
     private async Task<AccountBody?> FindPageAsync(string path, CancellationToken cancellationToken)
     {
         try
@@ -66,7 +66,7 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
         }
     }
 
-    /// <summary>The object; null if it went between two requests.</summary>
+    /// <summary>Gets an object, or null if it was removed after it was listed.</summary>
     private async Task<LedgerObjectAnswer?> FindAsync(ObjectId id, CancellationToken cancellationToken)
     {
         try

@@ -8,7 +8,7 @@ namespace Walrus.Client.Ledger;
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Height">The block that changed the epoch.</param>
 /// <param name="Hash">The hash of the snapshot's bytes, as they are served.</param>
-/// <param name="Length">Their number.</param>
+/// <param name="Length">The size of the snapshot in bytes.</param>
 internal sealed record SnapshotSummary(Epoch Epoch, ulong Height, Bytes32 Hash, ulong Length)
 {
     public ProtocolMessage Message => new(Epoch, new SnapshotMessage(Height, Hash, Length));

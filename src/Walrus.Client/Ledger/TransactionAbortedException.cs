@@ -1,11 +1,11 @@
 namespace Walrus.Client.Ledger;
 
-/// <summary>The ledger took a transaction and refused what it asks for; nothing was spent but its fee, if there is one.</summary>
+/// <summary>Thrown when the ledger accepted a transaction but aborted it. Only the transaction fee, if any, was spent.</summary>
 public sealed class TransactionAbortedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
 {
-    /// <summary>Reason name of the specification, such as <c>EInsufficientBalance</c>.</summary>
+    /// <summary>The abort reason as named in the specification, such as <c>EInsufficientBalance</c>.</summary>
     public string Reason { get; } = reason;
 
-    /// <summary>FROST that the transaction paid all the same.</summary>
+    /// <summary>The fee that the aborted transaction paid, in FROST.</summary>
     internal ulong Fee { get; init; }
 }

@@ -8,8 +8,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Client.LightClient;
 
 /// <summary>
-/// Checks what the ledger says of blobs from the genesis, checkpoints and proofs alone, without trusting their source. It moves its
-/// trust from committee to committee, so that each hand-over is checked once. Safe for several threads at once.
+/// Verifies the ledger status of blobs using only the genesis, checkpoints and proofs, without trusting their source. It remembers the
+/// latest trusted committee, so each hand-over is verified once. This class is thread-safe.
 /// </summary>
 public sealed class LightClient
 {
@@ -19,7 +19,9 @@ public sealed class LightClient
     private CommitteeRoster _trusted;
     private ulong _height;
 
-    /// <summary>A light client that trusts a committee: one it knows from elsewhere, or <see cref="Trusted"/> of an earlier run.</summary>
+    /// <summary>
+    /// Creates a light client that trusts a known committee, such as the <see cref="Trusted"/> committee of an earlier run.
+    /// </summary>
     public LightClient(NetworkId network, CommitteeRoster trusted, ICertificateVerifier? certificates = null)
     {
         _network = network;
@@ -27,7 +29,7 @@ public sealed class LightClient
         _certificates = certificates ?? new CertificateVerifier();
     }
 
-    /// <summary>The newest committee it has been led to. Keep it, and a new light client can continue from there.</summary>
+    /// <summary>The newest verified committee. Save it to let a new light client continue from there.</summary>
     public CommitteeRoster Trusted
     {
         get
@@ -37,7 +39,7 @@ public sealed class LightClient
         }
     }
 
-    /// <summary>The greatest height of a proof that it has verified: what it knows the network has reached.</summary>
+    /// <summary>The greatest height of any verified proof. The network has reached at least this height.</summary>
     public ulong Height
     {
         get
@@ -47,12 +49,12 @@ public sealed class LightClient
         }
     }
 
-    /// <summary>A light client that trusts a genesis: it computes the first committee itself.</summary>
-    /// <exception cref="Walrus.Ledger.Errors.LedgerException">No network can start from this genesis.</exception>
+    /// <summary>Creates a light client that trusts a genesis, from which it computes the first committee.</summary>
+    /// <exception cref="Walrus.Ledger.Errors.LedgerException">The genesis is invalid.</exception>
     public static LightClient FromGenesis(Genesis genesis) => new(NetworkId.Of(genesis), CommitteeRoster.First(genesis));
 
     /// <summary>Verifies a proof and returns the blob's status: certified, not certified, or invalid.</summary>
-    /// <exception cref="InvalidProofException">It proves nothing.</exception>
+    /// <exception cref="InvalidProofException">The proof is invalid.</exception>
     public AvailabilityStatement Verify(AvailabilityProof proof, BlobId blob)
     {
         CommitteeRoster trusted = Trusted;
@@ -67,10 +69,10 @@ public sealed class LightClient
         return verified.Statement;
     }
 
-    /// <summary>That a blob is certified, according to a proof that is new enough.</summary>
-    /// <exception cref="InvalidProofException">It proves nothing.</exception>
-    /// <exception cref="StaleProofException">It is older than demanded.</exception>
-    /// <exception cref="BlobNotCertifiedException">It shows that the blob is not certified, or invalid.</exception>
+    /// <summary>Verifies that a proof is recent enough and shows that the blob is certified.</summary>
+    /// <exception cref="InvalidProofException">The proof is invalid.</exception>
+    /// <exception cref="StaleProofException">The proof is too old.</exception>
+    /// <exception cref="BlobNotCertifiedException">The blob is not certified, or is invalid.</exception>
     public AvailabilityStatement RequireCertified(AvailabilityProof proof, BlobId blob, ProofDemand? demand = null)
     {
         AvailabilityStatement statement = Verify(proof, blob);
@@ -78,11 +80,11 @@ public sealed class LightClient
         return statement;
     }
 
-    /// <summary>Fetches a proof that is new enough and verifies it.</summary>
-    /// <exception cref="LedgerApiException">There is none to be had.</exception>
-    /// <exception cref="InvalidProofException">It proves nothing.</exception>
-    /// <exception cref="StaleProofException">It is older than demanded.</exception>
-    /// <exception cref="BlobNotCertifiedException">It shows that the blob is not certified, or invalid.</exception>
+    /// <summary>Fetches a sufficiently recent proof and verifies it.</summary>
+    /// <exception cref="LedgerApiException">The proof cannot be fetched.</exception>
+    /// <exception cref="InvalidProofException">The proof is invalid.</exception>
+    /// <exception cref="StaleProofException">The proof is too old.</exception>
+    /// <exception cref="BlobNotCertifiedException">The blob is not certified, or is invalid.</exception>
     public async Task<AvailabilityStatement> CheckAsync(
         LedgerClient ledger, BlobId blob, ProofDemand? demand = null, CancellationToken cancellation = default)
     {

@@ -11,7 +11,7 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Client.Payments;
 
-/// <summary>The reads of a gateway, with vouchers where they are wanted. They wait for the end of a storage challenge.</summary>
+/// <summary>Reads blobs from a gateway, with optional vouchers. Reads wait until a running storage challenge ends.</summary>
 internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
 {
     private const int CopyBytes = 128 * 1024;
@@ -19,8 +19,8 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     /// <summary>Receives the number of bytes copied after each write.</summary>
     public Action<int>? Copied { get; init; }
 
-    /// <summary>Unencoded bytes of a blob.</summary>
-    /// <exception cref="BlobRefusedException">The gateway does not have it, or refuses for another reason.</exception>
+    /// <summary>Gets a blob's unencoded size in bytes.</summary>
+    /// <exception cref="BlobRefusedException">The gateway does not have the blob, or rejected the request.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached.</exception>
     public async Task<long> GetSizeAsync(BlobId blob, CancellationToken cancellationToken)
     {
@@ -35,16 +35,16 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
             using Reply full = await GetAsync(blob, part: null, voucher: null, cancellationToken).ConfigureAwait(false);
             if (full.Response.IsSuccessStatusCode)
                 return LengthOf(full.Response);
-            // If only the payment is missing now, the obstacle is gone.
+            // If GET only asks for payment, the earlier error has cleared, so try HEAD once more.
             if (!isFirst || full.Error is not { Status: ErrorStatus.PaymentRequired })
                 throw Refusal(blob, full.Response, full.Error);
         }
     }
 
     /// <summary>
-    /// Copies a part of a blob; the refusal of the voucher when the gateway does not take it, and then nothing was copied.
+    /// Copies a range of a blob and returns null. If the gateway rejects the voucher, copies nothing and returns the error.
     /// </summary>
-    /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends the wrong bytes.</exception>
+    /// <exception cref="ReadPaymentException">The gateway returned another error, or sent the wrong bytes.</exception>
     public async Task<ErrorEnvelope?> CopyAsync(
         BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {
@@ -52,7 +52,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         for (ReadPaymentException? interruption = null; ; part = rest)
         {
             using Reply reply = await GetAsync(blob, part, voucher, cancellationToken).ConfigureAwait(false);
-            // Only a challenge is a reason to resume. A gateway also disconnects when the blob fails its consistency check.
+            // Resume only after a storage challenge, because a gateway also disconnects when the blob fails its consistency check.
             if (interruption is not null && !reply.WasHeld)
                 throw interruption;
             HttpResponseMessage response = reply.Response;
@@ -168,7 +168,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         }
     }
 
-    /// <summary>Guards the read alone, since a full disk also throws <see cref="IOException"/>.</summary>
+    /// <summary>Catches only errors from reading, because writing to a full disk also throws <see cref="IOException"/>.</summary>
     private static async ValueTask<int> ReceiveAsync(Stream body, byte[] buffer, long left, CancellationToken cancellationToken)
     {
         try

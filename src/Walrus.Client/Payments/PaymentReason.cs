@@ -1,13 +1,13 @@
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// Reasons of answers with 402 that are the gateway's own. The others are those of the ledger, such as <c>EVoucherReplayed</c>.
+/// The gateway's own reason codes for 402 responses. Other codes come from the ledger, such as <c>EVoucherReplayed</c>.
 /// </summary>
 public static class PaymentReason
 {
-    /// <summary>No voucher came with the request.</summary>
+    /// <summary>The request has no voucher.</summary>
     public const string VoucherRequired = "EVoucherRequired";
 
-    /// <summary>The voucher is good, but does not cover what is to be read.</summary>
+    /// <summary>The voucher is valid, but does not cover the requested bytes.</summary>
     public const string VoucherInsufficient = "EVoucherInsufficient";
 }

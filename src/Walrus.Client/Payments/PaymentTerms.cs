@@ -5,16 +5,16 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// A gateway's terms for a read. A 402 answer carries them in its metadata as text: decimal amounts, and ids in their usual form.
+/// A gateway's terms for a read. A 402 response carries them as strings in its metadata: decimal amounts, and ids in their usual format.
 /// </summary>
 /// <param name="Gateway">The account that channels are opened to.</param>
-/// <param name="PricePerMib">FROST for a started MiB.</param>
-/// <param name="LeastExpiry">Epoch in which a voucher must still be good.</param>
-/// <param name="ReadBytes">Unencoded bytes that were asked for.</param>
-/// <param name="Channel">The reader's channel; null when it has none, or did not say who it is.</param>
+/// <param name="PricePerMib">The price in FROST per MiB or part of one.</param>
+/// <param name="LeastExpiry">The epoch in which a voucher must still be valid.</param>
+/// <param name="ReadBytes">The number of unencoded bytes requested.</param>
+/// <param name="Channel">The reader's channel, or null if the reader has none or did not identify itself.</param>
 public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch LeastExpiry, ulong ReadBytes, ChannelTerms? Channel)
 {
-    /// <summary>The terms as they appear in the envelope.</summary>
+    /// <summary>Converts the terms to error envelope metadata.</summary>
     public ImmutableSortedDictionary<string, string> ToMetadata()
     {
         var metadata = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -35,8 +35,8 @@ public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch Leas
         return metadata.ToImmutable();
     }
 
-    /// <summary>The terms in the metadata of an answer.</summary>
-    /// <exception cref="FormatException">They are not there, or make no sense.</exception>
+    /// <summary>Reads the terms from the metadata of a response.</summary>
+    /// <exception cref="FormatException">The terms are missing or malformed.</exception>
     public static PaymentTerms Read(IReadOnlyDictionary<string, string> metadata)
     {
         ArgumentNullException.ThrowIfNull(metadata);

@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Client.Payments;
 
-/// <summary>One reader's channel to one gateway: opens it, looks at it, closes it.</summary>
+/// <summary>Opens, queries and closes a reader's payment channel to one gateway.</summary>
 public sealed class ReadChannelClient
 {
     private readonly LedgerClient _ledger;
@@ -16,7 +16,8 @@ public sealed class ReadChannelClient
     private readonly Address _reader;
 
     /// <summary>
-    /// A channel of <paramref name="reader"/> to the gateway at the base address of <paramref name="http"/>. Neither is disposed.
+    /// Creates a client for <paramref name="reader"/> and the gateway at the base address of <paramref name="http"/>. The caller disposes
+    /// both.
     /// </summary>
     public ReadChannelClient(HttpClient http, Ed25519Account reader)
     {
@@ -26,26 +27,26 @@ public sealed class ReadChannelClient
         _reader = reader.Address;
     }
 
-    /// <summary>The gateway's terms and the state of the channel.</summary>
-    /// <exception cref="LedgerApiException">The gateway cannot be reached, or refuses. So with every method here.</exception>
+    /// <summary>Gets the gateway's terms and the state of the channel.</summary>
+    /// <exception cref="LedgerApiException">The gateway is unreachable or rejected the request. Every method can throw this.</exception>
     public Task<PaymentTerms> GetTermsAsync(CancellationToken cancellation = default) =>
         _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", ReadTermsBody.Read, cancellation);
 
-    /// <summary>Pays into the channel, which this opens if there is none.</summary>
+    /// <summary>Deposits funds into the channel, opening it if necessary.</summary>
     /// <exception cref="TransactionAbortedException">
-    /// The ledger refuses: the balance is too low, or the channel is closing. Every method that spends can throw this.
+    /// The balance is too low, or the channel is closing. Every method that submits a transaction can throw this.
     /// </exception>
     public async Task<TransactionEffects> DepositAsync(ulong amount, CancellationToken cancellation = default) =>
         await SubmitAsync(gateway => new DepositForReads(gateway, amount), cancellation).ConfigureAwait(false);
 
-    /// <summary>Asks for the balance back; returns the first epoch in which it can be withdrawn.</summary>
+    /// <summary>Starts to close the channel, and returns the first epoch in which the balance can be withdrawn.</summary>
     public async Task<Epoch> CloseAsync(CancellationToken cancellation = default)
     {
         TransactionEffects effects = await SubmitAsync(static gateway => new CloseReadChannel(gateway), cancellation).ConfigureAwait(false);
         return effects.Events.Select(static item => item.Body).OfType<ReadChannelClosing>().Single().WithdrawableFrom;
     }
 
-    /// <summary>Takes the balance back; returns it, in FROST.</summary>
+    /// <summary>Withdraws the balance and returns the amount in FROST.</summary>
     public async Task<ulong> WithdrawAsync(CancellationToken cancellation = default)
     {
         TransactionEffects effects =

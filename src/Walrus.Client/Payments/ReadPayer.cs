@@ -12,8 +12,8 @@ using Walrus.Ledger.Reads;
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// Reads blobs from a gateway and pays for them in small steps: opens the channel, or pays into it, and signs a voucher for each step, up
-/// to the limit that its user gave. Where reading is free it just reads. One read at a time.
+/// Reads blobs from a gateway and pays for them in small steps. It opens or tops up the channel, and signs a voucher for each step, up to
+/// the configured limit. If reads are free, it pays nothing. It supports one read at a time.
 /// </summary>
 public sealed class ReadPayer
 {
@@ -28,7 +28,8 @@ public sealed class ReadPayer
     private ReadProgress _read;
 
     /// <summary>
-    /// A payer for <paramref name="reader"/> at the gateway at the base address of <paramref name="http"/>. Neither is disposed.
+    /// Creates a payer for <paramref name="reader"/> and the gateway at the base address of <paramref name="http"/>. The caller disposes
+    /// both.
     /// </summary>
     public ReadPayer(HttpClient http, Ed25519Account reader, ReadPaymentOptions options)
     {
@@ -42,21 +43,21 @@ public sealed class ReadPayer
         _options = options;
     }
 
-    /// <summary>The channel that this pays through.</summary>
+    /// <summary>The payment channel.</summary>
     public ReadChannelClient Channel { get; }
 
     /// <summary>Copies a blob to <paramref name="destination"/>.</summary>
     /// <exception cref="ReadTooDearException">
     /// The cost exceeds the limit. Nothing was read, unless the price rose during the read.
     /// </exception>
-    /// <exception cref="VoucherRefusedException">The gateway takes no voucher of this reader.</exception>
-    /// <exception cref="ReadPaymentException">The gateway cannot be reached, refuses, or breaks off.</exception>
-    /// <exception cref="LedgerApiException">The ledger API refuses.</exception>
-    /// <exception cref="TransactionAbortedException">The deposit is refused: the account has less.</exception>
+    /// <exception cref="VoucherRefusedException">The gateway does not accept the reader's vouchers.</exception>
+    /// <exception cref="ReadPaymentException">The gateway cannot be reached, rejects the read, or disconnects.</exception>
+    /// <exception cref="LedgerApiException">The ledger API rejects a request.</exception>
+    /// <exception cref="TransactionAbortedException">The account's balance is too low for the deposit.</exception>
     public Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellation = default) =>
         ReadAsync(blob, destination, null, cancellation);
 
-    /// <summary>The same, with reports of how far it is.</summary>
+    /// <summary>Copies a blob to a stream, and reports progress.</summary>
     /// <inheritdoc cref="ReadAsync(BlobId, Stream, CancellationToken)"/>
     public async Task<ReadReceipt> ReadAsync(
         BlobId blob, Stream destination, IProgress<ReadProgress>? progress, CancellationToken cancellation)
@@ -87,7 +88,7 @@ public sealed class ReadPayer
         _progress?.Report(_read);
     }
 
-    /// <summary>Reads one step; returns the terms for the next.</summary>
+    /// <summary>Reads one step and returns the terms for the next step.</summary>
     private async Task<PaymentTerms> ReadStepAsync(
         BlobId blob, ByteRange step, long left, PaymentTerms terms, Stream destination, CancellationToken cancellationToken)
     {
@@ -112,12 +113,12 @@ public sealed class ReadPayer
                 };
             if (attempt == Attempts || !IsToBeTriedAgain(refusal.Reason))
                 throw new VoucherRefusedException(refusal.Reason, refusal.Message);
-            // Another read of this account, or a price that changed: the gateway has reported the channel's state.
+            // Another read used the channel, or the price changed. Retry with the state that the gateway reported.
             terms = TermsOf(refusal);
         }
     }
 
-    /// <summary>Pays in what the rest of the read takes and the channel lacks.</summary>
+    /// <summary>Tops up the channel so that it covers the rest of the read.</summary>
     private async Task<PaymentTerms> FundAsync(BlobId blob, PaymentTerms terms, ulong left, CancellationToken cancellationToken)
     {
         ulong needed = VoucherSigner.Cost(left, terms.PricePerMib);
@@ -161,32 +162,32 @@ public sealed class ReadPayer
     }
 }
 
-/// <summary>Signs vouchers of one channel that grow, and never promises more FROST than its limit.</summary>
+/// <summary>Signs cumulative vouchers for one channel, and never promises more FROST than its limit.</summary>
 internal sealed class VoucherSigner(Ed25519Account reader, ulong limit)
 {
     private ObjectId? _channel;
     private ulong _signedBytes;
 
-    /// <summary>FROST that the vouchers cost at most, should each be settled by itself.</summary>
+    /// <summary>The maximum cost of the vouchers in FROST, which is reached if each is settled separately.</summary>
     public ulong Promised { get; private set; }
 
-    /// <summary>Vouchers that were signed.</summary>
+    /// <summary>The number of vouchers signed.</summary>
     public int Vouchers { get; private set; }
 
-    /// <summary>FROST for so many unencoded bytes.</summary>
+    /// <summary>Returns the cost in FROST of a number of unencoded bytes.</summary>
     public static ulong Cost(ulong bytes, ulong price) =>
         (UInt128)Pricing.Units(bytes) * price is var cost && cost <= ulong.MaxValue ? (ulong)cost : ulong.MaxValue;
 
-    /// <summary>Refuses what would pass the limit.</summary>
-    /// <exception cref="ReadTooDearException">It costs too much.</exception>
+    /// <summary>Checks that an additional cost stays within the limit.</summary>
+    /// <exception cref="ReadTooDearException">The cost would exceed the limit.</exception>
     public void RequireAffordable(BlobId blob, ulong cost)
     {
         if (cost > limit - Promised)
             throw new ReadTooDearException(blob, cost > ulong.MaxValue - Promised ? ulong.MaxValue : Promised + cost, limit);
     }
 
-    /// <summary>A voucher for <paramref name="bytes"/> more than what was delivered through the channel.</summary>
-    /// <exception cref="ReadTooDearException">It costs too much.</exception>
+    /// <summary>Signs a voucher that covers the bytes delivered so far, plus <paramref name="bytes"/>.</summary>
+    /// <exception cref="ReadTooDearException">The cost would exceed the limit.</exception>
     public SignedVoucher Sign(BlobId blob, PaymentTerms terms, ChannelTerms channel, ulong bytes, NetworkId network, Epoch expiry)
     {
         if (_channel != channel.Channel)

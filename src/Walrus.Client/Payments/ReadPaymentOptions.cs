@@ -2,15 +2,15 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Payments;
 
-/// <summary>How a reader pays.</summary>
+/// <summary>Options for paid reads.</summary>
 public sealed record ReadPaymentOptions
 {
-    /// <summary>FROST that one payer may promise in all.</summary>
+    /// <summary>The maximum total that one payer may spend, in FROST.</summary>
     public required ulong Limit { get; init; }
 
     /// <summary>
-    /// Unencoded bytes between two vouchers: the most that a gateway gains by taking a voucher and sending nothing.
-    /// Use whole MiB, because the price is rounded up to them.
+    /// The number of unencoded bytes per voucher. This limits the loss if a gateway takes a voucher and sends nothing. Use a whole number
+    /// of MiB, because the price is rounded up to whole MiB.
     /// </summary>
     public long StepBytes { get; init; } = 4 << 20;
 
@@ -18,7 +18,8 @@ public sealed record ReadPaymentOptions
     public ConsistencyCheck Check { get; init; } = ConsistencyCheck.Default;
 
     /// <summary>
-    /// Epochs beyond the least one that vouchers stay good for, so that an epoch change on the way costs no second voucher.
+    /// The number of extra epochs for which vouchers stay valid, so that an epoch change during a request does not require a second
+    /// voucher.
     /// </summary>
     public uint SpareEpochs { get; init; } = 1;
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Payments;
 
-/// <summary>How far a read is.</summary>
-/// <param name="Bytes">Bytes of the blob that came.</param>
-/// <param name="Size">Bytes that it has.</param>
+/// <summary>The progress of a read.</summary>
+/// <param name="Bytes">The number of bytes received.</param>
+/// <param name="Size">The size of the blob in bytes.</param>
 public readonly record struct ReadProgress(long Bytes, long Size);

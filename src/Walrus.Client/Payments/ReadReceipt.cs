@@ -1,8 +1,8 @@
 namespace Walrus.Client.Payments;
 
 /// <summary>The size and cost of a completed read.</summary>
-/// <param name="Bytes">Unencoded bytes that came.</param>
-/// <param name="Vouchers">Vouchers that were signed; none where reading is free.</param>
-/// <param name="Cost">FROST that they promise: what the read costs at most.</param>
-/// <param name="Deposited">FROST that were paid into the channel for it.</param>
+/// <param name="Bytes">The number of unencoded bytes received.</param>
+/// <param name="Vouchers">The number of vouchers signed. Zero if reads are free.</param>
+/// <param name="Cost">The value of the vouchers in FROST, which is the most that the read can cost.</param>
+/// <param name="Deposited">The amount deposited into the channel for this read, in FROST.</param>
 public sealed record ReadReceipt(long Bytes, int Vouchers, ulong Cost, ulong Deposited);

@@ -8,13 +8,13 @@ namespace Walrus.Client.Payments;
 /// <summary>The header in which a reader sends its voucher to a gateway: base64 of the BCS form of a <see cref="SignedVoucher"/>.</summary>
 public static class VoucherHeader
 {
-    /// <summary>Name of the header.</summary>
+    /// <summary>The name of the header.</summary>
     public const string Name = "X-Walrus-Voucher";
 
-    // A signed voucher has 140 bytes: longer texts need not be decoded to be refused.
+    // A signed voucher has 140 bytes, so longer values can be rejected without decoding them.
     private const int MaxLength = 256;
 
-    /// <summary>The header's value.</summary>
+    /// <summary>Formats a voucher as a header value.</summary>
     public static string Format(SignedVoucher voucher) => Convert.ToBase64String(BcsFormat.ToBytes(voucher));
 
     /// <summary>Reads the header's value; the signature is not checked.</summary>

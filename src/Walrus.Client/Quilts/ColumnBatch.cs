@@ -4,7 +4,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Quilts;
 
-/// <summary>Neighbouring columns of a quilt, with the memory that they take. Disposing gives it back.</summary>
+/// <summary>Adjacent columns of a quilt, with their memory lease. Disposing the batch releases the memory.</summary>
 internal sealed class ColumnBatch(int count, MemoryLease lease) : IDisposable
 {
     private readonly Sliver[] _slivers = new Sliver[count];
@@ -13,10 +13,10 @@ internal sealed class ColumnBatch(int count, MemoryLease lease) : IDisposable
     /// <summary>The columns, in order.</summary>
     public IReadOnlyList<Sliver> Slivers => _slivers;
 
-    /// <summary>Puts in a column in the buffer that it came in.</summary>
+    /// <summary>Adds a fetched column, and takes ownership of its buffer.</summary>
     public void Put(int place, FetchedSliver sliver) => (_slivers[place], _fetched[place]) = (sliver.Sliver, sliver);
 
-    /// <summary>Puts in a column that was computed.</summary>
+    /// <summary>Adds a recovered column.</summary>
     public void Put(int place, Sliver sliver) => _slivers[place] = sliver;
 
     public void Dispose()

@@ -10,14 +10,14 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// Gets columns of a quilt, which are secondary slivers of its blob. One that its node does not give in time is recovered from the symbols
-/// of others, so that a node that is down does not make a small file cost the whole quilt.
+/// Fetches columns of a quilt, which are secondary slivers of its blob. If a node does not return a column in time, the column is recovered
+/// from other nodes' symbols, so that reading a small file does not require the whole quilt.
 /// </summary>
 internal sealed class ColumnFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, SliverFetcher fetcher, SliverRecoverer recoverer,
     MemoryBudget memory, BlobReaderOptions options, TimeProvider time)
 {
-    /// <summary>Bytes of a column.</summary>
+    /// <summary>The size of a column in bytes.</summary>
     public int ColumnBytes => metadata.SliverLength(Axis.Secondary);
 
     /// <summary>How many bytes to fetch at a time.</summary>
@@ -28,9 +28,9 @@ internal sealed class ColumnFetcher(
 
     private CrossingRecovery Crossings => field ??= fetcher.CreateRecovery(time);
 
-    /// <summary>A run of columns that starts at <paramref name="first"/>.</summary>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory for them did not come free in time, or they need more than there is.</exception>
+    /// <summary>Fetches consecutive columns, starting at <paramref name="first"/>.</summary>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The columns exceed the memory budget, or the wait for memory timed out.</exception>
     public async Task<ColumnBatch> FetchAsync(SliverIndex first, int count, CancellationToken cancellationToken)
     {
         MemoryLease lease =
@@ -77,7 +77,7 @@ internal sealed class ColumnFetcher(
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Returns the columns that are still missing.</summary>
+    /// <summary>Tries to recover columns from symbols without proofs, and returns the columns that are still missing.</summary>
     private async Task<List<SliverIndex>> RecoverCheaplyAsync(
         ColumnBatch batch, SliverIndex first, List<SliverIndex> missing, CancellationToken cancellationToken)
     {

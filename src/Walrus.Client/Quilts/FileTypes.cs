@@ -3,16 +3,16 @@ using System.Collections.Frozen;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// The media type of a file, by its name: gateways forbid browsers to guess, so that a page without types has no styles and no scripts.
+/// Maps file names to media types. Gateways disable content sniffing, so browsers would not load styles or scripts without a type.
 /// </summary>
 public static class FileTypes
 {
-    /// <summary>The tag of a file in a quilt with which gateways answer as its <c>Content-Type</c>.</summary>
+    /// <summary>The quilt file tag whose value gateways return as the <c>Content-Type</c>.</summary>
     public const string Tag = "content-type";
 
     private static readonly FrozenDictionary<string, string> Types = new Dictionary<string, string>
     {
-        // What pages are made of.
+        // Web content.
         [".html"] = "text/html; charset=utf-8",
         [".htm"] = "text/html; charset=utf-8",
         [".xhtml"] = "application/xhtml+xml",
@@ -24,7 +24,7 @@ public static class FileTypes
         [".wasm"] = "application/wasm",
         [".webmanifest"] = "application/manifest+json",
 
-        // Texts and documents.
+        // Text and documents.
         [".txt"] = "text/plain; charset=utf-8",
         [".md"] = "text/markdown; charset=utf-8",
         [".csv"] = "text/csv; charset=utf-8",
@@ -36,7 +36,7 @@ public static class FileTypes
         [".zip"] = "application/zip",
         [".gz"] = "application/gzip",
 
-        // Pictures.
+        // Images.
         [".svg"] = "image/svg+xml",
         [".png"] = "image/png",
         [".apng"] = "image/apng",
@@ -54,7 +54,7 @@ public static class FileTypes
         [".ttf"] = "font/ttf",
         [".otf"] = "font/otf",
 
-        // Sounds and films.
+        // Audio and video.
         [".mp3"] = "audio/mpeg",
         [".m4a"] = "audio/mp4",
         [".ogg"] = "audio/ogg",
@@ -68,7 +68,7 @@ public static class FileTypes
         [".ogv"] = "video/ogg",
         [".mov"] = "video/quicktime",
 
-        // Games.
+        // 3D models and textures.
         [".glb"] = "model/gltf-binary",
         [".gltf"] = "model/gltf+json",
         [".usdz"] = "model/vnd.usdz+zip",
@@ -82,6 +82,6 @@ public static class FileTypes
         [".tsv"] = "text/tab-separated-values; charset=utf-8",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The type of a file of this name, or null if the name does not say.</summary>
+    /// <summary>Returns the media type for a file name, or null if its extension is unknown.</summary>
     public static string? Find(string name) => Types.GetValueOrDefault(Path.GetExtension(name));
 }

@@ -6,8 +6,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// A read of one file of a quilt that has started. Its bytes are copied out once, in order, after verification.
-/// A failure midway throws and leaves a prefix. The caller disposes it.
+/// An open read of one file in a quilt. Its bytes can be copied once, and are verified and written in order. If the copy fails midway, it
+/// throws and leaves partial output. The caller disposes the read.
 /// </summary>
 public sealed class QuiltFileRead : IDisposable
 {
@@ -30,25 +30,25 @@ public sealed class QuiltFileRead : IDisposable
         _batch = first;
     }
 
-    /// <summary>Name of the file in the quilt.</summary>
+    /// <summary>The name of the file in the quilt.</summary>
     public string Identifier => _head.Identifier;
 
     /// <summary>The file's tags.</summary>
     public QuiltTags Tags => _head.Tags;
 
-    /// <summary>Bytes that will be copied.</summary>
+    /// <summary>The number of bytes that will be copied.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Bytes handed to the destination so far, those of a write under way included.</summary>
+    /// <summary>The number of bytes passed to the destination so far, including any write in progress.</summary>
     public long HandedOut { get; private set; }
 
     /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
     /// <summary>Reads only this part of the file. Call it before copying. The task completes once the first bytes have arrived.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The file has no such part.</exception>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The range is empty or outside the file.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public async Task SelectAsync(ByteRange part, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(part.Offset, nameof(part));
@@ -58,9 +58,9 @@ public sealed class QuiltFileRead : IDisposable
         await BatchWithAsync((int)(_start / _fetcher.ColumnBytes), cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Copies the bytes.</summary>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <summary>Copies the content to a stream.</summary>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
@@ -70,7 +70,7 @@ public sealed class QuiltFileRead : IDisposable
             (int column, int offset) = ((int)(position / _fetcher.ColumnBytes), (int)(position % _fetcher.ColumnBytes));
             ColumnBatch batch = await BatchWithAsync(column, cancellation).ConfigureAwait(false);
             int count = (int)Math.Min(_fetcher.ColumnBytes - offset, Length - HandedOut);
-            // Counted first: a write that fails may have got through for the most part.
+            // Count the bytes before writing, because a failed write may still have delivered most of them.
             HandedOut += count;
             await destination.WriteAsync(batch.Slivers[column - _batchStart].Data.Slice(offset, count), cancellation).ConfigureAwait(false);
         }
@@ -87,7 +87,7 @@ public sealed class QuiltFileRead : IDisposable
     {
         if (_batch is { } here && column < _batchStart + here.Slivers.Count)
             return here;
-        // Given back first: to hold some while waiting for more could block all reads for good.
+        // Release the current batch first. Holding memory while waiting for more could deadlock all reads.
         Dispose();
         _batchStart = column;
         SliverIndex first = new(_columns.Start.Value + column);

@@ -12,21 +12,21 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// Reads the index and single files of quilts from the storage nodes, without the rest of the quilt, and believes no node. One per process;
-/// safe for concurrent use.
+/// Reads a quilt's index or individual files from the storage nodes, without fetching the rest of the quilt. All responses are verified.
+/// Use one instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The nodes.</param>
+/// <param name="clients">The storage node clients.</param>
 /// <param name="recoverer">Recovers the columns that their nodes do not deliver.</param>
-/// <param name="memory">What columns may take, over all reads.</param>
-/// <param name="work">Where slivers are verified.</param>
+/// <param name="memory">The memory budget for the columns of all reads.</param>
+/// <param name="work">Runs sliver verification.</param>
 /// <param name="time">The clock.</param>
-/// <param name="options">Limits.</param>
-/// <param name="observer">Is notified when a node fails.</param>
+/// <param name="options">The read limits.</param>
+/// <param name="observer">An observer that is notified when a node fails.</param>
 public sealed class QuiltFiles(
     StorageNodeClients clients, SliverRecoverer recoverer, MemoryBudget memory, BoundedWork work, TimeProvider time,
     BlobReaderOptions? options = null, INodeObserver? observer = null)
 {
-    // Those of usual quilts take some ten KiB each; longer ones are read each time.
+    // A typical index takes tens of KiB. Very large indexes are not cached.
     private const int CachedIndexes = 128;
     private const int LargestCachedIndex = 256 << 10;
 
@@ -35,10 +35,10 @@ public sealed class QuiltFiles(
 
     internal NodeReputation Reputation { get; init; } = new(options ?? new BlobReaderOptions(), time, observer);
 
-    /// <summary>The file of this name, or null; the index of a quilt that was used before is not read again.</summary>
+    /// <summary>Finds a file by name, or returns null. The indexes of recently used quilts are cached.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public async Task<QuiltPatch?> FindAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, string identifier, CancellationToken cancellation)
     {
@@ -50,8 +50,8 @@ public sealed class QuiltFiles(
 
     /// <summary>Lists the files of a quilt.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public async Task<QuiltListing> ReadIndexAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellation)
     {
@@ -69,21 +69,21 @@ public sealed class QuiltFiles(
         return Keep(metadata, fetcher, columns, reader.ReadIndex(all.Slivers));
     }
 
-    /// <summary>Starts to read the file in these columns. Its first bytes are here when the task completes.</summary>
+    /// <summary>Opens the file in these columns. The task completes once the first bytes have arrived.</summary>
     /// <exception cref="InvalidQuiltException">There is no file in these columns.</exception>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public Task<QuiltFileRead> OpenAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: false, skipsRoots: false, cancellation);
 
     /// <summary>
-    /// Starts to read a part of the file in these columns, which <see cref="QuiltFileRead.SelectAsync"/> names once the length of the file
-    /// is known. Only the columns with its name and tags are fetched before.
+    /// Opens the file in these columns for a range read, fetching only the columns with its name and tags. The caller can then check the
+    /// file's length, and choose the range with <see cref="QuiltFileRead.SelectAsync"/>.
     /// </summary>
     /// <exception cref="InvalidQuiltException">There is no file in these columns.</exception>
-    /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory timed out.</exception>
     public Task<QuiltFileRead> OpenPartAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: true, skipsRoots: false, cancellation);

@@ -5,7 +5,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Quilts;
 
-/// <summary>The files of a quilt as JSON, in the quilt's order; gateways and the command write them alike.</summary>
+/// <summary>Writes the files of a quilt as JSON, in the quilt's order. Gateways and the CLI share this format.</summary>
 public static class QuiltJson
 {
     /// <summary>Writes an array of names, patch ids and tags.</summary>

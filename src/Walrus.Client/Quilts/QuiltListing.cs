@@ -3,7 +3,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Quilts;
 
-/// <summary>The index of a quilt that was read.</summary>
-/// <param name="Index">What is in the quilt.</param>
-/// <param name="Served">What the nodes served for it.</param>
+/// <summary>The result of reading a quilt's index.</summary>
+/// <param name="Index">The index, which lists the quilt's files.</param>
+/// <param name="Served">The bytes that each node served for this read.</param>
 public sealed record QuiltListing(QuiltIndex Index, ServedTally Served);

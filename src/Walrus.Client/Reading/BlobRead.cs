@@ -10,8 +10,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// A read that has started. Its bytes are copied out once, in order, after verification.
-/// A failure midway throws and leaves a prefix. The caller disposes it.
+/// An open read of a blob. Its bytes can be copied once, and are verified and written in order. If the copy fails midway, it throws and
+/// leaves partial output. The caller disposes the read.
 /// </summary>
 public sealed class BlobRead : IAsyncDisposable
 {
@@ -19,10 +19,10 @@ public sealed class BlobRead : IAsyncDisposable
     private const int JoinedBytes = 64 << 10;
     private const int MaxUnjoinedSlivers = 8;
 
-    // Download tools ask for 8 MiB at a time, and keep all processors busy without help.
+    // Download tools request 8 MiB at a time, and keep all processors busy without read-ahead.
     private const int MinBytesForReadAhead = 9 << 20;
 
-    // A disk page holds so many of these that a node would read its secondary slivers whole to find a few.
+    // With symbols this short, a disk page holds so many that a node would read whole secondary slivers to return a few.
     private const int MaxShortSymbol = 64;
 
     private readonly SliverFetcher _fetcher;
@@ -61,10 +61,10 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The part of the blob that is read.</summary>
     public ByteRange Range { get; }
 
-    /// <summary>Bytes that will be copied.</summary>
+    /// <summary>The number of bytes that will be copied.</summary>
     public long Length => Range.Length;
 
-    /// <summary>Bytes handed to the destination so far, those of a write under way included.</summary>
+    /// <summary>The number of bytes passed to the destination so far, including any write in progress.</summary>
     public long HandedOut { get; private set; }
 
     /// <summary>The bytes that each node served for this read.</summary>
@@ -76,10 +76,10 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>Whether a rebuild is shared with the reads of other ranges.</summary>
     private bool IsShared => Length < Metadata.UnencodedLength && Metadata.UnencodedLength >= SharedRebuilds.MinBlobBytes;
 
-    /// <summary>Copies the bytes.</summary>
-    /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
+    /// <summary>Copies the content to a stream.</summary>
+    /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob turned out to be inconsistent.</exception>
-    /// <exception cref="MemoryBudgetException">Slivers are missing, and there is no memory to do without them.</exception>
+    /// <exception cref="MemoryBudgetException">Slivers are missing, and there is not enough memory to rebuild the blob.</exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
@@ -98,8 +98,8 @@ public sealed class BlobRead : IAsyncDisposable
         }
     }
 
-    /// <summary>Copies the bytes; the writer stays open.</summary>
-    /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
+    /// <summary>Copies the content to a pipe, and leaves the writer open.</summary>
+    /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
     public async Task CopyToAsync(PipeWriter destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
@@ -150,7 +150,7 @@ public sealed class BlobRead : IAsyncDisposable
         bool isRebuildCheaper = Metadata.SymbolSize <= MaxShortSymbol && 2 * width > Metadata.Parameters.PrimarySymbols;
         if (isRebuildCheaper && SliverIndices.Between(first.Value, last.Value + 1).Any(row => _fetcher.Skips(row, Axis.Primary)))
         {
-            // The disks then read systematic and parity slivers at the same time.
+            // Rebuilding right away lets the disks read systematic and parity slivers at the same time.
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
@@ -170,7 +170,7 @@ public sealed class BlobRead : IAsyncDisposable
             PaddingCheck.RequireZeroTail(Metadata, end.Sliver);
     }
 
-    /// <summary>Copies up to the first sliver that cannot be had.</summary>
+    /// <summary>Copies slivers until the end of the range, or until one is unavailable.</summary>
     private async Task CopySliversAsync(Stream destination, CancellationToken cancellationToken)
     {
         while (_position < Range.End)
@@ -186,7 +186,7 @@ public sealed class BlobRead : IAsyncDisposable
         }
     }
 
-    /// <summary>The same while another thread fetches and recovers the next slivers.</summary>
+    /// <summary>Copies slivers while another thread fetches and recovers the following slivers.</summary>
     private async Task CopyAheadAsync(Stream destination, CancellationToken cancellationToken)
     {
         await foreach (FetchedSliver next in _window!.TakeAheadAsync(cancellationToken).ConfigureAwait(false))
@@ -202,7 +202,9 @@ public sealed class BlobRead : IAsyncDisposable
         return row.Sliver.Data.Slice(start, (int)Math.Min(_rowBytes - start, Range.End - _position));
     }
 
-    /// <summary>Writes a short sliver together with the following ones that have arrived: a write costs more than their copy.</summary>
+    /// <summary>
+    /// Combines a short sliver with the following slivers that have arrived, because copying is cheaper than separate writes.
+    /// </summary>
     private async Task WriteJoinedAsync(
         Stream destination, ReadOnlyMemory<byte> first, SliverWindow window, CancellationToken cancellationToken)
     {
@@ -221,7 +223,7 @@ public sealed class BlobRead : IAsyncDisposable
 
     private async Task WriteAsync(Stream destination, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        // Counted first: a write that fails may have got through for the most part.
+        // Count the bytes before writing, because a failed write may still have delivered most of them.
         HandedOut += bytes.Length;
         await destination.WriteAsync(bytes, cancellationToken).ConfigureAwait(false);
         _position += bytes.Length;
@@ -234,7 +236,7 @@ public sealed class BlobRead : IAsyncDisposable
     {
         List<FetchedSliver> held = _window is { } window ? await window.TakeAllAsync().ConfigureAwait(false) : [];
 
-        // Given back first: to hold some while waiting for more could block all reads for good.
+        // Release the current lease first. Holding memory while waiting for more could deadlock all reads.
         _lease?.Dispose();
         if (!IsShared)
         {
@@ -248,7 +250,7 @@ public sealed class BlobRead : IAsyncDisposable
         _rebuilt = await _share.Blob.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Takes over the slivers that are here.</summary>
+    /// <summary>Decodes the whole blob, taking ownership of the slivers that were already fetched.</summary>
     private async Task<RebuiltBlob> DecodeWholeAsync(List<FetchedSliver> held, CancellationToken cancellationToken)
     {
         MemoryLease? lease = null;
@@ -256,7 +258,7 @@ public sealed class BlobRead : IAsyncDisposable
         {
             lease = await TakeMemoryAsync(BlobRebuild.MemoryOf(Metadata), cancellationToken).ConfigureAwait(false);
 
-            // A part's own slivers are not checked, but what is computed from others is, unless the reader authenticates it.
+            // A range read normally skips the consistency check, but a decoded blob needs it unless the caller authenticates the bytes.
             ConsistencyCheck check = _check ?? (_fetcher.SkipsRoots ? ConsistencyCheck.Skip : ConsistencyCheck.Default);
             BlobRebuild rebuild = new(Metadata, _fetcher, _work, _options, _time);
             return new RebuiltBlob(await rebuild.RunAsync(held, check, cancellationToken).ConfigureAwait(false), lease);
@@ -271,15 +273,15 @@ public sealed class BlobRead : IAsyncDisposable
 }
 
 /// <summary>
-/// The part of the default consistency check that streaming needs (data plane 10.3): the sender verified every sliver it
-/// passes on, so what remains is that everything behind the blob's end is zero.
+/// The part of the default consistency check that streaming needs (data plane 10.3). Every streamed sliver is already verified, so this
+/// only checks that the padding after the blob's end is zero.
 /// </summary>
 internal static class PaddingCheck
 {
     /// <summary>
-    /// Requires that the systematic slivers from <paramref name="firstRow"/> on are those of zeros; none is fetched for it.
+    /// Checks that the systematic slivers from <paramref name="firstRow"/> on are all zeros. It uses only the metadata.
     /// </summary>
-    /// <exception cref="InconsistentBlobException">One is not.</exception>
+    /// <exception cref="InconsistentBlobException">A padding sliver is not all zeros.</exception>
     public static void RequireZeroRows(VerifiedBlobMetadata metadata, int firstRow)
     {
         if (firstRow >= metadata.Parameters.PrimarySymbols)
@@ -292,8 +294,8 @@ internal static class PaddingCheck
         }
     }
 
-    /// <summary>Requires that the sliver that holds the blob's end has zeros behind it.</summary>
-    /// <exception cref="InconsistentBlobException">It has not.</exception>
+    /// <summary>Checks that the blob's last sliver has only zeros after the end of the content.</summary>
+    /// <exception cref="InconsistentBlobException">The padding is not all zeros.</exception>
     public static void RequireZeroTail(VerifiedBlobMetadata metadata, Sliver last)
     {
         int used = (int)(metadata.UnencodedLength - (long)last.Index.Value * last.Data.Length);
@@ -302,7 +304,8 @@ internal static class PaddingCheck
     }
 
     /// <summary>
-    /// The code is linear, so a row of zeros expands to zeros: each level of its tree has one repeated node, and a last one.
+    /// Computes the Merkle root of an all-zero row. The erasure code is linear, so the row expands to zeros, and all nodes on a tree level
+    /// are equal except the last.
     /// </summary>
     private static Bytes32 RootOfZeros(VerifiedBlobMetadata metadata)
     {

@@ -10,8 +10,8 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Reads blobs from the storage nodes and believes none of them: metadata are checked against the blob id, slivers
-/// against the metadata. One per process; safe for concurrent use.
+/// Reads blobs from the storage nodes without trusting them: metadata is verified against the blob id, and slivers against the metadata.
+/// Use one instance per process; it is thread-safe.
 /// </summary>
 public sealed class BlobReader
 {
@@ -24,13 +24,13 @@ public sealed class BlobReader
     private readonly RollCall _rollCall;
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _cache;
 
-    /// <summary>A reader.</summary>
-    /// <param name="clients">The nodes.</param>
-    /// <param name="memory">What slivers and rebuilt blobs may take, over all reads.</param>
-    /// <param name="work">Where slivers are verified and blobs decoded.</param>
+    /// <summary>Creates a reader.</summary>
+    /// <param name="clients">The storage node clients.</param>
+    /// <param name="memory">The memory budget for the slivers and rebuilt blobs of all reads.</param>
+    /// <param name="work">Runs sliver verification and blob decoding.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="options">Limits.</param>
-    /// <param name="observer">Is notified when a node fails.</param>
+    /// <param name="options">The read limits.</param>
+    /// <param name="observer">An observer that is notified when a node fails.</param>
     public BlobReader(
         StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,
         BlobReaderOptions? options = null, INodeObserver? observer = null)
@@ -46,7 +46,7 @@ public sealed class BlobReader
         _cache = new LruCache<BlobId, VerifiedBlobMetadata>(_options.CachedMetadata);
     }
 
-    /// <summary>Which nodes have failed or were slow. The other readers of a process share it.</summary>
+    /// <summary>Tracks the nodes that failed or were slow. It is shared with the other readers in the process.</summary>
     internal NodeReputation Reputation { get; }
 
     /// <summary>The slivers that this reader recognises by their digests.</summary>
@@ -55,20 +55,20 @@ public sealed class BlobReader
     /// <inheritdoc cref="StorageNodeClients.AreLocal"/>
     internal bool IsLocal(CommitteeSnapshot committee) => _clients.AreLocal(committee);
 
-    /// <summary>The metadata of a blob, from any node that has them, verified.</summary>
-    /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
+    /// <summary>Reads and verifies a blob's metadata from any node that has it.</summary>
+    /// <exception cref="BlobUnavailableException">No node returned valid metadata.</exception>
     public async Task<VerifiedBlobMetadata> ReadMetadataAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(committee);
         if (_cache.Find(blob) is { } known)
             return known;
         VerifiedBlobMetadata metadata = await _metadata.ReadAsync(blob, committee, cancellation).ConfigureAwait(false);
-        // They follow from the blob id, so they never become stale.
+        // The blob id commits to the metadata, so a cached entry never becomes stale.
         return _cache.GetOrAdd(blob, metadata);
     }
 
     /// <summary>Starts to read a blob, or a part of it; see the other overload.</summary>
-    /// <exception cref="BlobUnavailableException">No node gave metadata that verify, or too few slivers can be had.</exception>
+    /// <exception cref="BlobUnavailableException">No node returned valid metadata, or too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     public async Task<BlobRead> OpenAsync(
         BlobId blob, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, CancellationToken cancellation)
@@ -78,23 +78,25 @@ public sealed class BlobReader
     }
 
     /// <summary>
-    /// Starts to read a blob, or a part of it. What can be known of failure is known before the first byte: the first
-    /// slivers and, where the whole blob is checked, the last one are here, or the blob has been put together from others.
+    /// Starts to read a blob, or a part of it. To detect failures before the first byte is copied, the task completes only after the first
+    /// slivers have arrived (and the last sliver, if the whole blob is checked), or the blob has been rebuilt.
     /// </summary>
     /// <param name="metadata">The blob's metadata.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
-    /// <param name="range">The part wanted; the whole blob when null.</param>
-    /// <param name="check">What a whole blob has to pass; parts are not checked.</param>
+    /// <param name="range">The range to read, or null for the whole blob.</param>
+    /// <param name="check">The consistency check for a whole blob. It does not apply to ranges.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
+    /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
-    /// <exception cref="MemoryBudgetException">Memory did not come free in time, or the blob needs more than there is.</exception>
+    /// <exception cref="MemoryBudgetException">The blob exceeds the memory budget, or the wait for memory timed out.</exception>
     public Task<BlobRead> OpenAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check,
         CancellationToken cancellation) =>
         OpenAsync(metadata, committee, range, check, skipsRoots: false, cancellation);
 
-    /// <summary>A read for a node that heals, which the caller starts. The bytes may be wrong: it verifies what it encodes.</summary>
+    /// <summary>
+    /// Creates an unstarted read for a healing node. The bytes are not verified, because the node verifies the re-encoded slivers.
+    /// </summary>
     internal BlobRead CreateUnverified(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work)
     {
         SliverFetcher fetcher = new(metadata, committee, _clients, work, Reputation) { SkipsRoots = true, Healing = healing };

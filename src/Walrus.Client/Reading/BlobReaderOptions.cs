@@ -1,41 +1,41 @@
 namespace Walrus.Client.Reading;
 
-/// <summary>Limits of reads from the storage nodes.</summary>
+/// <summary>Limits for reads from the storage nodes.</summary>
 public sealed record BlobReaderOptions
 {
-    /// <summary>How long the roll call before a read waits while no node answers anything.</summary>
+    /// <summary>How long the availability probe before a read waits while no node responds to any request.</summary>
     public TimeSpan RollCallLimit { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Time after which the roll call asks all nodes, and no longer just enough of them.</summary>
+    /// <summary>The delay after which the availability probe queries all nodes instead of the minimum number.</summary>
     public TimeSpan RollCallPatience { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Bytes fetched ahead of the reader, at most; but always one sliver, and the last one if its padding is checked.</summary>
+    /// <summary>The maximum bytes to prefetch. One sliver is always fetched, and so is the last sliver if its padding is checked.</summary>
     public int WindowBytes { get; init; } = 8 << 20;
 
-    /// <summary>Slivers fetched ahead of the reader, at most.</summary>
+    /// <summary>The maximum number of slivers to prefetch.</summary>
     public int WindowSlivers { get; init; } = 512;
 
-    /// <summary>Requests under way at a time while a blob is put together from whatever slivers can be had.</summary>
+    /// <summary>The number of concurrent requests while a blob is rebuilt from the available slivers.</summary>
     public int GatheringRequests { get; init; } = 32;
 
     /// <summary>
-    /// An answer is slow after this, and others are asked as well; for slivers, the time of their transfer at
-    /// <see cref="SlowTransfer"/> comes on top. It grows while most nodes answer late.
+    /// The time after which a response is considered slow, and other nodes are queried too. For slivers, the transfer time at
+    /// <see cref="SlowTransfer"/> is added. The threshold grows while most nodes respond slowly.
     /// </summary>
     public TimeSpan SlowAfter { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Bytes a second below which a transfer is slow.</summary>
+    /// <summary>The rate, in bytes per second, below which a transfer is considered slow.</summary>
     public long SlowTransfer { get; init; } = 4 << 20;
 
-    /// <summary>How long a node that failed is asked last.</summary>
+    /// <summary>How long a node is tried last after it failed.</summary>
     public TimeSpan Suspicion { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often a node that could not be reached is retried during that time, where others can stand in for it.</summary>
+    /// <summary>The retry interval for an unreachable node during that time, if other nodes can replace it.</summary>
     public TimeSpan Retrial { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a read waits for memory while no other work gives any back; six times this in all.</summary>
+    /// <summary>How long a read waits for memory while none is released. The total wait is at most six times this.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Blobs whose metadata are kept for the next read: 66 bytes a shard each.</summary>
+    /// <summary>The number of blobs whose metadata is cached. Each entry takes 66 bytes per shard.</summary>
     public int CachedMetadata { get; init; } = 128;
 }

@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Puts a whole blob together from whatever slivers can be had: any k1 primary ones, or k2 secondary ones (data plane
-/// 10.2). The slivers and the blob are in memory together.
+/// Rebuilds a whole blob from any k1 primary slivers or any k2 secondary slivers (data plane 10.2). The slivers and the blob are held in
+/// memory at the same time.
 /// </summary>
 internal sealed class BlobRebuild(
     VerifiedBlobMetadata metadata, SliverFetcher fetcher, BoundedWork work, BlobReaderOptions options, TimeProvider time)
@@ -18,12 +18,12 @@ internal sealed class BlobRebuild(
 
     private RedStuffParameters Parameters => metadata.Parameters;
 
-    /// <summary>Bytes of memory that rebuilding a blob takes.</summary>
+    /// <summary>Returns the memory needed to rebuild a blob, in bytes.</summary>
     public static long MemoryOf(VerifiedBlobMetadata metadata) =>
         (long)metadata.Parameters.SourceSymbols * metadata.SymbolSize + metadata.UnencodedLength;
 
-    /// <summary>The blob. Takes over <paramref name="slivers"/>, primary slivers that are already here.</summary>
-    /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
+    /// <summary>Rebuilds the blob. Takes ownership of <paramref name="slivers"/>, the primary slivers that were already fetched.</summary>
+    /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     public async Task<NativeBlobTarget> RunAsync(List<FetchedSliver> slivers, ConsistencyCheck check, CancellationToken cancellationToken)
     {
@@ -51,7 +51,7 @@ internal sealed class BlobRebuild(
         if (needed <= 0)
             return true;
         HashSet<int> present = [.. slivers.Select(sliver => (int)sliver.Sliver.Index.Value)];
-        // Slivers of the blob itself come first, because they need not be computed; nodes that failed come last.
+        // Systematic slivers come first, because they need no decoding. Slivers of nodes that failed come last.
         SliverIndex[] absent = [.. SliverIndices.Between(0, Parameters.Shards)
             .Where(index => !present.Contains(index.Value))
             .OrderBy(index => fetcher.IsSuspect(index, axis))];
@@ -66,7 +66,7 @@ internal sealed class BlobRebuild(
         IEnumerable<Func<CancellationToken, Task<FetchedSliver>>> candidates = absent.Except(bundles.SelectMany(static group => group))
             .Select(index => (Func<CancellationToken, Task<FetchedSliver>>)(token => fetcher.FetchAsync(index, axis, token)));
         IReadOnlyList<FetchedSliver>? answers = await gathering.RunAsync(candidates, cancellationToken).ConfigureAwait(false);
-        // One wrong sliver fails its whole bundle; the others in it may be just enough.
+        // One invalid sliver fails its whole bundle, so retry without bundles in case the other slivers are enough.
         if (answers is null && bundles.Length > 0 && gathering.Failures.Exists(static failure => failure is InvalidNodeAnswerException))
             return await GatherAsync(slivers, axis, inBundles: false, cancellationToken).ConfigureAwait(false);
         _failures.AddRange(gathering.Failures);

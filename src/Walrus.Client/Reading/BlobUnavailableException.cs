@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Too few nodes could give what a read needs.</summary>
+/// <summary>Thrown when too few nodes return the data that a read needs.</summary>
 public sealed class BlobUnavailableException : Exception
 {
-    /// <summary>With what each request failed with.</summary>
+    /// <summary>Creates the exception with the error of each failed request.</summary>
     public BlobUnavailableException(BlobId blob, string what, IEnumerable<StorageNodeException> failures)
         : this(blob, what, [.. failures]) { }
 
@@ -21,10 +21,10 @@ public sealed class BlobUnavailableException : Exception
     /// <summary>The blob.</summary>
     public BlobId BlobId { get; }
 
-    /// <summary>Why nodes could not help, in the order in which they failed.</summary>
+    /// <summary>The errors of the failed requests, in the order in which they occurred.</summary>
     public ImmutableArray<StorageNodeException> Failures { get; }
 
-    /// <summary>The nodes that refused for this reason, each once.</summary>
+    /// <summary>Returns the distinct nodes that rejected a request for this reason.</summary>
     public IEnumerable<Uri> NodesRefusing(StorageNodeReason reason) => Failures
         .OfType<StorageNodeRefusedException>().Where(failure => failure.Reason == reason).Select(failure => failure.Node).Distinct();
 

@@ -1,10 +1,10 @@
 namespace Walrus.Client.Reading;
 
-/// <summary>Part of a blob.</summary>
-/// <param name="Offset">First byte.</param>
-/// <param name="Length">How many bytes.</param>
+/// <summary>A range of bytes in a blob.</summary>
+/// <param name="Offset">The offset of the first byte.</param>
+/// <param name="Length">The number of bytes.</param>
 public readonly record struct ByteRange(long Offset, long Length)
 {
-    /// <summary>First byte that is no longer part of it.</summary>
+    /// <summary>The end offset, exclusive.</summary>
     public long End => Offset + Length;
 }

@@ -12,21 +12,22 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// The cheapest way to a missing sliver of the blob itself. Every sliver of the other axis crosses it in one symbol, so it is decoded from
-/// no more bytes than it has. The symbols come without proofs, and the result is verified like a fetched sliver. One for each read.
+/// The cheapest way to recover a missing systematic sliver. Every sliver of the other axis crosses it in one symbol, so recovery downloads
+/// no more than the sliver's own size. The symbols come without proofs, and the result is verified like a fetched sliver. Each read has its
+/// own instance.
 /// </summary>
 /// <remarks>
-/// A row needs two thirds of the shards, and a column one third. A wrong result does not show who lied, so the read goes on in a dearer
-/// way that verifies every answer.
+/// A row needs two thirds of the shards, and a column needs one third. An invalid result does not identify the faulty node, so the read
+/// then falls back to a more expensive method that verifies every response.
 /// </remarks>
 internal sealed class CrossingRecovery(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
     SliverFetcher fetcher, TimeProvider time)
 {
-    // The bytes that are recovered at a time. Each batch costs a disk read for every crossing, however few slivers it has.
+    // The number of bytes recovered per batch. Each batch costs one disk read per crossing, regardless of its number of slivers.
     private const int BatchBytes = 8 << 20;
 
-    // Bytes a second at which a whole blob is rebuilt, roughly.
+    // The approximate rate at which a whole blob is rebuilt, in bytes per second.
     private const double RebuildRate = 100e6;
 
     private readonly HashSet<ObjectId> _excluded = [];
@@ -34,15 +35,15 @@ internal sealed class CrossingRecovery(
 
     private RedStuffParameters Parameters => metadata.Parameters;
 
-    /// <summary>A slow node that nobody can replace is worth waiting for about as long as the other way would take.</summary>
+    /// <summary>How long to wait for a slow node that cannot be replaced, which is about as long as a full rebuild would take.</summary>
     private TimeSpan Patience => TimeSpan.FromSeconds(metadata.UnencodedLength / RebuildRate);
 
-    /// <summary>The slivers of one call lie within this many neighbours.</summary>
+    /// <summary>The maximum range of adjacent slivers that one call can recover.</summary>
     public int BatchWidth(Axis axis) => Math.Clamp(BatchBytes / metadata.SliverLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
-    /// <summary>The slivers, which the caller disposes. Null if too few nodes help, or once one has lied.</summary>
-    /// <param name="lost">Slivers of the blob itself, ascending, within one <see cref="BatchWidth"/>.</param>
-    /// <param name="axis">Their axis.</param>
+    /// <summary>Recovers slivers, which the caller disposes. Returns null if too few nodes respond, or after any invalid result.</summary>
+    /// <param name="lost">Systematic slivers in ascending order, within one <see cref="BatchWidth"/>.</param>
+    /// <param name="axis">The axis of the slivers.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<FetchedSliver[]?> TryRecoverAsync(SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
     {
@@ -66,7 +67,9 @@ internal sealed class CrossingRecovery(
         }
     }
 
-    /// <summary>Asks for as many crossings as it takes. Others stand in for those that fail, and all others once one is slow.</summary>
+    /// <summary>
+    /// Requests just enough crossings. It replaces sources that fail, and queries all remaining sources once one is slow.
+    /// </summary>
     private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -116,8 +119,8 @@ internal sealed class CrossingRecovery(
     }
 
     /// <summary>
-    /// The slivers of nodes that may help. Those of the blob itself come first, because their symbols need no decoding. Nodes that
-    /// failed or were slow come last, and only if the blob is so large that the other way would take longer than waiting for them.
+    /// Lists the slivers to request symbols from. Systematic slivers come first, because their symbols need no decoding. Nodes that failed
+    /// or were slow come last, and are included only if a full rebuild would take longer than waiting for them.
     /// </summary>
     private IEnumerable<SliverIndex> Sources(Axis axis)
     {
@@ -148,7 +151,7 @@ internal sealed class CrossingRecovery(
         ];
     }
 
-    /// <summary>The next answer; null if none comes in time.</summary>
+    /// <summary>Waits for the next response, or returns null on timeout.</summary>
     private async Task<Answer?> TakeFirstAsync(List<Request> running, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await ((Task)Task.WhenAny(running.Select(static request => request.Answer)).WaitAsync(timeout, time, cancellationToken))
@@ -163,7 +166,7 @@ internal sealed class CrossingRecovery(
         return answer;
     }
 
-    /// <summary>What a node has of the crossings; none if it fails.</summary>
+    /// <summary>Fetches the crossings that a node has. The result is empty if the node fails.</summary>
     private async Task<Answer> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
     {
         using NodeReputation.Watch watch = reputation.Begin(node, request.Pairs.Count * request.EntryLength(metadata.SymbolSize));

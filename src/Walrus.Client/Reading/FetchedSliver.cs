@@ -12,7 +12,7 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
     public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
 }
 
-/// <summary>A buffer that returns to its pool when its creator and all that share it have disposed it, once each.</summary>
+/// <summary>A reference-counted buffer. Its creator and each sharer must dispose it exactly once to return it to the pool.</summary>
 internal sealed class SharedBuffer(IDisposable bytes) : IDisposable
 {
     private int _references = 1;

@@ -4,30 +4,30 @@ using Walrus.Client.StorageNodes;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Collects a number of answers from more candidates than that: asks as many as needed, others when some fail, and
-/// others as well when some are slow.
+/// Collects a number of responses from a larger set of candidates. It starts only as many requests as needed, replaces failed requests, and
+/// hedges slow requests.
 /// </summary>
-/// <param name="needed">Answers wanted.</param>
-/// <param name="parallel">Requests under way at a time, except for those that stand in for slow ones.</param>
-/// <param name="slowAfter">Time without any answer after which more are asked.</param>
+/// <param name="needed">The number of responses to collect.</param>
+/// <param name="parallel">The maximum number of concurrent requests, not counting hedged requests.</param>
+/// <param name="slowAfter">The time without any response after which hedged requests are sent.</param>
 /// <param name="time">The clock.</param>
-/// <param name="discard">Takes answers that are not used.</param>
+/// <param name="discard">Releases a response that is not used.</param>
 internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter, TimeProvider time, Action<T> discard)
 {
     private readonly List<T> _answers = [];
     private readonly HashSet<Task<T>> _running = [];
 
-    // Task.WhenAny would register with every running task again for each answer.
+    // A channel is used because Task.WhenAny would re-register with every running task after each response.
     private readonly Channel<Task<T>> _ended = Channel.CreateUnbounded<Task<T>>(new() { AllowSynchronousContinuations = true });
     private int _standIns;
 
     /// <summary>The errors of the candidates that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
-    /// <summary>Starts requests that precede the candidates, for at most as many answers as are needed.</summary>
+    /// <summary>Starts initial requests before any candidate is tried. It must not start more than are needed.</summary>
     public Func<CancellationToken, IEnumerable<Task<T>>> StartFirst { get; init; } = static _ => [];
 
-    /// <summary>The answers, or null when the candidates do not suffice.</summary>
+    /// <summary>Returns the responses, or null if too few candidates succeed.</summary>
     public async Task<IReadOnlyList<T>?> RunAsync(
         IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellationToken)
     {
@@ -55,7 +55,8 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     {
         if (await FindEndedAsync(cancellationToken).ConfigureAwait(false) is not { } first)
         {
-            // Those under way may still answer. Twice as many stand in each time, because one silent node holds many candidates in a row.
+            // Running requests may still succeed. Double the hedged requests each time, because one hung node holds many consecutive
+            // candidates.
             _standIns = Math.Min(parallel, Math.Max(needed - _answers.Count, 2 * _standIns));
             Ask(waiting, _running.Count + _standIns, cancellationToken);
             return;
@@ -87,7 +88,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
             _ = request.ContinueWith(_ended.Writer.TryWrite, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
-    /// <summary>The next request that has ended; null if none ends in time.</summary>
+    /// <summary>Waits for the next completed request, or returns null on timeout.</summary>
     private async ValueTask<Task<T>?> FindEndedAsync(CancellationToken cancellationToken)
     {
         if (!_ended.Reader.TryPeek(out _))

@@ -2,13 +2,13 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Waits for the end of a storage challenge that holds a blob. One instance serves one read.</summary>
+/// <summary>Waits for the end of a storage challenge that has paused reads of a blob. Each read has its own instance.</summary>
 internal sealed class HeldRead(TimeProvider time)
 {
     /// <summary>The reason in a gateway's response.</summary>
     public const string Reason = "READS_PAUSED";
 
-    /// <summary>A node's response has no reason of its own, so clients recognize it by this message. Do not change it.</summary>
+    /// <summary>A node's response has no specific reason code, so clients recognize it by this message. Do not change it.</summary>
     public const string Message = "reads are paused for a storage challenge; please try again in a moment";
 
     // Longer than any round of a network with daily epochs. A server must not keep its client waiting forever.
@@ -20,7 +20,7 @@ internal sealed class HeldRead(TimeProvider time)
 
     public bool HasWaited => _since is not null;
 
-    /// <summary>Whether most of the nodes that failed a read say that they hold the blob.</summary>
+    /// <summary>Whether most of the nodes that failed a read reported that reads are paused for a challenge.</summary>
     public static bool Explains(BlobUnavailableException failure)
     {
         int holding = failure.Failures.OfType<StorageNodeRefusedException>()

@@ -8,22 +8,22 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// SHA-256 digests of the slivers that this process has encoded or verified, for the blobs used last. A sliver with a known digest is
-/// valid without its Merkle root, which takes two hashes for each shard however short the symbols are. Safe for concurrent use.
+/// Caches SHA-256 digests of the slivers that this process has encoded or verified, for recently used blobs. A sliver with a known digest
+/// is accepted without computing its Merkle root, which takes two hashes per shard even for short symbols. This class is thread-safe.
 /// </summary>
-/// <param name="capacity">Bytes that the digests may take.</param>
+/// <param name="capacity">The maximum size of the cache, in bytes.</param>
 internal sealed class KnownSlivers(long capacity = 16 << 20)
 {
     // With longer symbols a root costs little more than a digest, and a first read would pay for both.
     private const int MaxSymbolSize = 64;
 
-    // An entry of the cache and the header of its array.
+    // The overhead of a cache entry and its array header.
     private const int BytesPerBlob = 256;
 
     // A digest for each primary sliver that holds bytes of the blob; zero until it is known.
     private readonly LruCache<BlobId, Bytes32[]> _digests = new(capacity);
 
-    /// <summary>Remembers the slivers from which the encoder has computed these metadata.</summary>
+    /// <summary>Records the slivers from which the encoder computed this metadata.</summary>
     public void AddEncoded(VerifiedBlobMetadata metadata, ISliverMemory slivers)
     {
         Bytes32[] digests = DigestsOf(metadata);
@@ -39,7 +39,7 @@ internal sealed class KnownSlivers(long capacity = 16 << 20)
             Set(digests, sliver.Index.Value, sliver.Data.Span);
     }
 
-    /// <summary>Whether the sliver is known to be valid. Any other has to be verified.</summary>
+    /// <summary>Whether the sliver is known to be valid. If not, the caller must verify it.</summary>
     public bool Contains(VerifiedBlobMetadata metadata, Sliver sliver)
     {
         if (sliver.Axis != Axis.Primary || _digests.Find(metadata.BlobId) is not { } digests || sliver.Index.Value >= digests.Length)

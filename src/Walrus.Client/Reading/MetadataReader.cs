@@ -9,10 +9,10 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Gets the metadata of a blob from any node that has them, checked against the blob id.</summary>
+/// <summary>Reads a blob's metadata from any node that has it, and verifies it against the blob id.</summary>
 internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation reputation, TimeProvider time)
 {
-    /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
+    /// <exception cref="BlobUnavailableException">No node returned valid metadata.</exception>
     public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         Gathering<VerifiedBlobMetadata> gathering =
@@ -24,7 +24,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
         return answers?[0] ?? throw new BlobUnavailableException(blob, "no node returned its metadata", gathering.Failures);
     }
 
-    /// <summary>Another node comes first for every blob, so that all nodes bear the load; nodes that failed come last.</summary>
+    /// <summary>Rotates the nodes by blob id to spread the load. Nodes that failed recently come last.</summary>
     private IEnumerable<CommitteeMember> InOrder(BlobId blob, CommitteeSnapshot committee)
     {
         int first = blob.RotationOffset(committee.Members.Length);
@@ -59,7 +59,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
     {
         try
         {
-            // The id that comes with the metadata proves nothing; they have to hash to the one asked for.
+            // The id in the response proves nothing. The metadata must hash to the requested id.
             return VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadataWithId>(body).Metadata, parameters);
         }
         catch (ProtocolException e)

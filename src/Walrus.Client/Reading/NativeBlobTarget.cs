@@ -3,7 +3,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>A blob that is put together in native memory.</summary>
+/// <summary>A native memory buffer into which a blob is decoded.</summary>
 internal sealed class NativeBlobTarget(long length) : IBlobTarget, IDisposable
 {
     private readonly NativeMemoryBlock _memory = NativePool.Rent(length);
@@ -14,7 +14,7 @@ internal sealed class NativeBlobTarget(long length) : IBlobTarget, IDisposable
 
     public void Write(long offset, ReadOnlySpan<byte> bytes) => bytes.CopyTo(_memory.Span(offset, bytes.Length));
 
-    /// <summary>Some of the bytes, valid until this is disposed.</summary>
+    /// <summary>Returns a slice that is valid until this instance is disposed.</summary>
     public ReadOnlyMemory<byte> Slice(long offset, int count) => _memory.Slice(offset, count);
 
     public void Dispose() => _memory.Dispose();

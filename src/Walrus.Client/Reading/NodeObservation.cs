@@ -4,32 +4,32 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>The ways in which a node can fail a reader.</summary>
+/// <summary>The kinds of node failure that a reader can observe.</summary>
 public enum NodeObservationKind
 {
-    /// <summary>It could not be reached, or failed inside.</summary>
+    /// <summary>The node could not be reached, or had an internal error.</summary>
     Unreachable,
 
-    /// <summary>It does not have what it should have.</summary>
+    /// <summary>The node lacks data that it should store.</summary>
     Missing,
 
-    /// <summary>It gave bytes that do not verify. No correct node does that.</summary>
+    /// <summary>The node returned data that failed verification, which a correct node never does.</summary>
     Wrong,
 }
 
-/// <summary>A node failed a reader.</summary>
+/// <summary>A node failure that a reader observed.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Kind">How.</param>
+/// <param name="Kind">The kind of failure.</param>
 /// <param name="Blob">The blob that was read.</param>
-/// <param name="Pair">The pair whose sliver was asked for; null when it was the metadata.</param>
-/// <param name="Axis">The axis of the sliver; null when it was the metadata.</param>
-/// <param name="Cause">The failure itself.</param>
+/// <param name="Pair">The pair of the requested sliver, or null for a metadata request.</param>
+/// <param name="Axis">The axis of the requested sliver, or null for a metadata request.</param>
+/// <param name="Cause">The exception.</param>
 public sealed record NodeObservation(
     CommitteeMember Node, NodeObservationKind Kind, BlobId Blob, SliverPairIndex? Pair, Axis? Axis, StorageNodeException Cause);
 
-/// <summary>Observes how nodes answer readers, so that repairs can be queued. Any thread may call it, and it must return quickly.</summary>
+/// <summary>Observes node failures during reads, so that repairs can be queued. It must be thread-safe and return quickly.</summary>
 public interface INodeObserver
 {
-    /// <summary>A node failed a reader.</summary>
+    /// <summary>Called when a request to a node fails.</summary>
     void Observe(NodeObservation observation);
 }

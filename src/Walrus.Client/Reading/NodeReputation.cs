@@ -12,7 +12,7 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
     // A node is slow when it takes this many times as long as the others.
     private const int SlowFactor = 4;
 
-    // With fewer, one node could set the pace.
+    // With fewer samples, a single node could determine the median latency.
     private const int MinNodesForPace = 3;
 
     private static readonly TimeSpan MaxPace = TimeSpan.FromSeconds(5), PaceMemory = TimeSpan.FromSeconds(30);
@@ -22,12 +22,12 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
     private readonly ConcurrentDictionary<Uri, long> _unreachableAt = new();
     private long _paceTicks;
 
-    /// <summary>The latest good answer of any node.</summary>
+    /// <summary>Tracks the time of the latest successful response from any node.</summary>
     public Progress Answers { get; } = new(time);
 
     /// <summary>
-    /// Time after which an answer of so many bytes is slow. When most nodes answer late, the cause is here or everywhere, and asking
-    /// others as well would only add to the load.
+    /// Returns the time after which a response of this size is considered slow. The threshold rises when most nodes are slow, because the
+    /// cause is then local or network-wide, and hedging would only add load.
     /// </summary>
     public TimeSpan SlowAfter(int bytes)
     {
@@ -39,8 +39,8 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         _failedAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Suspicion;
 
     /// <summary>
-    /// Whether to ask a node that others can stand in for: one that could not be reached a moment ago is tried again now and then, by
-    /// one request. To find a node gone costs more than to read a sliver.
+    /// Whether to query a node that others can replace. A recently unreachable node is probed with only one request per interval, because a
+    /// failed connection costs more than reading a sliver.
     /// </summary>
     public bool IsWorthTrying(CommitteeMember node)
     {
@@ -49,20 +49,20 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         return time.GetElapsedTime(at) >= options.Retrial && _unreachableAt.TryUpdate(node.Url, time.GetTimestamp(), at);
     }
 
-    /// <summary>Whether a node could not be reached a moment ago, and is not due for another try.</summary>
+    /// <summary>Whether a node was recently unreachable, and is not due for a retry.</summary>
     public bool IsDown(CommitteeMember node) =>
         IsSuspect(node) && _unreachableAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Retrial;
 
-    /// <summary>A request begins; when the watch is disposed late, the node was slow.</summary>
+    /// <summary>Starts timing a request. If the result is disposed after the slow threshold, the node is marked as suspect.</summary>
     public Watch Begin(CommitteeMember node, int bytes) => new(this, node, bytes);
 
     public void Failed(CommitteeMember node, BlobId blob, SliverPairIndex? pair, Axis? axis, StorageNodeException cause)
     {
-        // A node that blocks a blob does as it should.
+        // A node that blocks a blob is behaving correctly.
         if (cause is StorageNodeRefusedException { Reason: StorageNodeReason.ForbiddenBlob })
             return;
         NodeObservationKind kind = KindOf(cause);
-        // A node that lacks one sliver serves others as well as any.
+        // A node that lacks one sliver can still serve other slivers, so it is not suspect.
         if (kind != NodeObservationKind.Missing)
             Suspect(node);
         if (kind == NodeObservationKind.Unreachable)
@@ -79,13 +79,13 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         _answers[node.Url] = (time.GetTimestamp(), took);
         Answers.Note();
 
-        // A pace below this changes nothing, so quick answers need no median.
+        // A median below this threshold has no effect, so skip the computation for fast responses.
         long threshold = options.SlowAfter.Ticks / SlowFactor;
         if (took.Ticks > threshold || Volatile.Read(ref _paceTicks) > threshold)
             Volatile.Write(ref _paceTicks, MeasurePace().Ticks);
     }
 
-    /// <summary>The median over the nodes of what their latest answers took.</summary>
+    /// <summary>Returns the median of the nodes' most recent response times.</summary>
     private TimeSpan MeasurePace()
     {
         TimeSpan[] latest =
@@ -101,7 +101,7 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         _ => NodeObservationKind.Unreachable,
     };
 
-    /// <summary>The time one request takes.</summary>
+    /// <summary>Measures the duration of one request.</summary>
     public readonly struct Watch(NodeReputation reputation, CommitteeMember node, int bytes) : IDisposable
     {
         private readonly long _start = reputation.Time.GetTimestamp();

@@ -7,14 +7,14 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Finds out, before the first byte of a read, whether the nodes that answer hold enough shards to rebuild the blob whole.
-/// Below that a lucky first sliver would begin an answer that the next one cannot continue. It asks while the first slivers
-/// are on their way: just enough nodes first, others for every blob, and all of them as soon as one of those is late.
+/// Checks, before the first byte of a read, that the responding nodes hold enough shards to rebuild the blob. Otherwise a read could start
+/// its response and then be unable to finish it. The probe runs while the first slivers are being fetched. It starts with just enough
+/// nodes, chosen by blob id, and queries all nodes as soon as one is slow.
 /// </summary>
 internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputation, BlobReaderOptions options, TimeProvider time)
 {
-    /// <summary>Completes when nodes with at least k1 shards answer.</summary>
-    /// <exception cref="BlobUnavailableException">Fewer answer.</exception>
+    /// <summary>Completes when nodes with at least k1 shards have responded.</summary>
+    /// <exception cref="BlobUnavailableException">Too few nodes responded.</exception>
     public async Task RequireEnoughAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         using Deadline limit = new(options.RollCallLimit, time, reputation.Answers);
@@ -49,14 +49,14 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
         }
     }
 
-    /// <summary>Others come first for every blob, so that all nodes bear the load; nodes that failed come last.</summary>
+    /// <summary>Rotates the nodes by blob id to spread the load. Nodes that failed recently come last.</summary>
     private IEnumerable<CommitteeMember> InOrder(VerifiedBlobMetadata metadata, CommitteeSnapshot committee)
     {
         int first = metadata.BlobId.RotationOffset(committee.Members.Length);
         return committee.Members.Skip(first).Concat(committee.Members.Take(first)).OrderBy(reputation.IsSuspect);
     }
 
-    /// <summary>The node's shards when it answers, else none.</summary>
+    /// <summary>Returns the node's weight if it responds, and otherwise zero.</summary>
     private async Task<int> WeighAsync(
         CommitteeMember member, VerifiedBlobMetadata metadata, ConcurrentQueue<StorageNodeException> failures,
         CancellationToken cancellationToken)
@@ -74,11 +74,11 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
-            // Too late, or no longer needed: however the request ended when it was cut off, it does not count as an answer.
+            // The request timed out or is no longer needed. Any exception after the cancellation counts as no response.
             return 0;
         }
     }
 
-    /// <summary>A node that was asked, and its shards.</summary>
+    /// <summary>A pending probe, with the node's weight.</summary>
     private sealed record Call(Task<int> Answer, int Weight);
 }

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>A blob that was decoded whole, with the memory that it takes.</summary>
+/// <summary>A fully decoded blob, with its memory lease.</summary>
 internal sealed class RebuiltBlob(NativeBlobTarget bytes, MemoryLease lease) : IDisposable
 {
     public NativeBlobTarget Bytes => bytes;
@@ -16,15 +16,15 @@ internal sealed class RebuiltBlob(NativeBlobTarget bytes, MemoryLease lease) : I
 }
 
 /// <summary>
-/// With more than a third of the shards gone, any missing row costs the whole blob. Download tools and video players ask for its other
-/// ranges at once or soon after, so those reads share one rebuild. Safe for concurrent use.
+/// Lets range reads of a blob share one rebuild. If more than a third of the shards are unavailable, any missing row requires rebuilding
+/// the whole blob, and download tools and video players request other ranges at the same time or soon after. This class is thread-safe.
 /// </summary>
 internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
 {
     /// <summary>How long a blob is kept after its last read.</summary>
     public static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Smaller blobs cost too little to keep.</summary>
+    /// <summary>Smaller blobs are cheap to rebuild, so they are not shared.</summary>
     public const int MinBlobBytes = 3 << 19;
 
     // Idle blobs beyond this size are dropped, except for the latest.
@@ -37,14 +37,14 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     /// <inheritdoc cref="MemoryBudget.IsAmple"/>
     public bool IsMemoryAmple => memory.IsAmple;
 
-    /// <summary>Joins a finished rebuild. A running one may fail or take long, and this read may not need it.</summary>
+    /// <summary>Joins a rebuild only if it has finished. A running rebuild may fail or be slow, and this read may not need it.</summary>
     public Share? TryJoinFinished(BlobId blob, bool skipsRoots)
     {
         lock (_gate)
             return Find(blob, skipsRoots) is { Blob.IsCompletedSuccessfully: true } share ? Enter(share) : null;
     }
 
-    /// <summary>Joins the rebuild of this blob, or else starts one. It runs for as long as any reader waits for it.</summary>
+    /// <summary>Joins the blob's rebuild, or starts one. The rebuild continues as long as any reader is waiting for it.</summary>
     public Share Join(BlobId blob, bool skipsRoots, Func<CancellationToken, Task<RebuiltBlob>> rebuild, out bool hasStarted)
     {
         lock (_gate)
@@ -55,7 +55,7 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
         }
     }
 
-    /// <summary>Ends one reader's use. A rebuild that has failed is not joined again.</summary>
+    /// <summary>Releases one reader's reference. A failed rebuild is removed, so that no other reader joins it.</summary>
     public async ValueTask LeaveAsync(Share share)
     {
         lock (_gate)
@@ -76,14 +76,14 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
         await share.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Takes memory for a read. Idle blobs give theirs back rather than make it wait.</summary>
+    /// <summary>Takes memory for a read. If the read has to wait, idle blobs are evicted to free memory.</summary>
     public ValueTask<MemoryLease> TakeMemoryAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
     {
         if (memory.TryTake(bytes) is { } lease)
             return new(lease);
         lock (_gate)
         {
-            // Queued first, so that no blob becomes idle unnoticed.
+            // Queue the request first, so that a blob that becomes idle from now on sees a waiter and is freed.
             ValueTask<MemoryLease> waiting = memory.TakeInTurnAsync(bytes, wait, cancellationToken);
             while (_idle is [var oldest, ..])
                 Drop(oldest);
@@ -91,7 +91,7 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
         }
     }
 
-    /// <summary>A read that skips roots takes a verified rebuild too.</summary>
+    /// <summary>Finds a rebuild. A read that skips Merkle root checks can also use a verified rebuild.</summary>
     private Share? Find(BlobId blob, bool skipsRoots) =>
         _shares.GetValueOrDefault((blob, true)) ?? (skipsRoots ? _shares.GetValueOrDefault((blob, false)) : null);
 
@@ -157,7 +157,7 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
             Free();
         }
 
-        /// <summary>Gives everything back, once the rebuild has ended.</summary>
+        /// <summary>Releases all resources. The rebuild must have ended.</summary>
         public void Free()
         {
             Expiry?.Dispose();

@@ -18,16 +18,16 @@ internal sealed class SliverFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients,
     BoundedWork work, NodeReputation reputation, KnownSlivers? known = null)
 {
-    // A node that was slow a moment ago gets this part of the usual timeout.
+    // The timeout is divided by this for a node that was recently slow.
     private const int SuspectTimeoutDivisor = 8;
 
-    // A fraction of a reader's window, so that one bundle is verified while the next is on its way.
+    // This is a fraction of a reader's window, so that one bundle is verified while the next is in transit.
     private const int BundleBytes = 1 << 20;
 
-    // Within a process, a request costs little more than its read from the disk. This is just under the longest read of a store.
+    // An in-process request costs little more than its disk read. This is just under the sliver store's maximum read size.
     private const int LocalBundleBytes = 2030 << 10;
 
-    // The smallest windows at which reads within a process are still efficient. Recovery gains more from a wide one.
+    // The smallest windows at which in-process reads are still efficient. Recovery benefits more from a wide window.
     private const int NarrowWindowBytes = 1 << 20, NarrowRecoveryBytes = 4 << 20;
 
     private const string Unasked = "It has entries that were not asked for.";
@@ -40,7 +40,7 @@ internal sealed class SliverFetcher(
     /// </summary>
     public bool SkipsRoots { get; init; }
 
-    /// <summary>The node that reads the blob in order to heal. It is asked last.</summary>
+    /// <summary>The node that is reading the blob to repair its own slivers. It is queried last.</summary>
     public ObjectId? Healing { get; init; }
 
     /// <summary>The bytes that each node has served so far.</summary>
@@ -52,25 +52,25 @@ internal sealed class SliverFetcher(
 
     private BlobId Blob => metadata.BlobId;
 
-    /// <summary>Whether this sliver could not be had before, or the node that holds it failed a moment ago.</summary>
+    /// <summary>Whether this sliver failed before, or its node failed recently or is the healing node.</summary>
     public bool IsSuspect(SliverIndex index, Axis axis) =>
         _failed.ContainsKey((index, axis)) || reputation.IsSuspect(HolderOf(index, axis)) || HolderOf(index, axis).NodeId == Healing;
 
     /// <summary>Whether <see cref="FetchGroup"/> would skip this sliver, because its node is down.</summary>
     public bool Skips(SliverIndex index, Axis axis) => committee.Fallback is null && reputation.IsDown(HolderOf(index, axis));
 
-    /// <summary>Time after which the answer for this sliver is slow.</summary>
+    /// <summary>Returns the time after which a response for this sliver is considered slow.</summary>
     public TimeSpan SlowAfter(SliverIndex index, Axis axis) => SlowAfter(axis) / (IsSuspect(index, axis) ? SuspectTimeoutDivisor : 1);
 
-    /// <summary>Time after which an answer with a sliver of this axis is slow.</summary>
+    /// <summary>Returns the time after which a response for any sliver of this axis is considered slow.</summary>
     public TimeSpan SlowAfter(Axis axis) => reputation.SlowAfter(metadata.SliverLength(axis));
 
-    /// <summary>How many bytes to fetch ahead, up to a limit. With nothing to hash and no network to wait for, a few will do.</summary>
+    /// <summary>Returns the prefetch size, up to a limit. Local reads that skip hashing use a small window when memory is scarce.</summary>
     public int WindowBytes(int limit, bool isMemoryAmple) => SkipsRoots && IsLocal && !isMemoryAmple
         ? Math.Min(limit, committee.Members.All(IsInProcess) ? NarrowWindowBytes : NarrowRecoveryBytes)
         : limit;
 
-    /// <summary>The number of slivers of this axis that one request carries at most.</summary>
+    /// <summary>Returns the maximum number of slivers of this axis in one request.</summary>
     public int SliversPerRequest(Axis axis) =>
         Math.Clamp((IsLocal ? LocalBundleBytes : BundleBytes) / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
@@ -80,7 +80,7 @@ internal sealed class SliverFetcher(
         .SelectMany(share => share.Chunk(clients.For(share.Key).Bundles.IsOffered ? SliversPerRequest(axis) : 1));
 
     /// <summary>
-    /// Starts to fetch a <see cref="Group"/> of slivers that others can replace: a node that could not be reached a moment ago is skipped.
+    /// Starts to fetch a <see cref="Group"/> of slivers that others can replace. A node that was recently unreachable is skipped.
     /// </summary>
     /// <returns>A task for each sliver, as from <see cref="FetchAsync(SliverIndex, Axis, CancellationToken)"/>.</returns>
     public Task<FetchedSliver>[] FetchGroup(SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
@@ -97,12 +97,12 @@ internal sealed class SliverFetcher(
         return [.. group.Select((index, position) => FetchAsync(index, axis, bundle, position, cancellationToken))];
     }
 
-    /// <summary>The sliver, from the node that holds its shard, or the one to fall back on while shards are on the move.</summary>
-    /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
+    /// <summary>Fetches a sliver from the node that holds its shard, or from the fallback committee while shards are moving.</summary>
+    /// <exception cref="StorageNodeException">The node failed, or returned an invalid sliver.</exception>
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) =>
         FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
-    /// <summary>The recovery of this read's missing slivers.</summary>
+    /// <summary>Creates the recovery for this read's missing slivers.</summary>
     public CrossingRecovery CreateRecovery(TimeProvider time) => new(metadata, committee, clients, work, reputation, this, time);
 
     public CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
@@ -124,7 +124,7 @@ internal sealed class SliverFetcher(
         {
             if (bundle is not null && (await bundle.ConfigureAwait(false))[position] is { } bundled)
                 return bundled;
-            // Also for a sliver that a bundle left out: the node then says why.
+            // A sliver that the bundle omitted is also requested individually, so that the node reports the reason.
             return await FetchAsync(holder, pair, axis, cancellationToken).ConfigureAwait(false);
         }
         catch (StorageNodeException) when (other.NodeId != holder.NodeId)
@@ -182,7 +182,8 @@ internal sealed class SliverFetcher(
     }
 
     /// <summary>
-    /// The slivers of a group; null for those that the node left out, and for all if it sends no bundles. A wrong one fails them all.
+    /// Fetches a group as one bundle. An entry is null if the node omitted it or does not support bundles. One invalid sliver fails the
+    /// whole bundle.
     /// </summary>
     private async Task<FetchedSliver?[]> FetchBundleAsync(
         CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
@@ -196,7 +197,7 @@ internal sealed class SliverFetcher(
                 return fetched;
             using SharedBuffer buffer = new(received.Buffers);
             Sliver[] slivers = Unpack(node, received, group, axis);
-            // Not cancelled: a reader that gives up waiting still has a use for slivers that have arrived.
+            // Verification is not cancelled, because a reader that stops waiting can still use the slivers that have arrived.
             if (!PassesByShape(node, slivers)
                 && await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
             {
@@ -218,7 +219,7 @@ internal sealed class SliverFetcher(
         }
     }
 
-    /// <summary>The first sliver that does not verify; null when all do.</summary>
+    /// <summary>Returns the first invalid sliver, or null if all are valid.</summary>
     public (SliverIndex Index, SliverFault Fault)? FindWrong(Sliver[] slivers)
     {
         Sliver[] unknown = Array.FindAll(slivers, sliver => known?.Contains(metadata, sliver) != true);
@@ -233,7 +234,9 @@ internal sealed class SliverFetcher(
         return null;
     }
 
-    /// <summary>Borrows the slivers from a node of this process, or asks for a bundle. Null if they must be fetched singly.</summary>
+    /// <summary>
+    /// Borrows the slivers from an in-process node, or requests a bundle. Returns null if they must be fetched individually.
+    /// </summary>
     private async Task<Received?> ReceiveAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         StorageNodeClient client = clients.For(node);

@@ -15,13 +15,13 @@ internal sealed class SliverWindow : IAsyncDisposable
     private Fetch? _held;
     private int _next;
 
-    /// <summary>A window over the slivers from <paramref name="first"/> to <paramref name="last"/>; fetching starts at once.</summary>
-    /// <param name="fetcher">Where they come from.</param>
+    /// <summary>Creates a window from <paramref name="first"/> to <paramref name="last"/>, and starts fetching immediately.</summary>
+    /// <param name="fetcher">Fetches the slivers.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="first">The first one, which is taken first.</param>
-    /// <param name="last">The last one.</param>
-    /// <param name="width">How many are fetched ahead.</param>
-    /// <param name="holdLast">Whether the last one is fetched now and kept until its turn.</param>
+    /// <param name="first">The first sliver.</param>
+    /// <param name="last">The last sliver, inclusive.</param>
+    /// <param name="width">The number of slivers to prefetch.</param>
+    /// <param name="holdLast">Whether to fetch the last sliver immediately, and hold it until it is needed.</param>
     public SliverWindow(SliverFetcher fetcher, TimeProvider time, SliverIndex first, SliverIndex last, int width, bool holdLast)
     {
         _fetcher = fetcher;
@@ -37,19 +37,22 @@ internal sealed class SliverWindow : IAsyncDisposable
     /// <summary>Whether the next sliver can be taken without waiting.</summary>
     public bool IsNextReady => _ahead.TryPeek(out Fetch? head) && head.HasCome;
 
-    /// <summary>The last sliver, once all under way have come and as long as it has not been taken; null if it is not held.</summary>
+    /// <summary>Returns the held last sliver without taking it, or null if none is held. The window must have been filled.</summary>
     public async Task<FetchedSliver?> PeekLastAsync() => _held is null ? null : await _held.Sliver.ConfigureAwait(false);
 
     private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);
 
-    /// <summary>When most rows of a short blob are here, a few parity slivers cost less than symbols of two thirds of all.</summary>
+    /// <summary>
+    /// Whether to skip recovery. With most rows of a short blob fetched, a few parity slivers cost less than symbols from two thirds of the
+    /// shards.
+    /// </summary>
     public bool IsRebuildCheaper { get; init; }
 
     /// <summary>Whether a recovery may add slivers beyond the window's width.</summary>
     public bool MayOverfill { get; init; }
 
-    /// <summary>Waits for everything under way.</summary>
-    /// <returns>Whether everything has come or has been recovered.</returns>
+    /// <summary>Waits for all pending fetches.</summary>
+    /// <returns>Whether every sliver was fetched or recovered.</returns>
     public async Task<bool> FillAsync(CancellationToken cancellationToken)
     {
         Fetch[] underWay = UnderWay();
@@ -63,7 +66,9 @@ internal sealed class SliverWindow : IAsyncDisposable
         return true;
     }
 
-    /// <summary>The next sliver, which the caller disposes; null when it can be neither fetched in time nor recovered.</summary>
+    /// <summary>
+    /// Takes the next sliver, which the caller disposes. Returns null if it can be neither fetched in time nor recovered.
+    /// </summary>
     public async Task<FetchedSliver?> TakeAsync(CancellationToken cancellationToken)
     {
         Fetch head = _ahead.Peek();
@@ -72,7 +77,7 @@ internal sealed class SliverWindow : IAsyncDisposable
             await SettleAsync([head], cancellationToken).ConfigureAwait(false);
         if (!head.HasCome)
         {
-            // This shows which neighbours are missing too. Those that arrive are just as useful for rebuilding the blob.
+            // Wait to learn which adjacent slivers are missing too. The slivers that arrive are also useful for a rebuild.
             await SettleAsync(UnderWay(), cancellationToken).ConfigureAwait(false);
             if (!head.HasCome && !await TryRecoverFromAsync(head.Index, cancellationToken).ConfigureAwait(false))
                 return null;
@@ -85,7 +90,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         return await head.Sliver.ConfigureAwait(false);
     }
 
-    /// <summary>The slivers up to the first that cannot be had. Another thread takes as many in advance as the window has.</summary>
+    /// <summary>Yields slivers until one is unavailable. Another thread reads ahead by the width of the window.</summary>
     public async IAsyncEnumerable<FetchedSliver> TakeAheadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -106,7 +111,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes every sliver that has come, and stops the others.</summary>
+    /// <summary>Takes every sliver that has arrived, and cancels the other fetches.</summary>
     public async Task<List<FetchedSliver>> TakeAllAsync()
     {
         await StopAsync(UnderWay()).ConfigureAwait(false);
@@ -118,7 +123,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         return come;
     }
 
-    /// <summary>Stops what is under way and gives back what has come.</summary>
+    /// <summary>Cancels pending fetches and releases the fetched slivers.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (FetchedSliver sliver in await TakeAllAsync().ConfigureAwait(false))
@@ -129,7 +134,7 @@ internal sealed class SliverWindow : IAsyncDisposable
     {
         try
         {
-            // This is the only writer, so the room stays.
+            // This is the only writer, so TryWrite cannot fail after WaitToWriteAsync.
             while (_ahead.Count > 0 && await ready.WaitToWriteAsync(cancellationToken).ConfigureAwait(false)
                 && await TakeAsync(cancellationToken).ConfigureAwait(false) is { } sliver)
                 ready.TryWrite(sliver);
@@ -140,7 +145,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until these have come or failed, and gives up those that are slow. Suspects get less time than the others.</summary>
+    /// <summary>Waits for the fetches to complete, and cancels slow fetches. Suspect nodes get a shorter timeout.</summary>
     private async Task SettleAsync(Fetch[] fetches, CancellationToken cancellationToken)
     {
         IEnumerable<Fetch[]> bySuspicion = fetches.Where(static fetch => !fetch.Sliver.IsCompleted)
@@ -165,7 +170,7 @@ internal sealed class SliverWindow : IAsyncDisposable
             await ((Task)fetch.Sliver).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Recovers a missing sliver together with its missing neighbours. Nothing may be under way.</summary>
+    /// <summary>Recovers a missing sliver together with its missing neighbours. No fetch may be pending.</summary>
     private async Task<bool> TryRecoverFromAsync(SliverIndex first, CancellationToken cancellationToken)
     {
         if (IsRebuildCheaper)
@@ -193,7 +198,7 @@ internal sealed class SliverWindow : IAsyncDisposable
     private void FetchAhead()
     {
         int remaining = _last.Value + 1 - _next, count = Math.Min(_width - _ahead.Count, remaining);
-        // Waits for room for a whole bundle; otherwise every sliver that is taken would cause a request of its own.
+        // Wait until there is room for a whole bundle. Otherwise each sliver that is taken would trigger its own request.
         if (count <= 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
             return;
         Fetch? held = count == remaining ? _held : null;
@@ -210,7 +215,7 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     private IEnumerable<Fetch> StartGroup(SliverIndex[] group)
     {
-        // It has no timer and no link, so it needs no disposal.
+        // This source has no timer and no linked token, so it does not need to be disposed.
         CancellationTokenSource stop = new();
         return group.Zip(_fetcher.FetchGroup(group, Axis.Primary, stop.Token), (index, sliver) => new Fetch(index, sliver, stop));
     }
@@ -231,7 +236,7 @@ internal sealed class SliverWindow : IAsyncDisposable
 
 internal static class SliverIndices
 {
-    /// <summary>From <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
+    /// <summary>Enumerates the indices from <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
     public static IEnumerable<SliverIndex> Between(int first, int end) =>
         Enumerable.Range(first, end - first).Select(static index => new SliverIndex(index));
 }

@@ -5,22 +5,22 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.Recovery;
 
-/// <summary>A sliver to recover, and what its recovery starts from.</summary>
-/// <param name="Metadata">The blob.</param>
-/// <param name="Axis">Axis of the sliver.</param>
-/// <param name="Index">Which sliver.</param>
-/// <param name="Own">Symbols of it that the node has itself, right for sure and proven along the other axis.</param>
+/// <summary>A sliver to recover, with the symbols that are already available.</summary>
+/// <param name="Metadata">The blob's metadata.</param>
+/// <param name="Axis">The axis of the sliver.</param>
+/// <param name="Index">The index of the sliver.</param>
+/// <param name="Own">The symbols that the node already has. They must be valid, with proofs along the other axis.</param>
 public sealed record LostSliver(VerifiedBlobMetadata Metadata, Axis Axis, SliverIndex Index, IReadOnlyList<GeneralRecoverySymbol> Own)
 {
-    /// <summary>How many symbols it takes.</summary>
+    /// <summary>The number of symbols needed to recover the sliver.</summary>
     public int Needed => Metadata.Parameters.SymbolsPerSliver(Axis);
 
     /// <summary>The cell where this sliver crosses <paramref name="source"/>, a sliver of the other axis.</summary>
     public SymbolId CellWith(SliverIndex source) => Axis == Axis.Primary ? new SymbolId(Index, source) : new SymbolId(source, Index);
 
     /// <summary>
-    /// Where symbols may come from, best first: slivers of the other axis whose symbols are the sliver's own data, then the others; at
-    /// nodes in good standing, then the others; at those of the committee to fall back on last. The node that lost the sliver is excluded.
+    /// Lists the sources of symbols in order of preference: current holders before the fallback committee, healthy nodes before suspect
+    /// nodes, and systematic slivers before parity slivers. The node that lost the sliver is excluded.
     /// </summary>
     internal IEnumerable<SymbolSource> Sources(CommitteeSnapshot committee, ObjectId self, Func<CommitteeMember, bool> isSuspect)
     {

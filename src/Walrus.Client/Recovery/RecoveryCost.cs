@@ -4,12 +4,12 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Recovery;
 
-/// <summary>Bytes that have to be read from other nodes to get slivers back, in theory.</summary>
+/// <summary>Computes the theoretical number of bytes to download from other nodes to recover slivers.</summary>
 public static class RecoveryCost
 {
     private const int NodeBytes = Bytes32.Length + 1;
 
-    /// <summary>One symbol with its proof.</summary>
+    /// <summary>Returns the size of one symbol with its proof.</summary>
     public static long OfSymbol(VerifiedBlobMetadata metadata)
     {
         ArgumentNullException.ThrowIfNull(metadata);
@@ -17,14 +17,14 @@ public static class RecoveryCost
         return metadata.SymbolSize + NodeBytes * height;
     }
 
-    /// <summary>One sliver by symbols: as many as it has of its own.</summary>
+    /// <summary>Returns the cost of recovering one sliver from symbols, which takes as many symbols as the sliver has.</summary>
     public static long OfSliver(VerifiedBlobMetadata metadata, Axis axis)
     {
         ArgumentNullException.ThrowIfNull(metadata);
         return metadata.Parameters.SymbolsPerSliver(axis) * OfSymbol(metadata);
     }
 
-    /// <summary>The whole blob by the primary slivers that it reaches into, at least one.</summary>
+    /// <summary>Returns the cost of reading the whole blob: the primary slivers that hold its content, and at least one.</summary>
     public static long OfBlob(VerifiedBlobMetadata metadata)
     {
         ArgumentNullException.ThrowIfNull(metadata);

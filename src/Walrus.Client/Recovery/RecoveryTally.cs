@@ -6,8 +6,8 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// The actual and the ideal cost of getting slivers, in bytes read from other nodes: by symbols those that were lost, by transfer
-/// those of shards that moved. Also on the meter <c>Walrus</c>. Safe for concurrent use.
+/// Counts the actual and ideal bytes read from other nodes to recover lost slivers and to transfer the slivers of moved shards. The counts
+/// are also published on the <c>Walrus</c> meter. This class is thread-safe.
 /// </summary>
 public sealed class RecoveryTally
 {
@@ -24,7 +24,7 @@ public sealed class RecoveryTally
     private long _transferSliverBytes;
     private long _transferSlivers;
 
-    /// <summary>A tally that starts at nothing.</summary>
+    /// <summary>Creates a tally with all counts at zero.</summary>
     public RecoveryTally(IMeterFactory meters)
     {
         ArgumentNullException.ThrowIfNull(meters);
@@ -40,22 +40,22 @@ public sealed class RecoveryTally
             meter.CreateCounter<long>("walrus.transfer.slivers", "By", "Bytes of slivers of moving shards that verified and were kept.");
     }
 
-    /// <summary>Bytes of answers with symbols, useful or not.</summary>
+    /// <summary>The bytes received in symbol responses, including symbols that were not used.</summary>
     public long BytesRead => Interlocked.Read(ref _bytesRead);
 
-    /// <summary>Data bytes of the recovered slivers.</summary>
+    /// <summary>The data bytes of the recovered slivers.</summary>
     public long SliverBytes => Interlocked.Read(ref _sliverBytes);
 
-    /// <summary>Bytes of symbols and proofs that the recovered slivers take (<see cref="RecoveryCost.OfSliver"/>).</summary>
+    /// <summary>The theoretical bytes of symbols and proofs for the recovered slivers (<see cref="RecoveryCost.OfSliver"/>).</summary>
     public long TheoryBytes => Interlocked.Read(ref _theoryBytes);
 
     /// <summary>How many slivers were recovered.</summary>
     public long Slivers => Interlocked.Read(ref _slivers);
 
-    /// <summary>Bytes read of slivers of moving shards, kept or not.</summary>
+    /// <summary>The bytes received in shard transfers, including slivers that were discarded.</summary>
     public long TransferBytesRead => Interlocked.Read(ref _transferBytesRead);
 
-    /// <summary>Data bytes of the transferred slivers.</summary>
+    /// <summary>The data bytes of the transferred slivers.</summary>
     public long TransferSliverBytes => Interlocked.Read(ref _transferSliverBytes);
 
     /// <summary>How many slivers were transferred.</summary>

@@ -9,8 +9,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// Gets lost slivers back one by one from symbols of other nodes, and believes none of them. About one sliver's worth is
-/// read for each, not the whole blob. One per process; safe for concurrent use.
+/// Recovers lost slivers individually from other nodes' symbols, verifying every symbol. Each recovery reads about one sliver's worth of
+/// data instead of the whole blob. Use one instance per process; it is thread-safe.
 /// </summary>
 public sealed class SliverRecoverer
 {
@@ -18,13 +18,13 @@ public sealed class SliverRecoverer
     private readonly BoundedWork _work;
     private readonly TimeProvider _time;
 
-    /// <summary>A recoverer.</summary>
-    /// <param name="clients">The nodes.</param>
-    /// <param name="work">Where symbols are verified and slivers decoded.</param>
+    /// <summary>Creates a recoverer.</summary>
+    /// <param name="clients">The storage node clients.</param>
+    /// <param name="work">Runs symbol verification and sliver decoding.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="tally">Counts what is read and recovered.</param>
-    /// <param name="options">When an answer is slow, and for how long nodes that failed are asked last.</param>
-    /// <param name="observer">Is notified when a node fails.</param>
+    /// <param name="tally">Counts the bytes read and recovered.</param>
+    /// <param name="options">The thresholds for slow responses and failed nodes.</param>
+    /// <param name="observer">An observer that is notified when a node fails.</param>
     public SliverRecoverer(
         StorageNodeClients clients, BoundedWork work, TimeProvider time, RecoveryTally tally,
         BlobReaderOptions? options = null, INodeObserver? observer = null)
@@ -41,12 +41,12 @@ public sealed class SliverRecoverer
     /// <summary>The cost of recovery so far.</summary>
     public RecoveryTally Tally { get; }
 
-    /// <summary>The sliver, verified.</summary>
-    /// <param name="lost">Which.</param>
+    /// <summary>Recovers and verifies a sliver.</summary>
+    /// <param name="lost">The sliver to recover.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
-    /// <param name="self">The node that lost it; it is not asked.</param>
+    /// <param name="self">The node that lost the sliver, which is not queried.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="BlobUnavailableException">Too few nodes give symbols.</exception>
+    /// <exception cref="BlobUnavailableException">Too few nodes returned symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task<Sliver> RecoverAsync(LostSliver lost, CommitteeSnapshot committee, ObjectId self, CancellationToken cancellation)
     {
@@ -68,7 +68,7 @@ public sealed class SliverRecoverer
     {
         IEnumerable<DecodingSymbol> verified = symbols.Select(static symbol => symbol.Symbol);
         Sliver sliver = SliverRecovery.Decode(verified, lost.Axis, lost.Index, lost.Metadata.SymbolSize, lost.Metadata.Parameters);
-        // Symbols were verified as they came in. If the whole is wrong all the same, the long way makes the proof of that.
+        // The symbols were already verified. If the sliver is still invalid, the slower method produces the inconsistency proof.
         return SliverVerifier.Check([sliver], lost.Metadata)[0] == SliverFault.None
             ? sliver
             : SliverRecovery.Recover(symbols, lost.Axis, lost.Index, lost.Metadata);

@@ -11,13 +11,13 @@ using Walrus.Core.Recovery;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// Gets symbols of one lost sliver from single nodes; none leaves here unverified, and wrong ones are blamed on their node.
+/// Fetches symbols of one lost sliver from individual nodes. It verifies every symbol, and reports nodes that send invalid symbols.
 /// </summary>
 internal sealed class SymbolFetcher(
     LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, RecoveryTally tally)
 {
-    /// <summary>The symbols that the node has of those asked for, by their source.</summary>
-    /// <exception cref="StorageNodeException">The node failed, has none, or gave something wrong.</exception>
+    /// <summary>Requests one symbol for each source sliver, and returns the symbols that the node has.</summary>
+    /// <exception cref="StorageNodeException">The node failed, has none of the symbols, or sent an invalid response.</exception>
     public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(
         CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellationToken)
     {
@@ -25,7 +25,7 @@ internal sealed class SymbolFetcher(
         using NodeReputation.Watch watch = reputation.Begin(node, bytes);
         try
         {
-            // Proofs along the other axis: if the sliver turns out to be inconsistent, they show it (data plane 11.2).
+            // Request proofs along the other axis, which can prove that the sliver is inconsistent (data plane 11.2).
             SymbolFilter filter = new SymbolFilter.Cells([.. sources.Select(lost.CellWith)], lost.Axis.Orthogonal());
             using PooledBytes body = await clients.For(node)
                 .GetRecoverySymbolsAsync(lost.Metadata.BlobId, filter, lost.Metadata.SymbolSize, cancellationToken).ConfigureAwait(false);

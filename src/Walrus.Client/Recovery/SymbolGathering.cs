@@ -6,13 +6,13 @@ using Walrus.Core.Recovery;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// Collects exactly as many symbols of a sliver as it takes, each node asked once for all that it is to give. Other nodes stand in
-/// for what a node fails to give, and for nodes that are slow as well.
+/// Collects exactly as many symbols as a sliver's recovery needs, batching the requests by node. Symbols that fail or are slow are
+/// requested from other nodes.
 /// </summary>
 internal sealed class SymbolGathering(
     LostSliver lost, SymbolFetcher fetcher, IEnumerable<SymbolSource> sources, TimeSpan slowAfter, TimeProvider time)
 {
-    // Keeps the request line far below what servers take.
+    // This keeps the request line well below the servers' length limit.
     private const int SymbolsPerRequest = 256;
 
     private readonly Dictionary<SliverIndex, GeneralRecoverySymbol> _held =
@@ -23,10 +23,10 @@ internal sealed class SymbolGathering(
     /// <summary>The errors of the nodes that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
-    /// <summary>How many symbols are here.</summary>
+    /// <summary>The number of symbols collected so far.</summary>
     public int Count => _held.Count;
 
-    /// <summary>The symbols, or null when the nodes do not give enough.</summary>
+    /// <summary>Collects the symbols, or returns null if the nodes do not provide enough.</summary>
     public async Task<IReadOnlyCollection<GeneralRecoverySymbol>?> RunAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -55,7 +55,7 @@ internal sealed class SymbolGathering(
         }
         catch (TimeoutException)
         {
-            // Those under way may still answer; others are asked beside them.
+            // The running requests may still succeed, so keep them and query other nodes in parallel.
             _running.ForEach(static request => request.IsSlow = true);
             Ask(cancellationToken);
             return;
@@ -93,7 +93,7 @@ internal sealed class SymbolGathering(
         }
     }
 
-    /// <summary>Asks for what is neither here nor under way at nodes that are not slow.</summary>
+    /// <summary>Requests the symbols that are still needed. Pending requests count unless they are slow.</summary>
     private void Ask(CancellationToken cancellationToken)
     {
         HashSet<SliverIndex> expected =

@@ -9,13 +9,13 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>Requests whose body is a blob.</summary>
+/// <summary>Sends HTTP requests whose body is a blob.</summary>
 internal static class BlobRequest
 {
-    /// <summary>Sends a request of a store, and reads the answer.</summary>
-    /// <exception cref="StoreRefusedException">The answer is too long. Others are judged by <paramref name="read"/>.</exception>
+    /// <summary>Sends a store request and reads the response.</summary>
+    /// <exception cref="StoreRefusedException">The response is too long, or <paramref name="read"/> rejects it.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke midway, so the blob may or may not be stored.</exception>
-    /// <exception cref="GatewayUnreachableException">The other side cannot be reached.</exception>
+    /// <exception cref="GatewayUnreachableException">The server cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public static async Task<T> SendAsync<T>(
         HttpClient http, HttpRequestMessage request, Func<HttpResponseMessage, ReadOnlyMemory<byte>, T> read,
@@ -43,7 +43,7 @@ internal static class BlobRequest
         }
     }
 
-    /// <summary>The reason in an error answer, which is an envelope or plain text (HTTP API 2).</summary>
+    /// <summary>Creates the exception for an error response, whose body is an envelope or plain text (HTTP API 2).</summary>
     public static StoreRefusedException Refusal(HttpStatusCode code, ReadOnlyMemory<byte> body)
     {
         if (ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope))
@@ -65,7 +65,7 @@ internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress, l
     /// <summary>Whether anything may have been sent.</summary>
     public bool HasStarted { get; private set; }
 
-    /// <summary>Why the blob could not be read; the client's own error hides it.</summary>
+    /// <summary>The error from reading the blob, if any. It is saved here because HttpClient's own exception hides it.</summary>
     public IOException? Unreadable { get; private set; }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

@@ -39,7 +39,7 @@ internal sealed record FileHeaders
         }
     }
 
-    /// <summary>Without a content type, the name's extension decides.</summary>
+    /// <summary>Creates the headers, deriving a missing content type from the name's extension.</summary>
     public static FileHeaders Guess(string? name, string? contentType) => new(name, contentType ?? FileTypes.Find(name ?? ""));
 
     /// <summary>Reads the attributes of a blob object, whichever program set them.</summary>

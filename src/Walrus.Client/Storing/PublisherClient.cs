@@ -13,14 +13,14 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Storing;
 
 /// <summary>Stores blobs through a gateway, which pays for them.</summary>
-/// <param name="http">Has the gateway's base address. It must not time out uploads, and is not disposed.</param>
+/// <param name="http">An HTTP client with the gateway as its base address. It must not time out uploads. The caller disposes it.</param>
 public sealed class PublisherClient(HttpClient http)
 {
-    /// <summary>Lets a gateway store that asks for a token; each is good for one store. It is sent with nothing else.</summary>
+    /// <summary>The token for a gateway that requires one. A token is valid for one store, and is sent only with store requests.</summary>
     public string? Token { get; init; }
 
     /// <summary>Stores a blob for at least a week, or as long as the network allows. The gateway keeps the blob object.</summary>
-    /// <exception cref="LedgerApiException">The gateway does not say how long its epochs are. Nothing was stored.</exception>
+    /// <exception cref="LedgerApiException">The epoch duration could not be read from the gateway. Nothing was stored.</exception>
     /// <inheritdoc cref="StoreAsync(IBlobSource, StoreOrder, IProgress{long}?, CancellationToken)"/>
     public async Task<StoreReceipt> StoreAsync(IBlobSource blob, CancellationToken cancellation = default)
     {
@@ -29,7 +29,7 @@ public sealed class PublisherClient(HttpClient http)
     }
 
     /// <summary>Stores a blob.</summary>
-    /// <exception cref="StoreRefusedException">The gateway refuses, or fails.</exception>
+    /// <exception cref="StoreRefusedException">The gateway rejected the store, or failed.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke midway, so the blob may or may not be stored.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached. Nothing was stored.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
@@ -63,7 +63,7 @@ public sealed class PublisherClient(HttpClient http)
     private HttpRequestMessage CreateStoreRequest(PublisherUpload upload, HttpContent content)
     {
         HttpRequestMessage request = new(HttpMethod.Put, PathOf(upload.Order)) { Content = content };
-        // A body that will be refused need not be sent.
+        // With Expect: 100-continue, the body is not sent if the gateway rejects the request.
         if (content is BlobContent)
             request.Headers.ExpectContinue = true;
         if (Token is not null)
@@ -75,7 +75,7 @@ public sealed class PublisherClient(HttpClient http)
         return request;
     }
 
-    /// <summary>The request with the missing bytes. Starts the upload if the gateway does not know it.</summary>
+    /// <summary>Creates the request for the remaining bytes. Starts a new upload if the gateway does not know this one.</summary>
     private async Task<HttpRequestMessage> ResumeAsync(PublisherUpload upload, CancellationToken cancellationToken)
     {
         long? received = upload.Location is null ? null : await FindOffsetAsync(upload, cancellationToken).ConfigureAwait(false);
@@ -109,7 +109,7 @@ public sealed class PublisherClient(HttpClient http)
         }
     }
 
-    /// <summary>The number of bytes that the gateway has; null if it has lost the upload.</summary>
+    /// <summary>Gets the number of bytes that the gateway has received, or null if it has lost the upload.</summary>
     private async Task<long?> FindOffsetAsync(PublisherUpload upload, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Head, upload.Location);
@@ -141,7 +141,7 @@ public sealed class PublisherClient(HttpClient http)
         return new Uri(path.ToString(), UriKind.Relative);
     }
 
-    /// <exception cref="StoreRefusedException">The answer is an error, which may come with status 200.</exception>
+    /// <exception cref="StoreRefusedException">The response is an error, which can have status 200.</exception>
     private static StoreReceipt ToReceipt(HttpStatusCode code, JsonElement json) => ApiJson.Read<BlobStoreResultBody>(json) switch
     {
         { NewlyCreated: { BlobObject: var blob } created } =>
@@ -168,7 +168,7 @@ public sealed class PublisherClient(HttpClient http)
     }
 }
 
-/// <summary>One store at a gateway, across all its attempts.</summary>
+/// <summary>The state of one upload to a gateway, across all its attempts.</summary>
 internal sealed class PublisherUpload(IBlobSource blob, StoreOrder order)
 {
     public IBlobSource Blob => blob;
@@ -184,6 +184,6 @@ internal sealed class PublisherUpload(IBlobSource blob, StoreOrder order)
     /// <summary>The gateway's address for a resumable upload that has started.</summary>
     public Uri? Location { get; set; }
 
-    /// <summary>The attempts that the gateway did not clearly refuse, and so may have paid for.</summary>
+    /// <summary>The number of attempts that the gateway did not clearly reject, and so may have paid for.</summary>
     public int UncertainAttempts { get; set; }
 }

@@ -11,12 +11,12 @@ using Walrus.Core.Messages;
 namespace Walrus.Client.Storing;
 
 /// <summary>Asks an upload relay to encode blobs and send them to the storage nodes. Their owner registers and certifies them.</summary>
-/// <param name="http">Reaches the relay; its base address is the relay's. It must not limit the time of an upload. Not disposed.</param>
+/// <param name="http">An HTTP client with the relay as its base address. It must not time out uploads. The caller disposes it.</param>
 public sealed class RelayClient(HttpClient http)
 {
     /// <summary>Whether the relay works without a tip.</summary>
-    /// <exception cref="StoreRefusedException">It does not say.</exception>
-    /// <exception cref="GatewayUnreachableException">It cannot be reached.</exception>
+    /// <exception cref="StoreRefusedException">The relay did not return its tip configuration.</exception>
+    /// <exception cref="GatewayUnreachableException">The relay cannot be reached.</exception>
     public async Task<bool> IsFreeAsync(CancellationToken cancellation = default)
     {
         try
@@ -34,13 +34,13 @@ public sealed class RelayClient(HttpClient http)
         }
     }
 
-    /// <summary>Uploads a blob that is registered, and returns what the storage nodes confirm.</summary>
+    /// <summary>Uploads a registered blob, and returns the storage nodes' confirmation certificate.</summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="id">Its id.</param>
-    /// <param name="deletable">Its blob object, if that can be deleted; null for a permanent one.</param>
+    /// <param name="id">The blob's id.</param>
+    /// <param name="deletable">The blob object of a deletable blob, or null for a permanent blob.</param>
     /// <param name="progress">Receives the number of bytes sent.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StoreRefusedException">The relay refuses, or fails.</exception>
+    /// <exception cref="StoreRefusedException">The relay rejected the upload, or failed.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke midway.</exception>
     /// <exception cref="GatewayUnreachableException">The relay cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>The options of one store at a gateway.</summary>
-/// <param name="Epochs">Lifetime in epochs, the current one included.</param>
+/// <summary>Options for storing a blob through a gateway.</summary>
+/// <param name="Epochs">The lifetime in epochs, including the current epoch.</param>
 public sealed record StoreOrder(uint Epochs)
 {
     /// <summary>The minimum lifetime of a blob when the caller specifies none.</summary>
@@ -14,18 +14,18 @@ public sealed record StoreOrder(uint Epochs)
     public static StoreOrder Usual(NetworkDetails network)
     {
         ArgumentNullException.ThrowIfNull(network);
-        // The current epoch may be about to end: only those after it count.
+        // The current epoch may be about to end, so it does not count towards the lifetime.
         double epochs = 1 + Math.Ceiling(UsualLifetime / network.EpochDuration);
         return new StoreOrder((uint)Math.Min(epochs, network.Info.MaxEpochsAhead));
     }
 
-    /// <summary>Whether the blob cannot be deleted before its end.</summary>
+    /// <summary>Whether the blob cannot be deleted before it expires.</summary>
     public bool Permanent { get; init; }
 
-    /// <summary>Whether to store it even if a permanent copy lasts as long.</summary>
+    /// <summary>Whether to store the blob even if a permanent copy already lasts as long.</summary>
     public bool Force { get; init; }
 
-    /// <summary>Whether to make the blob object public, so that any account can extend it. It has no owner then.</summary>
+    /// <summary>Whether to share the blob object, so that any account can extend it. A shared object has no owner.</summary>
     public bool Share { get; init; }
 
     /// <summary>The account that receives the blob object; null for the gateway.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Client.Text;
 
-/// <summary>Durations and sizes as people type them: a number and a unit.</summary>
+/// <summary>Parses durations and sizes that are written as a number and a unit.</summary>
 public static class Quantity
 {
     private static readonly (string Unit, long Milliseconds)[] Durations =

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Walrus.Client.Text;
 
-/// <summary>Rounded quantities, for estimates.</summary>
+/// <summary>Formats rounded quantities for estimates.</summary>
 internal static class RoundText
 {
     private const long Minute = 60, Hour = 60 * Minute, Day = 24 * Hour, Year = 31_557_600, Month = Year / 12;
 
     private static readonly string[] SizeUnits = ["bytes", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-    /// <summary>"40 minutes", "12 days", "5 years".</summary>
+    /// <summary>Formats a duration, for example as "40 minutes", "12 days" or "5 years".</summary>
     public static string Duration(long seconds)
     {
         (long length, string unit) = seconds switch

@@ -7,9 +7,9 @@ public static class ShardAdvice
 {
     private static readonly RedStuffParameters[] Usual = [new(100), new(301), new(1000)];
 
-    /// <summary>The smallest usual network that holds a blob of this size; null if none does.</summary>
+    /// <summary>Returns the smallest standard network size that fits a blob of this size, or null if none does.</summary>
     public static RedStuffParameters? ForBlob(long size) => Usual.FirstOrDefault(network => size <= network.MaxBlobSize);
 
-    /// <summary>The smallest usual network that holds a quilt of this many files; null if none does.</summary>
+    /// <summary>Returns the smallest standard network size that fits a quilt of this many files, or null if none does.</summary>
     public static RedStuffParameters? ForQuilt(int files) => Usual.FirstOrDefault(network => files < network.SecondarySymbols);
 }

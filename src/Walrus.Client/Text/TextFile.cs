@@ -3,14 +3,14 @@ using System.Text.Unicode;
 
 namespace Walrus.Client.Text;
 
-/// <summary>Text as editors and shells save it: in UTF-8 or UTF-16, with or without a byte order mark, or in UTF-32 with one.</summary>
+/// <summary>Decodes text files in UTF-8 or UTF-16, with or without a byte order mark (BOM), or in UTF-32 with a BOM.</summary>
 internal static class TextFile
 {
     private static readonly Encoding BigEndianUtf32 = new UTF32Encoding(bigEndian: true, byteOrderMark: true);
 
     public static string Read(string path) => Decode(File.ReadAllBytes(path));
 
-    /// <summary>The text without its byte order mark. Invalid bytes become U+FFFD.</summary>
+    /// <summary>Decodes text and removes its BOM. Invalid bytes become U+FFFD.</summary>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
         (Encoding encoding, int mark) = Detect(bytes);
@@ -23,14 +23,16 @@ internal static class TextFile
 
     public static bool IsUnicode(ReadOnlySpan<byte> bytes) => Detect(bytes).Encoding is not UTF8Encoding || Utf8.IsValid(bytes);
 
-    /// <summary>The text in UTF-8, as JSON parsers need it. UTF-8 is neither copied nor checked.</summary>
+    /// <summary>Converts text to UTF-8 for JSON parsers. Input that is already UTF-8 is neither copied nor validated.</summary>
     public static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> bytes)
     {
         (Encoding encoding, int mark) = Detect(bytes.Span);
         return encoding is UTF8Encoding ? bytes[mark..] : Encoding.UTF8.GetBytes(encoding.GetString(bytes.Span[mark..]));
     }
 
-    /// <summary>The start of a file for a viewer; null if it is not text. A last character that is cut in half is left out.</summary>
+    /// <summary>
+    /// Decodes the start of a file for a preview, dropping a truncated last character. Returns null if the file is not text.
+    /// </summary>
     public static string? TryDecodeStart(ReadOnlySpan<byte> start, bool isWhole)
     {
         (Encoding encoding, int mark) = Detect(start);
@@ -39,14 +41,14 @@ internal static class TextFile
         char[] letters = new char[encoding.GetMaxCharCount(start.Length)];
         ReadOnlySpan<char> text = letters.AsSpan(0, decoder.GetChars(start[mark..], letters, flush: isWhole));
 
-        // Most bytes are valid UTF-16, so without a mark only alphabets count.
+        // Most byte sequences are valid UTF-16, so without a BOM, accept only alphabetic scripts.
         bool isGuess = mark == 0 && encoding is UnicodeEncoding;
         if (isGuess && (text.Length < 2 || text.ContainsAnyInRange('\0', '\b') || text.ContainsAnyInRange('\u2200', '\uffff')))
             return null;
         return text.ContainsAny('\0', '\uffff') ? null : text.ToString();
     }
 
-    /// <summary>The encoding, and the length of its mark. Unmarked UTF-16 is known by its first letter, which must be ASCII.</summary>
+    /// <summary>Detects the encoding and the BOM length. UTF-16 without a BOM is recognized only if its first character is ASCII.</summary>
     private static (Encoding Encoding, int Mark) Detect(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),

@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Client.Text;
 
-/// <summary>URLs in messages.</summary>
+/// <summary>Makes URLs safe to include in messages.</summary>
 internal static partial class UrlText
 {
-    /// <summary>The text without the user and password of any URL in it, valid or not.</summary>
+    /// <summary>Masks the user name and password of every URL in a string, even if the URL is invalid.</summary>
     public static string WithoutPassword(this string text) => UserInfo().Replace(text, "://***@");
 
     [GeneratedRegex(@"://\S*@")]

@@ -9,7 +9,7 @@ namespace Walrus.Client.Text;
 /// </summary>
 public static class VisibleText
 {
-    /// <summary>The text with such characters spelled out.</summary>
+    /// <summary>Replaces unsafe characters with escape sequences.</summary>
     public static string Visible(this string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -31,7 +31,7 @@ public static class VisibleText
         return visible.ToString();
     }
 
-    // Joiners stay: some scripts and emoji need them.
+    // Zero-width joiners are allowed, because some scripts and emoji need them.
     private static bool IsHarmful(char letter) =>
         char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
         || letter is '\u061c' or '\u200e' or '\u200f' or (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069');

@@ -7,17 +7,17 @@ namespace Walrus.Client.Transfer;
 /// <summary>The node that takes over a shard.</summary>
 public interface IShardReceiver
 {
-    /// <summary>Signs the requests.</summary>
+    /// <summary>The key that signs the transfer requests.</summary>
     BlsSecretKey Key { get; }
 
-    /// <summary>The metadata that slivers of a blob are judged by; null when nothing of the blob is wanted.</summary>
-    /// <exception cref="Reading.BlobUnavailableException">No node has them now.</exception>
+    /// <summary>Gets the metadata for verifying a blob's slivers, or null if the receiver does not need the blob.</summary>
+    /// <exception cref="Reading.BlobUnavailableException">No node can provide the metadata at the moment.</exception>
     ValueTask<VerifiedBlobMetadata?> FindMetadataAsync(BlobId blob, CancellationToken cancellation);
 
-    /// <summary>Keeps a verified sliver.</summary>
-    /// <param name="blob">Its blob.</param>
-    /// <param name="slice">Its shard and axis.</param>
-    /// <param name="bcs">BCS of SliverData; valid until the task completes.</param>
+    /// <summary>Stores a verified sliver.</summary>
+    /// <param name="blob">The sliver's blob.</param>
+    /// <param name="slice">The sliver's shard and axis.</param>
+    /// <param name="bcs">The BCS-encoded SliverData, which is valid until the task completes.</param>
     /// <param name="cancellation">Cancels the call.</param>
     ValueTask KeepAsync(BlobId blob, ShardSlice slice, ReadOnlyMemory<byte> bcs, CancellationToken cancellation);
 }

@@ -14,24 +14,24 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Transfer;
 
 /// <summary>
-/// Fetches slivers of a shard from the node that had it before, and believes it nothing: each is checked against its blob's metadata before
-/// it is kept. One per process; safe for concurrent use.
+/// Fetches a shard's slivers from its previous owner, and verifies each sliver against its blob's metadata before storing it. Use one
+/// instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The nodes.</param>
-/// <param name="work">Where requests are signed and slivers verified.</param>
-/// <param name="tally">Counts what is read and kept.</param>
-/// <param name="observer">Is notified when a node sends invalid data.</param>
+/// <param name="clients">The storage node clients.</param>
+/// <param name="work">Runs request signing and sliver verification.</param>
+/// <param name="tally">Counts the bytes read and stored.</param>
+/// <param name="observer">An observer that is notified when a node sends invalid data.</param>
 public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, RecoveryTally tally, INodeObserver? observer = null)
 {
-    /// <summary>Fetches one answer. Returns the last blob in it; null when the node has no more.</summary>
+    /// <summary>Fetches one batch. Returns the id of its last blob, or null if the node has no more slivers.</summary>
     /// <param name="source">The node that had the shard.</param>
-    /// <param name="slice">What is asked for.</param>
+    /// <param name="slice">The batch to request.</param>
     /// <param name="epoch">The current epoch.</param>
-    /// <param name="receiver">Owner of the shard in this epoch.</param>
-    /// <param name="cancellation">Gives up; what is kept by then stays.</param>
-    /// <exception cref="StorageNodeRefusedException">The node does not give the shard, or not now.</exception>
+    /// <param name="receiver">The owner of the shard in this epoch.</param>
+    /// <param name="cancellation">Cancels the call. Slivers that are already stored are kept.</param>
+    /// <exception cref="StorageNodeRefusedException">The node rejected the request, possibly only temporarily.</exception>
     /// <exception cref="NodeUnreachableException">The node cannot be reached.</exception>
-    /// <exception cref="InvalidNodeAnswerException">A sliver does not verify, or was not asked for: it must not be asked again.</exception>
+    /// <exception cref="InvalidNodeAnswerException">The node sent an invalid or unrequested sliver. Do not query it again.</exception>
     public async Task<BlobId?> FetchAsync(
         CommitteeMember source, ShardSlice slice, Epoch epoch, IShardReceiver receiver, CancellationToken cancellation)
     {

@@ -6,19 +6,16 @@ namespace Walrus.Client.Watching;
 /// <summary>The meter and activity source of all parts of Walrus, so that an operator finds them under one name.</summary>
 public static class WalrusTelemetry
 {
-    /// <summary>Name of the meter and of the activity source.</summary>
+    /// <summary>The name of the meter and of the activity source.</summary>
     public const string Name = "Walrus";
 
-    // From an append to a fast disk to the deadline of an upload.
+    // The buckets range from an append on a fast disk to the upload deadline.
     private static readonly double[] Seconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
-    /// <summary>Steps of a request that show in its trace.</summary>
+    /// <summary>The activity source for the steps in a request's trace.</summary>
     public static ActivitySource Activities { get; } = new(Name);
 
-    /// <summary>A histogram of times in seconds.</summary>
-    /// <param name="meters">Makes the meter.</param>
-    /// <param name="name">Name of the instrument.</param>
-    /// <param name="description">What takes that time.</param>
+    /// <summary>Creates a histogram of durations in seconds.</summary>
     public static Histogram<double> CreateDuration(this IMeterFactory meters, string name, string description)
     {
         ArgumentNullException.ThrowIfNull(meters);

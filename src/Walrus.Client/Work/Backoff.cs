@@ -1,14 +1,14 @@
 namespace Walrus.Client.Work;
 
-/// <summary>Pauses that double up to a limit.</summary>
+/// <summary>Exponential backoff with a maximum delay.</summary>
 internal sealed class Backoff(TimeSpan first, TimeSpan max, TimeProvider time)
 {
     private int _doublings;
 
-    /// <summary>Starts over with the first pause.</summary>
+    /// <summary>Resets the delay to its initial value.</summary>
     public void Reset() => _doublings = 0;
 
-    /// <summary>Waits, and doubles the next pause.</summary>
+    /// <summary>Waits, and doubles the next delay.</summary>
     public Task PauseAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(first.Ticks, _doublings), max.Ticks));

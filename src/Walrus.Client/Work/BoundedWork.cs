@@ -3,15 +3,15 @@ using System.Runtime.ExceptionServices;
 namespace Walrus.Client.Work;
 
 /// <summary>
-/// Runs computations on the thread pool, only so many at a time, so that encoding and verification never starve the
-/// threads that serve requests. One per process. Safe for concurrent use.
+/// Runs computations on the thread pool with limited concurrency, so that encoding and verification never starve the threads that serve
+/// requests. Use one instance per process; it is thread-safe.
 /// </summary>
 public sealed class BoundedWork : IDisposable
 {
     private readonly SemaphoreSlim _slots;
     private TaskScheduler? _workers;
 
-    /// <summary>At most <paramref name="slots"/> computations at a time; the number of processors by default.</summary>
+    /// <summary>Allows at most <paramref name="slots"/> concurrent computations. The default is the number of processors.</summary>
     public BoundedWork(int? slots = null)
     {
         Slots = slots ?? Environment.ProcessorCount;
@@ -19,18 +19,18 @@ public sealed class BoundedWork : IDisposable
         _slots = new SemaphoreSlim(Slots);
     }
 
-    /// <summary>How many run at a time.</summary>
+    /// <summary>The maximum number of concurrent computations.</summary>
     public int Slots { get; }
 
-    /// <summary>How many run now.</summary>
+    /// <summary>The number of running computations.</summary>
     internal int Running => Slots - _slots.CurrentCount;
 
-    /// <summary>The threads that a running computation may spread over: its own and one for each free slot.</summary>
+    /// <summary>The number of threads that a running computation may use: its own, plus one for each free slot.</summary>
     internal int AvailableThreads => 1 + _slots.CurrentCount;
 
     /// <summary>
-    /// Slots that keep their threads while work is waiting. An ordinary slot goes through the thread pool's queue for each piece of work,
-    /// so in a saturated process it is idle most of the time.
+    /// Creates an instance whose slots keep their threads while work is queued. An ordinary slot goes through the thread pool's queue for
+    /// each work item, so in a saturated process it is idle most of the time.
     /// </summary>
     internal static BoundedWork KeepingThreads(int slots) =>
         new(slots) { _workers = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, slots).ConcurrentScheduler };
@@ -48,7 +48,7 @@ public sealed class BoundedWork : IDisposable
         }
         catch (AggregateException e)
         {
-            // Work on several threads fails on several; the first failure is the cause.
+            // Parallel work can fail on several threads. Rethrow the first failure, which is the cause.
             ExceptionDispatchInfo.Throw(e.Flatten().InnerExceptions[0]);
             throw;
         }

@@ -1,9 +1,11 @@
 namespace Walrus.Client.Work;
 
-/// <summary>A time limit that follows progress: it counts from the latest sign of life, since whoever is slow is not down.</summary>
+/// <summary>A timeout that restarts whenever there is progress, so that a slow peer is not treated as down.</summary>
 internal sealed class Deadline : IDisposable
 {
-    /// <summary>The deadline passes after this many timeouts in any case. Otherwise a trickle could hold a caller for ever.</summary>
+    /// <summary>
+    /// The deadline always expires after this many timeouts. Otherwise a trickle of progress could block a caller forever.
+    /// </summary>
     public const int MaxTimeouts = 6;
 
     private readonly CancellationTokenSource _passed = new();
@@ -13,7 +15,7 @@ internal sealed class Deadline : IDisposable
     private readonly long _start;
     private readonly ITimer _timer;
 
-    /// <summary>Without <paramref name="progress"/>, it is a plain timeout.</summary>
+    /// <summary>Starts the deadline. If <paramref name="progress"/> is null, it is a plain timeout.</summary>
     public Deadline(TimeSpan timeout, TimeProvider time, Progress? progress)
     {
         (_timeout, _time, _progress, _start) = (timeout, time, progress, time.GetTimestamp());
@@ -23,7 +25,7 @@ internal sealed class Deadline : IDisposable
 
     public CancellationToken Token => _passed.Token;
 
-    // The source has no timer of its own, so it needs no disposal, which would race with the timer's call.
+    // The token source has no timer, so it need not be disposed. Disposing it would race with the timer callback.
     public void Dispose() => _timer.Dispose();
 
     private void Check()
@@ -36,7 +38,7 @@ internal sealed class Deadline : IDisposable
     }
 }
 
-/// <summary>When something last moved on. Safe for concurrent use.</summary>
+/// <summary>Records the time of the latest progress. This class is thread-safe.</summary>
 internal sealed class Progress(TimeProvider time)
 {
     private const long Never = long.MinValue;
@@ -45,7 +47,9 @@ internal sealed class Progress(TimeProvider time)
 
     public void Note() => Volatile.Write(ref _latest, time.GetTimestamp());
 
-    /// <summary>What is left of a timeout that began with the latest progress; zero or less if nothing is.</summary>
+    /// <summary>
+    /// Returns the time remaining of a timeout that started at the latest progress. Zero or less means that it has expired.
+    /// </summary>
     public TimeSpan TimeLeftOf(TimeSpan timeout) =>
         Volatile.Read(ref _latest) is not Never and var latest ? timeout - time.GetElapsedTime(latest) : TimeSpan.Zero;
 }

@@ -5,19 +5,19 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Work;
 
 /// <summary>
-/// Verifies slivers of one blob. Those that come in while others are being verified are taken together, because short
-/// slivers cost much less so than one by one: a quarter at 1000 shards. Safe for concurrent use.
+/// Verifies the slivers of one blob. Slivers that arrive during a verification are batched, because short slivers are much cheaper to
+/// verify together: a quarter of the cost at 1000 shards. This class is thread-safe.
 /// </summary>
 /// <param name="metadata">The blob's metadata.</param>
-/// <param name="work">Where slivers are verified.</param>
+/// <param name="work">Runs the verification.</param>
 public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, BoundedWork work)
 {
     private readonly Lock _gate = new();
     private List<Entry> _waiting = [];
     private bool _isRunning;
 
-    /// <summary>Requires that a sliver is of the blob. Its memory is read until the task has completed.</summary>
-    /// <exception cref="InvalidSliverException">It is not.</exception>
+    /// <summary>Verifies that a sliver belongs to the blob. Its memory must stay valid until the task completes.</summary>
+    /// <exception cref="InvalidSliverException">The sliver is invalid.</exception>
     public async Task VerifyAsync(Sliver sliver)
     {
         Entry entry = new(sliver);
@@ -29,7 +29,7 @@ public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, Bound
             _isRunning = true;
         }
 
-        // Not awaited: it continues for later callers, and its failures reach each through their entry.
+        // The loop is not awaited, because it continues for later callers. Each caller receives failures through its own entry.
         if (isFirst)
             _ = WorkOffAsync();
         SliverFault fault = await entry.Fault.Task.ConfigureAwait(false);
