@@ -128,7 +128,7 @@ public sealed class ChallengeAuditTests
 
     private static ChallengeTranscript With(TranscriptRound round) => Transcript with { Rounds = [round] };
 
-    /// <summary>With the first command of a kind changed.</summary>
+    /// <summary>Returns the transcript with the first command of a type changed.</summary>
     private static ChallengeTranscript With<T>(Func<T, T> change) where T : TranscriptCommand
     {
         T first = Transcript.Transactions.OfType<T>().First();

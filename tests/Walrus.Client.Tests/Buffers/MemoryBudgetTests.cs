@@ -41,7 +41,7 @@ public sealed class MemoryBudgetTests
         Task<MemoryLease> large = budget.TakeAsync(80, Wait, Test).AsTask();
         Task<MemoryLease> small = budget.TakeAsync(20, Wait, Test).AsTask();
         Assert.False(large.IsCompleted);
-        Assert.False(small.IsCompleted); // would fit, but the large one was first
+        Assert.False(small.IsCompleted); // It would fit, but the large request is ahead of it.
         first.Dispose();
         (await large).Dispose();
         (await small).Dispose();

@@ -232,14 +232,14 @@ public sealed class ManifestTests
         return await manifest.ReadAllAsync(default).ToArrayAsync();
     }
 
-    /// <summary>A file whose content is never read.</summary>
+    /// <summary>Creates a file whose content is never read.</summary>
     private static HashedFile Hashed(string path, int length = 10)
     {
         Bytes32 hash = Chunk.HashOf(Encoding.UTF8.GetBytes($"{path}/{length}"));
         return new HashedFile(path, "image/png", length, hash, [new Piece(hash, length, static _ => throw new IOException())]);
     }
 
-    /// <summary>Keeps the pages of what is published, and counts bytes.</summary>
+    /// <summary>A fake network that stores the published pages and counts the bytes transferred.</summary>
     private sealed class Network
     {
         private readonly Dictionary<Bytes32, byte[]> _pages = [];

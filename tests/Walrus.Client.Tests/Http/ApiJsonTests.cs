@@ -5,7 +5,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Client.Tests.Http;
 
-/// <summary>The rules that all bodies share, shown on a committee and on the answer to a store.</summary>
+/// <summary>Tests the JSON rules that all bodies share, using a committee and a store response as examples.</summary>
 public sealed class ApiJsonTests
 {
     private const string Committee =

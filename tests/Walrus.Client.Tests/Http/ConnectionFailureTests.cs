@@ -12,7 +12,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Tests.Http;
 
-/// <summary>However a connection fails, each client throws the exception that it documents.</summary>
+/// <summary>Each client throws its documented exception for every kind of connection failure.</summary>
 public sealed class ConnectionFailureTests
 {
     private static readonly BlobId Blob = new(new byte[32]);
@@ -104,7 +104,7 @@ public sealed class ConnectionFailureTests
             Timeout = timesOut ? TimeSpan.FromMilliseconds(100) : Timeout.InfiniteTimeSpan,
         };
 
-    /// <summary>Headers whose body never comes.</summary>
+    /// <summary>Creates a handler that sends the headers, but never the body.</summary>
     private static StubHandler Answer(HttpStatusCode status, bool breaksOff)
     {
         Pipe body = new();
@@ -113,7 +113,7 @@ public sealed class ConnectionFailureTests
         return StubHandler.Body(() => body.Reader.AsStream(), 100, status);
     }
 
-    /// <summary>A connection whose server died before it accepted it.</summary>
+    /// <summary>Creates a connection whose server stopped before accepting it.</summary>
     private static NetworkStream ResetConnection()
     {
         using TcpListener server = new(IPAddress.Loopback, 0);

@@ -36,7 +36,7 @@ public sealed class ProxyRulesTests
         Assert.Contains(
             "through the proxy", await FailAsync("https://walrus.example/", () => throw new SocketException((int)SocketError.NotConnected)),
             StringComparison.Ordinal);
-        // The page of a proxy that cannot reach the gateway.
+        // This is the error page of a proxy that cannot reach the gateway.
         Assert.StartsWith("502 Bad Gateway, through the proxy ", await FailAsync("http://walrus.example/", static () =>
             new HttpResponseMessage(HttpStatusCode.BadGateway)
             {

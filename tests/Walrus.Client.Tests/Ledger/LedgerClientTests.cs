@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Ledger;
 
-/// <summary>Whatever a gateway answers, the client gives a value or a <see cref="LedgerApiException"/>.</summary>
+/// <summary>For any response, the client either returns a value or throws <see cref="LedgerApiException"/>.</summary>
 public sealed class LedgerClientTests
 {
     [Theory]

@@ -36,7 +36,7 @@ internal sealed class EncodedBlob
         return bytes;
     }
 
-    /// <summary>The same slivers under metadata that a malicious writer made up.</summary>
+    /// <summary>Returns the same slivers with forged metadata, as a malicious writer would create them.</summary>
     public EncodedBlob Under(BlobMetadata metadata)
     {
         VerifiedBlobMetadata verified = VerifiedBlobMetadata.Verify(metadata.ComputeBlobId(), metadata, Metadata.Parameters);
@@ -45,7 +45,7 @@ internal sealed class EncodedBlob
 
     public byte[] Sliver(SliverPairIndex pair, Axis axis) => _slivers[pair, axis].ToBytes();
 
-    /// <summary>Puts everything where it belongs.</summary>
+    /// <summary>Stores the metadata and each sliver on the node that is responsible for it.</summary>
     public void StoreOn(MemoryNetwork network)
     {
         for (int pair = 0; pair < network.Parameters.Shards; pair++)

@@ -2,10 +2,10 @@ using CsCheck;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>Random misfortune.</summary>
+/// <summary>Generates random node faults.</summary>
 internal static class FaultGenerator
 {
-    /// <summary>A fault, or none, for each of ten nodes; up to <paramref name="most"/> of them have one.</summary>
+    /// <summary>Generates the faults of ten nodes, of which up to <paramref name="most"/> are faulty.</summary>
     public static Gen<NodeFault[]> OfTenNodes(int most, params NodeFault[] kinds)
     {
         int[] nodes = [.. Enumerable.Range(0, 10)];

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>The way to one node, with a switch for faults.</summary>
+/// <summary>An HTTP handler that injects faults into the requests to one node.</summary>
 internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : DelegatingHandler(inner)
 {
     private int _hanging;
@@ -11,7 +11,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
 
     public volatile NodeFault Fault;
 
-    /// <summary>Requests that wait for ever.</summary>
+    /// <summary>The number of requests that are currently hanging.</summary>
     public int Hanging => _hanging;
 
     /// <summary>Lets hanging requests through to the node.</summary>
@@ -20,7 +20,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
     /// <summary>The paths of all requests for slivers, single or bundled.</summary>
     public ConcurrentQueue<string> SliverRequests { get; } = new();
 
-    /// <summary>How long every request waits first, by the network's clock.</summary>
+    /// <summary>The delay added to every request, measured by the network's fake clock.</summary>
     public TimeSpan Latency { get; set; }
 
     public int Requests => _requests;
@@ -68,7 +68,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
         }
         catch (OperationCanceledException)
         {
-            // The worst ending: the connection fails just as its caller gives up, and HttpClient passes that failure on.
+            // Simulate the worst case: the connection fails just as the caller cancels, and HttpClient propagates that failure.
             throw new IOException("connection reset");
         }
         finally
@@ -77,7 +77,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
         }
     }
 
-    /// <summary>Asks the node for the other sliver of the pair.</summary>
+    /// <summary>Rewrites a request so that it fetches the other sliver of the pair.</summary>
     private static string SwapPath(string path) =>
         path.EndsWith("/primary", StringComparison.Ordinal) ? path[..^"primary".Length] + "secondary"
         : path.EndsWith("/secondary", StringComparison.Ordinal) ? path[..^"secondary".Length] + "primary"

@@ -8,7 +8,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>A committee of memory nodes behind the real endpoints, each reached by a way with a fault switch.</summary>
+/// <summary>A committee of in-memory nodes behind the real endpoints, with fault injection for each node.</summary>
 internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IAsyncDisposable
 {
     private static readonly TimeSpan PumpStep = TimeSpan.FromMilliseconds(50), PumpLimit = TimeSpan.FromHours(1);
@@ -35,7 +35,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
 
     public List<FaultyWay> Ways { get; } = [];
 
-    /// <summary>Stand-ins for direct calls, one for each node; empty if the nodes count as remote.</summary>
+    /// <summary>The fakes that receive in-process calls, one for each node. Empty if the nodes are treated as remote.</summary>
     public IReadOnlyList<IInProcessNode> InProcess { get; set; } = [];
 
     public StorageNodeClients Clients { get; }
@@ -63,7 +63,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
             Ways[node].Fault = fault;
     }
 
-    /// <summary>Lets time pass until the task has ended.</summary>
+    /// <summary>Advances the clock until the task completes.</summary>
     public async Task<T> PumpAsync<T>(Task<T> task)
     {
         await PumpUntilAsync(() => task.IsCompleted);
@@ -71,8 +71,8 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
     }
 
     /// <summary>
-    /// Lets time pass until something holds. The clock moves only when all work waits for it, so work takes no time, however slow the
-    /// machine is. This runs on a thread of its own, because it watches the pool.
+    /// Advances the clock until a condition is true. The clock moves only when all work is idle, so work takes no simulated time even on a
+    /// slow machine. This runs on a dedicated thread, because it monitors the thread pool.
     /// </summary>
     public Task PumpUntilAsync(Func<bool> condition) => Task.Factory.StartNew(
         () =>
@@ -102,7 +102,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
     private static bool IsPoolIdle()
     {
         long completed = ThreadPool.CompletedWorkItemCount;
-        // The counters are read one by one. Work that slips between two of them shows in the others.
+        // The counters are not read atomically. Work that one read misses shows up in the other reads.
         return !IsPoolWorking() && ThreadPool.PendingWorkItemCount == 0 && !IsPoolWorking()
             && ThreadPool.CompletedWorkItemCount == completed;
     }

@@ -18,7 +18,7 @@ using Walrus.Node.Migration;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>A correct storage node that keeps everything in memory and regards every blob as registered, unless told otherwise.</summary>
+/// <summary>A correct in-memory storage node. By default, it treats every blob as registered.</summary>
 internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key) : IBundleNode
 {
     private readonly ConcurrentDictionary<BlobId, VerifiedBlobMetadata> _metadata = new();
@@ -36,13 +36,13 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
 
     public int ConfirmationsGiven;
 
-    /// <summary>So many attempts to store metadata find the blob not registered.</summary>
+    /// <summary>Makes the next attempts to store metadata fail because the blob is not registered.</summary>
     public void StayUnregistered(int attempts) => _unregistered = attempts;
 
-    /// <summary>Signs for another epoch than the committee's when set.</summary>
+    /// <summary>If set, the node signs confirmations for the wrong epoch.</summary>
     public bool SignsNonsense { get; set; }
 
-    /// <summary>So many confirmations are for the epoch before.</summary>
+    /// <summary>The number of upcoming confirmations to sign for the previous epoch.</summary>
     public int ConfirmationsBehind;
 
     public void Add(VerifiedBlobMetadata metadata) => _metadata[metadata.BlobId] = metadata;
@@ -174,7 +174,7 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
     public ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation) =>
         ValueTask.FromResult<BlobStatus>(new BlobStatus.Nonexistent());
 
-    /// <summary>Gives those of the cells that it is asked for in the way that recovery asks.</summary>
+    /// <summary>Returns the requested cells that the node holds. Only the filter that recovery uses is supported.</summary>
     public ValueTask<IMemoryOwner<byte>> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, CancellationToken cancellation)
     {
         if (filter is not SymbolFilter.Cells { ProofAxis: { } axis } cells)

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>How the way to a node, or the node itself, misbehaves.</summary>
+/// <summary>The faults that can be injected into a node or its connection.</summary>
 internal enum NodeFault
 {
     None,
@@ -8,30 +8,30 @@ internal enum NodeFault
     /// <summary>Connections are refused.</summary>
     Refuse,
 
-    /// <summary>Requests are never answered.</summary>
+    /// <summary>Requests never get a response.</summary>
     Hang,
 
-    /// <summary>One byte of every body is another.</summary>
+    /// <summary>One byte of every response body is corrupted.</summary>
     Lie,
 
-    /// <summary>Bodies are those of another sliver or blob: well-formed, and wrong.</summary>
+    /// <summary>Response bodies are well-formed, but belong to a different sliver or blob.</summary>
     Swap,
 
-    /// <summary>Bodies end in the middle.</summary>
+    /// <summary>Response bodies are cut off halfway.</summary>
     Truncate,
 
-    /// <summary>Bodies never end.</summary>
+    /// <summary>Response bodies never end.</summary>
     Endless,
 
-    /// <summary>The answer is a failure inside the node.</summary>
+    /// <summary>The node responds with an internal server error.</summary>
     Fail,
 
-    /// <summary>Uploads break off.</summary>
+    /// <summary>The connection is reset during uploads.</summary>
     BreakUploads,
 
     /// <summary>The node has only the official routes.</summary>
     NoBundles,
 
-    /// <summary>The same, and it resets the connection instead of reading a body that it has no route for.</summary>
+    /// <summary>The node has no bundle routes, and resets the connection instead of reading such a request's body.</summary>
     ResetBundles,
 }

@@ -8,7 +8,7 @@ using Walrus.Node.Http;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>The real endpoints around a node, in memory.</summary>
+/// <summary>Hosts a node's real endpoints in an in-memory test server.</summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private readonly WebApplication _app;

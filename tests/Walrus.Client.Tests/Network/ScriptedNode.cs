@@ -10,7 +10,7 @@ using Walrus.Node.Migration;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>A node that answers what a test tells it, and remembers the last thing it was asked.</summary>
+/// <summary>A fake node that returns the responses that a test configures, and records the last request.</summary>
 internal sealed class ScriptedNode : IStorageNode
 {
     public RedStuffParameters Parameters { get; } = new(10);
@@ -36,7 +36,7 @@ internal sealed class ScriptedNode : IStorageNode
 
     public TimeSpan? Waited { get; private set; }
 
-    /// <summary>Awaited by confirmations.</summary>
+    /// <summary>If set, waiting confirmations and recovery symbol requests block until it completes.</summary>
     public TaskCompletionSource? Hold { get; set; }
 
     public ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation) =>
@@ -75,10 +75,10 @@ internal sealed class ScriptedNode : IStorageNode
 
     public ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation) => Answer($"status {blob}", () => Status);
 
-    /// <summary>The last filter of recovery symbols.</summary>
+    /// <summary>The filter of the last request for recovery symbols.</summary>
     public SymbolFilter? Filter { get; private set; }
 
-    /// <summary>What answers of shard synchronisation hold.</summary>
+    /// <summary>The response to shard synchronisation requests.</summary>
     public ShardAnswer? Shard { get; set; }
 
     public async ValueTask<IMemoryOwner<byte>> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, CancellationToken cancellation)

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Client.Tests.Network;
 
-/// <summary>A way to a node that behaves as badly as a test wants.</summary>
+/// <summary>An HTTP handler whose responses are supplied by the test.</summary>
 internal sealed class StubHandler(Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> answer) : HttpMessageHandler
 {
     public static StubHandler Body(Func<Stream> body, long? length = null, HttpStatusCode status = HttpStatusCode.OK) => new((_, _) =>
@@ -16,7 +16,7 @@ internal sealed class StubHandler(Func<HttpRequestMessage, CancellationToken, Ta
         answer(request, cancellationToken);
 }
 
-/// <summary>A stream that never ends, and counts what was taken from it.</summary>
+/// <summary>A stream that never ends, and counts the bytes read from it.</summary>
 internal sealed class EndlessStream : Stream
 {
     public long Taken { get; private set; }

@@ -11,7 +11,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Node;
 
-/// <summary>Inconsistency proofs and shard synchronisation over the wire (HTTP API 7.6, 7.8).</summary>
+/// <summary>Tests the HTTP routes for inconsistency proofs and shard synchronisation (HTTP API 7.6, 7.8).</summary>
 public sealed class MigrationRoutesTests : ApiFixture
 {
     private static readonly BlsSecretKey Key = BlsSecretKey.FromSeed(new byte[32]);

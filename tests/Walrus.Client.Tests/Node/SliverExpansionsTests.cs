@@ -11,7 +11,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Node;
 
-/// <summary>A sliver is expanded once for many symbols, within the memory there is, and never when it is damaged.</summary>
+/// <summary>Sliver expansions are cached within a memory limit, and damaged slivers are never served.</summary>
 public sealed class SliverExpansionsTests : IDisposable
 {
     private static readonly RedStuffParameters Parameters = new(10);
@@ -58,7 +58,7 @@ public sealed class SliverExpansionsTests : IDisposable
     public async Task What_is_not_the_blob_s_is_dropped_and_forgotten()
     {
         SliverExpansions expansions = new(_source, _work, 10 * Each);
-        // A sliver of the blob, but not the one that belongs there; and one with another bit.
+        // One sliver belongs to a different index of the blob, and the other has a flipped bit.
         _source.Replace(Key(4), _blob.Sliver(new SliverPairIndex(5), Axis.Primary));
         _source.Damage(Key(6));
         Assert.Null(await FindAsync(expansions, 4));

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Node;
 
-/// <summary>Every route answers what HTTP API 7 says, byte for byte.</summary>
+/// <summary>Every route's response matches HTTP API 7 byte for byte.</summary>
 public sealed class StorageNodeAnswersTests : ApiFixture
 {
     private static string Sliver(string rest = "") => $"/v1/blobs/{Blob}/slivers/7/secondary{rest}";

@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Node;
 
-/// <summary>Every reason of HTTP API 7.1–7.3 arrives with its status, and malformed requests are plain text.</summary>
+/// <summary>Each error reason in HTTP API 7.1–7.3 has its specified status, and malformed requests get plain-text errors.</summary>
 public sealed class StorageNodeRefusalsTests : ApiFixture
 {
     [Theory]

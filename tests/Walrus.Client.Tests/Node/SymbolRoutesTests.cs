@@ -8,7 +8,7 @@ using Walrus.Node.Http;
 
 namespace Walrus.Client.Tests.Node;
 
-/// <summary>Queries for symbols mean what HTTP API 7.5 says, and only so many run at a time.</summary>
+/// <summary>Symbol queries follow HTTP API 7.5, and their concurrency is limited.</summary>
 public sealed class SymbolRoutesTests : ApiFixture
 {
     private protected override StorageNodeApiOptions Options { get; } = new() { SymbolRequests = 1 };

@@ -9,7 +9,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Client.Tests.Payments;
 
-/// <summary>Gateways that do not give what was paid for, or want more and more.</summary>
+/// <summary>Tests paid reads against gateways that do not deliver, or that keep demanding more payment.</summary>
 public sealed class HostileGatewayTests
 {
     private const int MiB = 1 << 20;
@@ -92,7 +92,7 @@ public sealed class HostileGatewayTests
         public void Report(ReadProgress value) => reports.Add(value);
     }
 
-    /// <summary>Has fewer bytes than it says.</summary>
+    /// <summary>Content that is shorter than its declared length.</summary>
     private sealed class BrokenContent : StreamContent
     {
         public BrokenContent(byte[] bytes, long length) : base(new MemoryStream(bytes)) => Headers.ContentLength = length;

@@ -11,7 +11,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Tests.Quilts;
 
-/// <summary>Files of a quilt on a network of ten nodes with 31 shards.</summary>
+/// <summary>Tests reading quilt files on a network of ten nodes with 31 shards.</summary>
 public sealed class QuiltFilesTests : IAsyncLifetime
 {
     private static readonly byte[] Small = EncodedBlob.Pattern(3_000, 1);
@@ -73,7 +73,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
         await read.SelectAsync(new ByteRange(offset, length), Test);
         Assert.Equal(Large[offset..(offset + length)], await CopyAsync(read));
         long column = _quilt.Bytes.Length / _network.Parameters.SecondarySymbols;
-        // One with the name, those that the part fills, and two that it only touches.
+        // The limit allows for the column with the name, the columns that the range fills, and two that it partly overlaps.
         Assert.InRange(read.Served.Bytes.Values.Sum(), length, column * (length / column + 3) + 100_000);
     }
 
@@ -106,7 +106,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     [Fact]
     public async Task Too_few_nodes_are_reported_and_leave_no_memory_behind()
     {
-        // The node that is left does not hold the first column.
+        // The remaining node does not hold the first column.
         _network.Break(NodeFault.Refuse, Enumerable.Range(1, 9));
         await Assert.ThrowsAsync<BlobUnavailableException>(ListAsync);
     }

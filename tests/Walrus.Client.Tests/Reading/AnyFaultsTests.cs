@@ -5,7 +5,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Whatever nodes do, a read gives the blob's bytes or says that it cannot; with enough correct shards it can.</summary>
+/// <summary>With any node faults, a read returns the correct bytes or fails. It succeeds if enough shards are healthy.</summary>
 public sealed class AnyFaultsTests : ReadingNetwork
 {
     private static readonly Gen<NodeFault[]> FaultsOfNodes = FaultGenerator.OfTenNodes(

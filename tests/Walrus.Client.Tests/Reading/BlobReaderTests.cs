@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Reads with all nodes correct, and with faults of every kind: never a wrong byte.</summary>
+/// <summary>Reads never return incorrect bytes, whether the nodes are healthy or faulty.</summary>
 public sealed class BlobReaderTests : ReadingNetwork
 {
     [Theory]
@@ -58,7 +58,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test);
         int before = Network.Ways.Sum(way => way.Requests);
         Assert.Equal(blob.Bytes.AsMemory(7000, 7001).ToArray(), await ReadAsync(blob, new ByteRange(7000, 7001)));
-        // Two slivers; the rest is the roll call, which asks each node at most once.
+        // Two requests fetch slivers. The rest come from the availability probe, which queries each node at most once.
         Assert.InRange(Network.Ways.Sum(way => way.Requests) - before, 2, 2 + Network.Committee.Members.Length);
     }
 
@@ -159,7 +159,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         Network.Break(NodeFault.Fail, 8);
         Assert.Equal(blob.Id, (await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test)).BlobId);
         Network.Nodes[9].Wipe();
-        Assert.Equal(blob.Id, (await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test)).BlobId); // remembered
+        Assert.Equal(blob.Id, (await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test)).BlobId); // The metadata is cached.
         var unavailable = await Assert.ThrowsAsync<BlobUnavailableException>(
             () => Reader.ReadMetadataAsync(other.Id, Network.Committee, Test));
         Assert.Equal(10, unavailable.Failures.Length);
@@ -189,7 +189,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     public async Task Shards_on_the_move_are_read_from_where_they_were()
     {
         EncodedBlob blob = Stored(20_000);
-        // Every shard moves on by one node, and none has arrived.
+        // Every shard is reassigned to an adjacent node, and no data has been transferred yet.
         var members = Network.Committee.Members.Select((member, i) => new Client.Committees.CommitteeMember(
             member.NodeId, member.Name, member.Url, member.PublicKey, Network.Committee.Members[(i + 1) % 10].Shards));
         Client.Committees.CommitteeSnapshot next = new(new Epoch(6), Network.Parameters, members) { Previous = Network.Committee };

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Blobs of 34 rows, of which each node holds three or four.</summary>
+/// <summary>Tests bundled reads with blobs of 34 rows, of which each node holds three or four.</summary>
 public sealed class BundledReadTests : ReadingNetwork
 {
     private const int Length = 200_001;

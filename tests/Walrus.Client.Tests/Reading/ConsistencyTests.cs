@@ -7,10 +7,10 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Blobs whose writer lied: all correct readers get the same bytes or none (data plane 10.3).</summary>
+/// <summary>For an incorrectly encoded blob, all correct readers get the same bytes or an error (data plane 10.3).</summary>
 public sealed class ConsistencyTests : ReadingNetwork
 {
-    /// <summary>A blob whose slivers have bytes behind the end that its metadata name.</summary>
+    /// <summary>Stores a blob whose slivers have non-zero bytes beyond the length in its metadata.</summary>
     private EncodedBlob WithGarbageBehind(int length, int end)
     {
         EncodedBlob whole = EncodedBlob.Encode(Network.Parameters, EncodedBlob.Pattern(length, 3));
@@ -20,7 +20,7 @@ public sealed class ConsistencyTests : ReadingNetwork
         return blob;
     }
 
-    /// <summary>A blob of which one primary sliver is that of another blob.</summary>
+    /// <summary>Stores a blob in which one primary sliver comes from a different blob.</summary>
     private EncodedBlob WithForeignRow(int row)
     {
         EncodedBlob first = EncodedBlob.Encode(Network.Parameters, EncodedBlob.Pattern(5000, 3));
@@ -35,9 +35,9 @@ public sealed class ConsistencyTests : ReadingNetwork
     }
 
     [Theory]
-    [InlineData(56, 55)] // within the last row
-    [InlineData(56, 15)] // whole rows as well
-    [InlineData(56, 14)] // whole rows alone
+    [InlineData(56, 55)] // The garbage is within the last row.
+    [InlineData(56, 15)] // The garbage covers part of a row, and whole rows.
+    [InlineData(56, 14)] // The garbage covers only whole rows.
     [InlineData(56, 0)]
     public async Task Bytes_behind_the_end_are_found_before_the_first_byte(int length, int end)
     {

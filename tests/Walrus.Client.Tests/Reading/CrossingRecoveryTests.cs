@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>A blob of 34 rows on ten nodes. A missing row costs no more bytes than it has, while three nodes at most are gone.</summary>
+/// <summary>Uses a blob of 34 rows on ten nodes. With up to three nodes down, recovering a row costs no more than its size.</summary>
 public sealed class CrossingRecoveryTests : ReadingNetwork
 {
     private const int Length = 200_001;
@@ -103,7 +103,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
 
     private int[] HoldersOf(params int[] rows) => Array.ConvertAll(rows, row => HolderOf(Blob, row));
 
-    /// <summary>Reads and compares. Returns the bytes that the nodes served, and whether the blob was decoded whole.</summary>
+    /// <summary>Reads a range and checks its bytes. Returns the bytes that the nodes served, and whether the blob was rebuilt.</summary>
     private async Task<(long Bytes, bool WasRebuilt)> CostOfAsync(ByteRange? range, BlobReader? reader = null)
     {
         await using BlobRead read =

@@ -87,7 +87,7 @@ public sealed class GatheringTests
         Assert.All(_discarded, value => Assert.Equal(5, value));
     }
 
-    /// <summary>Ends every wait at once, and counts them.</summary>
+    /// <summary>A time provider that fires every timer immediately, and counts the timers.</summary>
     private sealed class ImpatientTime : TimeProvider
     {
         public int Waits { get; private set; }

@@ -7,7 +7,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Blobs of 34 rows with short symbols.</summary>
+/// <summary>Tests the sliver digest cache with blobs of 34 rows and short symbols.</summary>
 public sealed class KnownSliversTests : ReadingNetwork
 {
     private const int Length = 45_000;

@@ -4,7 +4,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Blobs of more slivers than are fetched ahead: what goes wrong on the way.</summary>
+/// <summary>Tests failures in the middle of a read, using blobs that are longer than the prefetch window.</summary>
 public sealed class LongBlobTests : ReadingNetwork
 {
     private protected override BlobReaderOptions Options { get; } = new() { WindowSlivers = 2 };

@@ -3,7 +3,7 @@ using Walrus.Client.Tests.Network;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>A node that could not be reached costs the next reads nothing, and is not forgotten.</summary>
+/// <summary>Later reads skip an unreachable node, but retry it periodically.</summary>
 public sealed class PassedOverNodesTests : ReadingNetwork
 {
     private EncodedBlob _blob = null!;
@@ -13,7 +13,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
 
     [Theory]
     [InlineData(28_000)]
-    [InlineData(1000)] // so short that it is decoded whole
+    [InlineData(1000)] // This blob is so short that it is decoded whole.
     public async Task Is_tried_again_now_and_then_by_one_request(int length)
     {
         await ReadWithOneDownAsync(length);
@@ -50,12 +50,12 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     {
         await ReadWithOneDownAsync();
         Network.Break(NodeFault.None, _down);
-        // With six others gone too, its sliver is among the last four.
+        // With six other nodes down too, its sliver is one of the four that remain.
         Network.Break(NodeFault.Refuse, Enumerable.Range(0, 10).Where(node => node != _down).Take(6));
         Assert.Equal(_blob.Bytes, await ReadAsync(_blob));
     }
 
-    /// <summary>One try of the node that holds a row of the blob: it refuses.</summary>
+    /// <summary>Reads a blob once while the node that holds one of its rows refuses connections.</summary>
     private async Task ReadWithOneDownAsync(int length = 28_000)
     {
         _blob = Stored(length); // four rows

@@ -11,7 +11,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>A long read from nodes of the same process, which fetches on a thread of its own.</summary>
+/// <summary>Tests long reads from in-process nodes, which prefetch on a separate thread.</summary>
 public sealed class ReadAheadTests : ReadingNetwork
 {
     private readonly List<NodeThatLendsNothing> _nodes = [];
@@ -108,7 +108,7 @@ public sealed class ReadAheadTests : ReadingNetwork
         return (blob, await Reader.OpenAsync(blob.Metadata, Network.Committee, range: null, ConsistencyCheck.Default, Test));
     }
 
-    /// <summary>Reads count as local, but still take the ways that have fault switches.</summary>
+    /// <summary>Makes reads count as local, while their requests still go through the fault-injecting handlers.</summary>
     private sealed class NodeThatLendsNothing : IInProcessNode
     {
         /// <summary>The missing rows of each request for symbols.</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>What was handed out and who served it, which is what is paid for.</summary>
+/// <summary>Tests the counts of bytes delivered and of bytes served by each node, on which payments are based.</summary>
 public sealed class ServedTallyTests : ReadingNetwork
 {
     [Fact]
@@ -15,7 +15,7 @@ public sealed class ServedTallyTests : ReadingNetwork
             await Reader.OpenAsync(blob.Id, Network.Committee, new ByteRange(7000, 7001), ConsistencyCheck.Default, Test);
         await read.CopyToAsync(Stream.Null, Test);
         Assert.Equal(7001, read.HandedOut);
-        // Two slivers, each of its row and a few bytes that say what it is.
+        // Two slivers are fetched, each with one row and a few bytes of framing.
         Assert.InRange(read.Served.Bytes.Values.Sum(), 14_000, 14_100);
         Assert.All(read.Served.Bytes.Keys, node => Assert.Contains(Network.Committee.Members, member => member.NodeId == node));
     }

@@ -10,7 +10,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Tests.Recovery;
 
-/// <summary>A sliver comes back from symbols of as few nodes as it takes, whatever the others do.</summary>
+/// <summary>A sliver is recovered from the minimum number of symbols, even if some nodes are faulty.</summary>
 public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
 {
     private const int Self = 3;

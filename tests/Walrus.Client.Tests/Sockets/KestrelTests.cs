@@ -20,7 +20,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Sockets;
 
-/// <summary>The same endpoints over TCP: what only a real server and real connections show.</summary>
+/// <summary>Tests the node endpoints over TCP, for behavior that needs a real server and real connections.</summary>
 public sealed class KestrelTests : IAsyncLifetime
 {
     private static readonly BlobId Blob = new(new byte[32]);
@@ -46,7 +46,7 @@ public sealed class KestrelTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Limits.MaxRequestBodySize = 1000; // routes set their own
+            kestrel.Limits.MaxRequestBodySize = 1000; // The routes set their own limits.
             kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http1);
         });
         _app = builder.Build();

@@ -18,7 +18,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Transfer;
 
-/// <summary>What a previous owner gives is kept when it verifies, and else ends the transfer.</summary>
+/// <summary>Valid slivers from a shard's previous owner are stored, and an invalid sliver ends the transfer.</summary>
 public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, INodeObserver, IShardReceiver
 {
     private static readonly ShardIndex Shard = new(4);
@@ -114,28 +114,28 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
         Assert.Empty(_observed);
     }
 
-    /// <summary>What a lying source does with the second of four blobs.</summary>
+    /// <summary>The ways in which a faulty source corrupts a response of four slivers.</summary>
     public enum Wrong
     {
-        /// <summary>A bit of it is another.</summary>
+        /// <summary>The second sliver has a flipped bit.</summary>
         Data,
 
-        /// <summary>It is the sliver of another shard.</summary>
+        /// <summary>The second sliver belongs to another shard.</summary>
         Index,
 
-        /// <summary>It is the sliver of another blob.</summary>
+        /// <summary>The second sliver belongs to another blob.</summary>
         Blob,
 
-        /// <summary>It comes last.</summary>
+        /// <summary>The second sliver is sent last.</summary>
         Order,
 
-        /// <summary>It is of the other axis.</summary>
+        /// <summary>The slivers are of the wrong axis.</summary>
         Axis,
 
-        /// <summary>There are more than was asked for.</summary>
+        /// <summary>The response has more slivers than were requested.</summary>
         Count,
 
-        /// <summary>They begin before the first that was asked for.</summary>
+        /// <summary>The response starts before the first requested blob.</summary>
         Before,
     }
 
