@@ -31,7 +31,7 @@ public sealed class ChallengeAuditTests
     };
 
     [Fact]
-    public void Every_shard_is_told_why_it_was_paid_or_not()
+    public void Report_explains_why_each_shard_was_or_was_not_paid()
     {
         ChallengeAuditReport report = ChallengeAudit.Verify(Transcript);
         Assert.Equal((3u, 1, true), (report.Epoch.Value, report.Rounds, report.Applied));
@@ -50,7 +50,7 @@ public sealed class ChallengeAuditTests
     }
 
     [Fact]
-    public void A_transcript_is_the_same_after_a_way_as_JSON()
+    public void Transcript_round_trips_through_JSON()
     {
         using MemoryStream json = new(), again = new();
         Transcript.Write(json);
@@ -66,24 +66,24 @@ public sealed class ChallengeAuditTests
     [InlineData("[]")]
     [InlineData("{}")]
     [InlineData("{\"networkId\":\"00\"}")]
-    public void Other_JSON_is_refused(string json) =>
+    public void JSON_that_is_not_a_transcript_is_rejected(string json) =>
         Assert.Throws<JsonException>(() => ChallengeTranscript.Read(new MemoryStream(Encoding.UTF8.GetBytes(json))));
 
     [Theory]
     [MemberData(nameof(Forgeries))]
-    public void A_forged_transcript_is_found_out(string what, string complaint) =>
+    public void Forged_transcript_is_detected(string what, string complaint) =>
         Assert.Contains(
             complaint, Assert.Throws<ChallengeAuditException>(() => ChallengeAudit.Verify(Forge(what))).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_settled_as_it_follows_holds()
+    public void Settlement_that_matches_the_evidence_is_accepted()
     {
         TranscriptSettlement settlement = new(Applied: true, [new ShardIndex(5), new ShardIndex(6)]);
         Assert.Equal(7, ChallengeAudit.Verify(Transcript with { Events = Transcript.Events.Add(settlement) }).Shards.Length);
     }
 
     [Fact]
-    public void A_few_disputes_refute_nobody()
+    public void Disputes_within_the_fault_limit_do_not_refute_a_shard()
     {
         ImmutableArray<TranscriptCommand> commands =
             [
@@ -96,7 +96,7 @@ public sealed class ChallengeAuditTests
     }
 
     [Fact]
-    public void Nobody_loses_when_most_fail()
+    public void All_shards_are_paid_when_most_are_unproven()
     {
         ImmutableArray<TranscriptCommand> commands =
             [.. Transcript.Transactions.Where(command => command is not CommittedAnswers { Commitments.Length: > 1 })];

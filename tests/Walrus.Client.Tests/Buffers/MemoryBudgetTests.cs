@@ -11,7 +11,7 @@ public sealed class MemoryBudgetTests
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public async Task Large_requests_beyond_the_working_bytes_wait_until_a_lease_ends_or_grows_old()
+    public async Task Large_requests_beyond_the_working_limit_wait_until_a_lease_is_released_or_times_out()
     {
         const long large = 100 << 20;
         MemoryBudget budget = new(10 * large, _time) { WorkingBytes = large };
@@ -34,7 +34,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task Grants_in_order_and_never_more_than_there_is()
+    public async Task Requests_are_granted_in_order_and_within_the_budget()
     {
         MemoryBudget budget = new(100, _time);
         MemoryLease first = await budget.TakeAsync(60, Wait, Test);
@@ -49,7 +49,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task What_is_taken_without_waiting_is_free_and_nobody_elses_turn()
+    public async Task TryTake_fails_if_memory_is_short_or_a_request_is_waiting()
     {
         MemoryBudget budget = new(100, _time);
         MemoryLease? first = budget.TryTake(60);
@@ -63,7 +63,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task Gives_up_after_the_wait_and_lets_the_next_one_pass()
+    public async Task Timed_out_request_fails_and_unblocks_the_next_request()
     {
         MemoryBudget budget = new(100, _time);
         using MemoryLease held = await budget.TakeAsync(60, Wait, Test);
@@ -77,7 +77,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task Refuses_at_once_what_can_never_fit()
+    public async Task Request_larger_than_the_budget_fails_immediately()
     {
         MemoryBudget budget = new(100, _time);
         MemoryBudgetException refused =
@@ -86,7 +86,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task Cancelled_waits_and_double_disposal_leave_the_count_right()
+    public async Task Cancellation_and_double_disposal_do_not_leak_memory()
     {
         MemoryBudget budget = new(100, _time);
         MemoryLease held = await budget.TakeAsync(100, Wait, Test);

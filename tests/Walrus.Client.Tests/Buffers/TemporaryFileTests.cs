@@ -5,7 +5,7 @@ namespace Walrus.Client.Tests.Buffers;
 public sealed class TemporaryFileTests
 {
     [Fact]
-    public void It_is_private_and_leaves_nothing_behind()
+    public void File_is_private_and_is_removed_after_disposal()
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory();
         using (FileStream file = TemporaryFile.Create(folder.FullName))

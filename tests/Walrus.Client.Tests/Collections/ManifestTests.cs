@@ -21,7 +21,7 @@ public sealed class ManifestTests
     public static TheoryData<string> InvalidNames => [.. Known.Invalid.Select(static vector => vector.Name)];
 
     [Fact]
-    public async Task Valid_vectors_give_their_files_and_are_written_back_unchanged()
+    public async Task Valid_vectors_parse_to_the_expected_files_and_round_trip()
     {
         foreach (Vector vector in Known.Valid)
         {
@@ -34,14 +34,14 @@ public sealed class ManifestTests
     }
 
     [Theory, MemberData(nameof(InvalidNames))]
-    public async Task Invalid_vectors_are_refused(string name)
+    public async Task Invalid_vectors_are_rejected(string name)
     {
         Vector vector = Known.Invalid.Single(known => known.Name == name);
         await Assert.ThrowsAsync<InvalidManifestException>(() => ReadAsync(Convert.FromHexString(vector.Root), vector.StoredPages));
     }
 
     [Fact]
-    public void Fuzzed_manifests_are_refused_or_canonical_and_allocate_little()
+    public void Fuzzed_manifests_are_rejected_or_canonical_and_allocate_little_memory()
     {
         byte[][] seeds = [.. Known.Valid.Concat(Known.Invalid).Select(static vector => Convert.FromHexString(vector.Root))];
         Gen<(int At, int Kind, byte Value)> change = Gen.Select(Gen.Int[0, 400], Gen.Int[0, 2], Gen.OneOf(Gen.Byte, Gen.Byte[0, 3]));
@@ -69,7 +69,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public async Task Listings_and_lookups_agree_with_the_files_across_pages()
+    public async Task Listings_and_lookups_are_correct_across_page_boundaries()
     {
         string[] names = ["a", "a.b", "a0", "b c", "é"];
         Random random = new(TestSeed.Value);
@@ -94,7 +94,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public async Task One_file_among_100000_is_found_and_changed_with_a_small_part_of_the_manifest()
+    public async Task Finding_or_changing_one_of_100000_files_transfers_little_of_the_manifest()
     {
         HashedFile[] files = [.. Enumerable.Range(0, 100_000).Select(static i => Hashed($"images/{i % 100}/{i}.png", length: 10_000))];
         Network network = new() { AllowsLeftovers = true };
@@ -110,7 +110,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void Versions_drop_blobs_that_are_small_or_mostly_waste_and_an_unchanged_folder_keeps_its_id()
+    public void Updates_drop_small_or_mostly_unused_packs_and_an_unchanged_folder_keeps_its_id()
     {
         Network network = new() { AllowsLeftovers = true };
         HashedFile[] files = [.. Enumerable.Range(0, 8).Select(static i => Hashed($"{i}", length: MiB))];
@@ -125,7 +125,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void After_any_updates_every_byte_of_every_pack_belongs_to_a_current_file_or_page()
+    public void Packs_contain_no_unused_bytes_after_random_updates()
     {
         Random random = new(TestSeed.Value);
         List<HashedFile> files = [.. Enumerable.Range(0, 1200).Select(_ => Draw())];
@@ -179,7 +179,7 @@ public sealed class ManifestTests
     [InlineData("meta.d/7", " {\"name\":7}\n", "application/json")]
     [InlineData("LICENSE", "[see below", "application/octet-stream")]
     [InlineData("7.bin", "{}", "application/octet-stream")]
-    public void Types_follow_from_the_name_or_from_JSON(string path, string content, string type) =>
+    public void Content_type_is_guessed_from_the_extension_or_from_JSON_content(string path, string content, string type) =>
         Assert.Equal(type, CollectionLayout.GuessType(path, Encoding.UTF8.GetBytes(content)));
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class SiteFilesTests
     [InlineData("/old* /:splat", "old/other.example", "/other.example")]
     [InlineData("/* /en/:splat 302!", "en/a", RedirectRule.Stay)]
     [InlineData("/:a/:b /:a", ":b/x", "/:b")]
-    public void A_redirect_fills_in_what_its_pattern_matched(string line, string path, string? target)
+    public void Redirect_substitutes_matched_placeholders_into_its_target(string line, string path, string? target)
     {
         RedirectRule rule = Assert.Single(SiteFiles.ReadRedirects($"\ufeff# Rules\r\n\r\n{line}\r\n", Assert.Fail));
         Assert.Equal(target, rule.FindTarget(UrlPath.Normalize(path)));
@@ -44,7 +44,7 @@ public sealed class SiteFilesTests
     [InlineData("/:a /:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a:a", "too many")]
     [InlineData("/a /b 500", "status")]
     [InlineData("/api/* https://api.example/:splat 200", "proxy")]
-    public void A_redirect_that_cannot_apply_is_skipped_with_its_line(string line, string reason)
+    public void Unsupported_redirect_is_skipped_with_a_warning_that_names_its_line(string line, string reason)
     {
         List<string> warnings = [];
         Assert.Equal(200, Assert.Single(SiteFiles.ReadRedirects($"/* /index.html 200\n{line}", warnings.Add)).Status);
@@ -52,7 +52,7 @@ public sealed class SiteFilesTests
     }
 
     [Fact]
-    public void Headers_belong_to_the_path_above_them_and_cannot_frame_the_answer_or_set_cookies()
+    public void Headers_apply_to_the_preceding_path_and_reserved_headers_are_skipped()
     {
         const string Text = """
               Early: 1

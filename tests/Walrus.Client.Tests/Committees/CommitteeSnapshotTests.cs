@@ -36,7 +36,7 @@ public sealed class CommitteeSnapshotTests
     }
 
     [Fact]
-    public void Knows_certificate_positions()
+    public void Finds_members_and_their_certificate_index_by_node_id()
     {
         CommitteeMember first = Member(7, 0, 1, 2, 3, 4), second = Member(2, 5, 6, 7, 8, 9);
         CommitteeSnapshot committee = Committee(first, second);
@@ -47,7 +47,7 @@ public sealed class CommitteeSnapshotTests
     }
 
     [Fact]
-    public void Refuses_what_is_no_committee()
+    public void Invalid_shard_assignments_and_duplicate_nodes_are_rejected()
     {
         Assert.Contains(
             "shard 9", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4, 5, 6, 7, 8))).Message,

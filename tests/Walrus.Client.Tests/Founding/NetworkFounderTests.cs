@@ -10,14 +10,14 @@ public sealed class NetworkFounderTests
     [InlineData("node-1.test:9185")]
     [InlineData("/node-1")]
     [InlineData("node-1")]
-    public void A_node_is_reached_by_http(string url)
+    public void Node_URL_must_use_http_or_https(string url)
     {
         ArgumentException refused = Assert.Throws<ArgumentException>(() => Found("http://node-0.test", url));
         Assert.Contains($"'{url}' of node-1: expected one that begins with http:// or https://", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_genesis_names_the_nodes_URLs() =>
+    public void Genesis_contains_the_normalized_node_URLs() =>
         Assert.Equal(
             ["http://node-0.test", "https://node-1.test:9185"],
             Found("HTTP://node-0.test/", "https://node-1.test:9185").Nodes.Select(static node => node.Url));

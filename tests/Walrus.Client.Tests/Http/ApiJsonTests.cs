@@ -15,7 +15,7 @@ public sealed class ApiJsonTests
     [InlineData("\"epoch\":3,", "")]
     [InlineData("\"epoch\":3", "\"epoch\":{\"of\":[\"another form\"]}")]
     [InlineData("\"name\"", "\"added\":[null],\"name\"")]
-    public void Members_that_a_reader_does_not_need_may_be_anything(string part, string changed) =>
+    public void Unneeded_properties_may_be_missing_or_have_any_type(string part, string changed) =>
         Assert.Equal(7UL, StakeWith(part, changed));
 
     [Theory]
@@ -30,11 +30,11 @@ public sealed class ApiJsonTests
     [InlineData("\"7\"", "\"18446744073709551616\"", "stake")]
     [InlineData(",\"stake\":\"7\"", "", "stake")]
     [InlineData(Committee, "null", "null")]
-    public void A_needed_member_that_is_missing_or_malformed_is_named(string part, string changed, string cause) =>
+    public void Missing_or_malformed_required_property_is_named_in_the_error(string part, string changed, string cause) =>
         Assert.Contains(cause, Assert.Throws<FormatException>(() => StakeWith(part, changed)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Null_is_sent_unless_the_member_is_optional()
+    public void Null_is_written_unless_the_property_is_optional()
     {
         Assert.Equal(
             $$"""{"nodeId":"0x{{new string('0', 64)}}","name":"ä","url":null,"blsKey":"+/8=","shards":[],"stake":"18446744073709551615"}""",

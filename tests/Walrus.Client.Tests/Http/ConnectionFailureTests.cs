@@ -31,7 +31,7 @@ public sealed class ConnectionFailureTests
 
     [Theory, InlineData(Fault.Refused, UnreachableKind.Refused), InlineData(Fault.ResetAtOnce, UnreachableKind.Refused),
         InlineData(Fault.ErrorBreaksOff, UnreachableKind.Broken)]
-    public async Task A_node_is_unreachable(Fault fault, UnreachableKind kind)
+    public async Task Node_client_reports_the_node_as_unreachable(Fault fault, UnreachableKind kind)
     {
         NodeUnreachableException failure = await FailsAsync<NodeUnreachableException>(
             fault,
@@ -40,19 +40,19 @@ public sealed class ConnectionFailureTests
     }
 
     [Theory, MemberData(nameof(Faults))]
-    public async Task The_ledger_fails_without_a_status(Fault fault) =>
+    public async Task Ledger_client_throws_without_a_status_code(Fault fault) =>
         Assert.Null((await FailsAsync<LedgerApiException>(fault, static http => new LedgerClient(http).GetInfoAsync())).Code);
 
     [Theory, MemberData(nameof(Faults))]
-    public Task A_relay_is_unreachable(Fault fault) =>
+    public Task Relay_client_reports_the_relay_as_unreachable(Fault fault) =>
         FailsAsync<GatewayUnreachableException>(fault, static http => new RelayClient(http).IsFreeAsync());
 
     [Theory, MemberData(nameof(Faults))]
-    public Task A_read_blames_the_gateway(Fault fault) =>
+    public Task Gateway_read_throws_ReadPaymentException(Fault fault) =>
         FailsAsync<ReadPaymentException>(fault, static http => ReadAsync(http, Stream.Null));
 
     [Fact]
-    public async Task A_read_does_not_blame_the_gateway_for_a_full_disk()
+    public async Task Full_disk_during_a_read_is_not_reported_as_a_gateway_failure()
     {
         using HttpClient http = Connect(StubHandler.Body(static () => new MemoryStream(new byte[100]), 100));
         Pipe disk = new();
@@ -61,7 +61,7 @@ public sealed class ConnectionFailureTests
     }
 
     [Fact]
-    public async Task A_stalled_answer_of_the_ledger_ends_at_the_time_limit_or_when_the_caller_cancels()
+    public async Task Stalled_ledger_response_ends_on_timeout_or_cancellation()
     {
         using HttpClient impatient = Connect(Answer(HttpStatusCode.OK, breaksOff: false), timesOut: true),
             patient = Connect(Answer(HttpStatusCode.OK, breaksOff: false));

@@ -8,7 +8,7 @@ namespace Walrus.Client.Tests.Http;
 public sealed class ErrorEnvelopeTests
 {
     [Fact]
-    public void Json_is_exactly_the_form_that_clients_read()
+    public void Envelope_is_serialized_in_the_exact_wire_format()
     {
         ErrorEnvelope envelope = new(ErrorStatus.NotFound, "BLOB_NOT_FOUND", ErrorDomains.Daemon, "a+b <é>");
         Assert.Equal(
@@ -17,12 +17,12 @@ public sealed class ErrorEnvelopeTests
     }
 
     [Fact]
-    public void Unexpected_failures_carry_a_trace_and_nothing_else() => Assert.Equal(
+    public void Internal_error_contains_only_a_trace_id() => Assert.Equal(
         """{"error":{"status":"INTERNAL","code":500,"message":"an internal server error occurred","details":[{"@type":"ErrorInfo","reason":"INTERNAL_ERROR","domain":"global","metadata":{}},{"@type":"DebugInfo","stackEntries":[],"detail":"TraceID: 0HN7"}]}}""",
         Encoding.UTF8.GetString(ErrorEnvelope.Internal("0HN7").ToJsonUtf8()));
 
     [Fact]
-    public void What_is_written_is_read_back()
+    public void Envelope_round_trips_through_JSON()
     {
         Gen<ErrorEnvelope> envelopes = Gen.Select(
             Gen.Enum<ErrorStatus>(), Gen.String[Gen.Char.AlphaNumeric, 1, 20], Gen.String[Gen.Char.AlphaNumeric, 0, 40],
@@ -53,7 +53,7 @@ public sealed class ErrorEnvelopeTests
     [InlineData("INTERNAL", 500)]
     [InlineData("UNAVAILABLE", 503)]
     [InlineData("DEADLINE_EXCEEDED", 504)]
-    public void Status_and_code_go_together(string name, int code)
+    public void Each_status_maps_to_its_wire_name_and_HTTP_code(string name, int code)
     {
         Assert.True(ErrorStatusTable.TryParse(name, out ErrorStatus status));
         Assert.Equal(code, status.HttpCode());
@@ -72,10 +72,10 @@ public sealed class ErrorEnvelopeTests
     [InlineData("[]", 404)]
     [InlineData("Invalid URL", 400)]
     [InlineData("", 404)]
-    public void What_is_no_consistent_envelope_is_none(string body, int httpCode) =>
+    public void Malformed_or_inconsistent_envelope_is_not_parsed(string body, int httpCode) =>
         Assert.False(ErrorEnvelope.TryParse(Encoding.UTF8.GetBytes(body), httpCode, out _));
 
     [Fact]
-    public void Bytes_of_any_kind_do_no_harm() =>
+    public void TryParse_does_not_throw_on_random_bytes() =>
         Gen.Byte.Array[0, 60].ForAll(bytes => { ErrorEnvelope.TryParse(bytes, 404, out _); });
 }

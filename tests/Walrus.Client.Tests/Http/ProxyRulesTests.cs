@@ -22,7 +22,7 @@ public sealed class ProxyRulesTests
     [InlineData("https://a.walrus.example/", ".walrus.example", false)]
     [InlineData("https://mywalrus.example/", "walrus.example", true)]
     [InlineData("https://walrus.example/", "*", false)]
-    public void A_proxy_is_used_for_other_machines_that_are_not_left_out(string url, string? exceptions, bool isUsed) =>
+    public void Proxy_is_used_except_for_loopback_and_NO_PROXY_hosts(string url, string? exceptions, bool isUsed) =>
         Assert.Equal(isUsed, new ProxyRules(Configured, exceptions).GetProxy(new Uri(url)) is not null);
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class ProxyRulesTests
     [Theory]
     [InlineData("http://127.0.0.1:{0}/", true)]
     [InlineData("http://walrus.test/", false)]
-    public async Task A_proxy_that_is_down_says_nothing_about_the_server(string url, bool isRefused)
+    public async Task Refused_proxy_connection_is_not_attributed_to_the_server(string url, bool isRefused)
     {
         int closed = FreePorts.Take();
         ProxyRules down = new(new WebProxy($"http://127.0.0.1:{closed}"), exceptions: null);

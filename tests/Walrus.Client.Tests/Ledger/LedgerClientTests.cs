@@ -20,7 +20,7 @@ public sealed class LedgerClientTests
     [InlineData("{\"address\":\"0x1\",\"balance\":\"1\",\"nonce\":0,\"objects\":[{\"id\":\"x\",\"type\":\"blob\"}]}")]
     [InlineData("{\"address\":\"0x1\",\"balance\":\"1\",\"nonce\":0,\"objects\":[],\"after\":\"x\"}")]
     [InlineData("{\"address\":\"\\ud800\"}")]
-    public async Task Nonsense_is_an_error_of_the_api(string body)
+    public async Task Malformed_response_throws_LedgerApiException(string body)
     {
         LedgerApiException nonsense = await Assert.ThrowsAsync<LedgerApiException>(() => Answering(body).GetAccountAsync(default));
         Assert.Null(nonsense.Code);
@@ -29,7 +29,7 @@ public sealed class LedgerClientTests
     }
 
     [Fact]
-    public async Task What_is_well_formed_is_read()
+    public async Task Well_formed_response_is_parsed()
     {
         LedgerAccount account = await Answering("{\"address\":\"0x1\",\"balance\":\"18446744073709551615\",\"nonce\":3,\"objects\":[{\"id\":\"0x2\",\"type\":\"pool\"}],\"after\":\"0x2\"}").GetAccountAsync(default);
         Assert.Equal((ulong.MaxValue, 3ul, "pool"), (account.Balance, account.Nonce, account.Objects.Single().Type));
@@ -37,7 +37,7 @@ public sealed class LedgerClientTests
     }
 
     [Fact]
-    public async Task Refusals_carry_their_reason()
+    public async Task Error_response_exposes_its_status_and_reason()
     {
         byte[] envelope = new ErrorEnvelope(ErrorStatus.FailedPrecondition, "EWrongNonce", ErrorDomains.Ledger, "no").ToJsonUtf8();
         LedgerApiException refused = await Assert.ThrowsAsync<LedgerApiException>(
@@ -50,7 +50,7 @@ public sealed class LedgerClientTests
     }
 
     [Fact]
-    public async Task An_endless_answer_is_cut_off()
+    public async Task Endless_response_is_cut_off()
     {
         using EndlessStream endless = new();
         await Assert.ThrowsAsync<LedgerApiException>(() => Client(StubHandler.Body(() => endless)).GetBlockAsync(1));
@@ -58,7 +58,7 @@ public sealed class LedgerClientTests
     }
 
     [Fact]
-    public async Task A_gateway_that_is_away_is_said_to_be_so()
+    public async Task Unreachable_gateway_is_reported_in_the_message()
     {
         LedgerClient away = Client(new StubHandler((_, _) => throw new HttpRequestException("refused")));
         Assert.Contains(

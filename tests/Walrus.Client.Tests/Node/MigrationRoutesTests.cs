@@ -21,7 +21,7 @@ public sealed class MigrationRoutesTests : ApiFixture
         SignedMessage.Sign(Key, new Epoch(3), new SyncShardRequest(Shard, Axis.Secondary, Blob, 7, new Epoch(3)));
 
     [Fact]
-    public async Task An_attestation_stands_without_the_signed_level()
+    public async Task Attestation_is_returned_without_the_signed_wrapper()
     {
         using ByteArrayContent proof = new([9, 8]);
         using HttpResponseMessage response = await Host.Http.PostAsync(
@@ -41,7 +41,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task Slivers_of_a_shard_arrive_one_by_one(int count)
+    public async Task Shard_sync_streams_each_sliver_in_order(int count)
     {
         (MemorySliverStore store, List<(SliverKey Key, int Length)> held) = await HeldAsync(count);
         Node.Shard = new ShardAnswer(store.ReadSliverAsync, held);
@@ -60,7 +60,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     }
 
     [Fact]
-    public async Task An_answer_whose_sliver_is_gone_breaks_off()
+    public async Task Shard_sync_response_is_aborted_if_a_sliver_was_deleted()
     {
         (MemorySliverStore store, List<(SliverKey Key, int Length)> held) = await HeldAsync(2);
         Node.Shard = new ShardAnswer(store.ReadSliverAsync, held);
@@ -80,7 +80,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     [InlineData("no base64", 400)]
     [InlineData("AAAA", 400)]
     [InlineData("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", 400)]
-    public async Task Without_the_sender_s_key_nothing_is_looked_at(string? header, int code)
+    public async Task Shard_sync_without_a_valid_sender_key_is_rejected(string? header, int code)
     {
         using HttpResponseMessage response = await PostAsync(BcsFormat.ToBytes(Request), header);
         Assert.Equal((code, "text/plain; charset=utf-8"), ((int)response.StatusCode, response.Content.Headers.ContentType?.ToString()));
@@ -88,7 +88,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     }
 
     [Fact]
-    public async Task A_body_that_is_no_signed_message_is_plain_text()
+    public async Task Body_that_is_not_a_signed_message_returns_plain_text_400()
     {
         using HttpResponseMessage response = await PostAsync([1, 2, 3], Convert.ToBase64String(Key.PublicKey.Bytes.Span));
         Assert.Equal(
@@ -102,7 +102,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     [InlineData(StorageNodeReason.SliverCountExceedsLimit, 400)]
     [InlineData(StorageNodeReason.MessageVerificationFailed, 400)]
     [InlineData(StorageNodeReason.InvalidEpoch, 400)]
-    public async Task Refusals_have_their_status(StorageNodeReason reason, int code)
+    public async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(

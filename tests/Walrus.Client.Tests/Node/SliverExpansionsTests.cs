@@ -26,7 +26,7 @@ public sealed class SliverExpansionsTests : IDisposable
     private int Each => Parameters.Shards * (_blob.Metadata.SymbolSize + 64);
 
     [Fact]
-    public async Task Those_who_ask_at_once_and_later_share_one_expansion()
+    public async Task Concurrent_and_later_requests_share_one_expansion()
     {
         SliverExpansions expansions = new(_source, _work, Each);
         SliverExpansion?[] found = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => FindAsync(expansions, 3)));
@@ -36,7 +36,7 @@ public sealed class SliverExpansionsTests : IDisposable
     }
 
     [Fact]
-    public async Task The_least_recently_used_make_room()
+    public async Task Least_recently_used_expansion_is_evicted()
     {
         SliverExpansions expansions = new(_source, _work, 2 * Each);
         foreach (int index in (int[])[1, 2, 1, 3, 1, 2])
@@ -46,7 +46,7 @@ public sealed class SliverExpansionsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_larger_than_all_memory_is_given_and_not_kept()
+    public async Task Expansion_larger_than_the_cache_is_returned_but_not_cached()
     {
         SliverExpansions expansions = new(_source, _work, Each - 1);
         Assert.NotNull(await FindAsync(expansions, 1));
@@ -55,7 +55,7 @@ public sealed class SliverExpansionsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_not_the_blob_s_is_dropped_and_forgotten()
+    public async Task Invalid_sliver_is_dropped_and_not_cached()
     {
         SliverExpansions expansions = new(_source, _work, 10 * Each);
         // One sliver belongs to a different index of the blob, and the other has a flipped bit.
@@ -70,7 +70,7 @@ public sealed class SliverExpansionsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_left_the_store_is_not_given_from_memory()
+    public async Task Sliver_removed_from_the_store_is_not_served_from_the_cache()
     {
         SliverExpansions expansions = new(_source, _work, 10 * Each);
         Assert.NotNull(await FindAsync(expansions, 8));

@@ -12,7 +12,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     [Theory]
     [InlineData("metadata", "metadata")]
     [InlineData("slivers/7/secondary", "sliver")]
-    public async Task Bytes_are_octet_streams_of_exact_length(string route, string asked)
+    public async Task Binary_responses_are_octet_streams_with_an_exact_length(string route, string asked)
     {
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/{route}");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
@@ -26,7 +26,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     [InlineData(StoreOutcome.Stored, 201, "metadata successfully stored", "sliver stored successfully")]
     [InlineData(StoreOutcome.AlreadyStored, 200, "metadata already stored", "sliver already stored")]
     [InlineData(StoreOutcome.Buffered, 202, "metadata buffered pending registration", "sliver buffered pending registration")]
-    public async Task Puts_say_what_became_of_the_bytes(StoreOutcome outcome, int code, string metadata, string sliver)
+    public async Task Put_response_reports_the_store_outcome(StoreOutcome outcome, int code, string metadata, string sliver)
     {
         Node.Outcome = outcome;
         using HttpResponseMessage first = await PutAsync($"/v1/blobs/{Blob}/metadata?pending=true", [5, 6]);
@@ -85,7 +85,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
 
     [Theory]
     [MemberData(nameof(Statuses), DisableDiscoveryEnumeration = true)]
-    public async Task Blob_status_has_four_kinds(BlobStatus status, string data)
+    public async Task Each_kind_of_blob_status_has_its_specified_JSON(BlobStatus status, string data)
     {
         Node.Status = status;
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/status");
@@ -93,7 +93,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     }
 
     [Fact]
-    public async Task Health_is_what_the_health_command_reads()
+    public async Task Health_response_has_the_format_that_the_health_command_reads()
     {
         Node.Health = new NodeHealth(
             TimeSpan.FromSeconds(5) + TimeSpan.FromTicks(1), new Epoch(34), new byte[] { 0xfb, 0xff }, "RecoveryInProgress (33)",
@@ -107,7 +107,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     }
 
     [Fact]
-    public async Task Head_is_get_without_the_body()
+    public async Task Head_returns_the_same_headers_as_get_without_a_body()
     {
         Node.Health =
             new NodeHealth(TimeSpan.Zero, new Epoch(0), new byte[48], "Active", new(0, 0, null), new(0, 0, 0, 0, 0, 0), null, null);

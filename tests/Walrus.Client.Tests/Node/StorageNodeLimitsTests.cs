@@ -19,7 +19,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_sliver_may_have_the_largest_length_and_128_bytes(bool chunked)
+    public async Task Sliver_body_is_limited_to_the_maximum_sliver_length_plus_128_bytes(bool chunked)
     {
         Assert.Equal(7 * 65534 + 128, SliverLimit);
         using HttpResponseMessage fits = await PutSliverAsync(SliverLimit, chunked);
@@ -33,7 +33,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [Theory]
     [InlineData(2 << 20, 201)]
     [InlineData((2 << 20) + 1, 413)]
-    public async Task Metadata_may_have_two_mebibytes(int length, int code)
+    public async Task Metadata_body_is_limited_to_2_MiB(int length, int code)
     {
         using HttpResponseMessage response = await PutAsync($"/v1/blobs/{Blob}/metadata", new byte[length]);
         Assert.Equal(code, (int)response.StatusCode);
@@ -45,7 +45,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [InlineData("?wait_for_registration=true&wait_millis=1500", 1500)]
     [InlineData("?wait_for_registration=true", 4000)]
     [InlineData("?wait_for_registration=true&wait_millis=18446744073709551615", 4000)]
-    public async Task Waiting_is_bounded_in_time(string query, int milliseconds)
+    public async Task Confirmation_wait_time_is_capped(string query, int milliseconds)
     {
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/confirmation/permanent{query}");
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
@@ -53,7 +53,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     }
 
     [Fact]
-    public async Task Waiting_is_bounded_in_number()
+    public async Task Number_of_waiting_confirmation_requests_is_limited()
     {
         Node.Hold = new TaskCompletionSource();
         string path = $"/v1/blobs/{Blob}/confirmation/permanent?wait_for_registration=true";
@@ -70,7 +70,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [Theory]
     [InlineData(StorageNodeReason.Unavailable, "1")]
     [InlineData(StorageNodeReason.SliverNotFound, null)]
-    public async Task Who_is_turned_away_for_now_is_told_when_to_come_again(StorageNodeReason reason, string? seconds)
+    public async Task Only_transient_errors_have_a_Retry_After_header(StorageNodeReason reason, string? seconds)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/slivers/1/primary");
@@ -78,7 +78,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     }
 
     [Fact]
-    public async Task Scripts_of_every_origin_may_call()
+    public async Task Cross_origin_requests_are_allowed_from_any_origin()
     {
         using HttpResponseMessage get = await GetAsync("/v1/nothing");
         Assert.Equal("*", Assert.Single(get.Headers.GetValues("Access-Control-Allow-Origin")));

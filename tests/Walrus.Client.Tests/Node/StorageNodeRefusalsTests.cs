@@ -32,7 +32,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     [InlineData("GET", "confirmation/permanent", StorageNodeReason.NotRegistered, 400, "FAILED_PRECONDITION", "NOT_REGISTERED")]
     [InlineData("GET", "confirmation/permanent", StorageNodeReason.MissingSlivers, 400, "FAILED_PRECONDITION", "MISSING_SLIVERS")]
     [InlineData("GET", "metadata", StorageNodeReason.Unavailable, 503, "UNAVAILABLE", "UNAVAILABLE")]
-    public async Task Refusals_are_envelopes(string method, string route, StorageNodeReason reason, int code, string status, string name)
+    public async Task Errors_are_envelopes(string method, string route, StorageNodeReason reason, int code, string status, string name)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why") { Metadata = Details };
         string path = $"/v1/blobs/{Blob}/{route}";
@@ -45,7 +45,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     }
 
     [Fact]
-    public async Task A_store_that_takes_no_writes_says_that_waiting_is_of_no_use()
+    public async Task Unwritable_store_is_reported_as_the_cause_of_the_503()
     {
         Node.Failure = new StoreUnwritableException("somewhere", "the disk is full");
         using HttpResponseMessage response = await PutAsync($"/v1/blobs/{Blob}/slivers/1/primary", [1]);
@@ -66,7 +66,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     [InlineData("GET", "")]
     [InlineData("PUT", "")]
     [InlineData("GET", "/status")]
-    public async Task Pairs_beyond_the_shards_are_out_of_range(string method, string rest)
+    public async Task Pair_index_beyond_the_shard_count_is_rejected(string method, string rest)
     {
         string path = $"/v1/blobs/{Blob}/slivers/10/primary{rest}";
         using HttpResponseMessage response = method == "GET" ? await GetAsync(path) : await PutAsync(path, [1]);
@@ -77,7 +77,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     }
 
     [Fact]
-    public async Task Unexpected_failures_say_nothing_of_the_inside()
+    public async Task Unexpected_failures_do_not_leak_internal_details()
     {
         Node.Failure = new IOException("secret path");
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/metadata");
@@ -102,7 +102,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     [InlineData("GET", "/v1/blobs/{0}/confirmation/permanent?wait_for_registration=1")]
     [InlineData("GET", "/v1/blobs/{0}/confirmation/permanent?wait_for_registration=true&wait_millis=-1")]
     [InlineData("GET", "/v1/health?detailed=maybe")]
-    public async Task What_does_not_parse_is_plain_text(string method, string path)
+    public async Task Malformed_path_or_query_returns_plain_text_400(string method, string path)
     {
         path = path.Replace("{0}", Blob.ToString(), StringComparison.Ordinal);
         using HttpResponseMessage response = method == "GET" ? await GetAsync(path) : await PutAsync(path, [1]);
@@ -117,7 +117,7 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     [InlineData("Application/Octet-Stream", 201)]
     [InlineData(null, 201)]
     [InlineData("application/json", 400)]
-    public async Task Metadata_have_one_media_type(string? contentType, int code)
+    public async Task Metadata_with_a_content_type_other_than_octet_stream_is_rejected(string? contentType, int code)
     {
         using HttpResponseMessage response = await PutAsync($"/v1/blobs/{Blob}/metadata", [1], contentType);
         Assert.Equal(code, (int)response.StatusCode);

@@ -18,7 +18,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     private static string Decoding(string query) => $"/v1/blobs/{Blob}/decodingSymbols{query}";
 
     [Fact]
-    public async Task Symbols_are_named_one_by_one()
+    public async Task Recovery_symbols_can_be_requested_by_id()
     {
         using HttpResponseMessage response = await GetAsync(Recovery("?id=3-9&id=0-1&proofAxis=secondary"));
         Assert.Equal(
@@ -32,7 +32,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     [Theory]
     [InlineData("?targetSliver=7&targetType=primary", Axis.Primary, null)]
     [InlineData("?targetSliver=7&targetType=secondary&proofAxis=primary", Axis.Secondary, Axis.Primary)]
-    public async Task Symbols_are_named_by_the_sliver_they_are_for(string query, Axis axis, Axis? proofAxis)
+    public async Task Recovery_symbols_can_be_requested_by_target_sliver(string query, Axis axis, Axis? proofAxis)
     {
         using HttpResponseMessage response = await GetAsync(Recovery(query));
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
@@ -51,7 +51,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     [InlineData("?targetSliver=-1&targetType=primary")]
     [InlineData("?targetSliver=7&targetType=tertiary")]
     [InlineData("?id=3-9&proofAxis=both")]
-    public async Task Queries_that_make_no_sense_are_plain_text(string query)
+    public async Task Malformed_query_returns_plain_text_400(string query)
     {
         using HttpResponseMessage response = await GetAsync(Recovery(query));
         Assert.Equal(
@@ -61,7 +61,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     }
 
     [Fact]
-    public async Task Both_forms_at_once_are_an_invalid_filter()
+    public async Task Query_with_both_ids_and_a_target_is_an_invalid_filter()
     {
         using HttpResponseMessage response = await GetAsync(Recovery("?id=3-9&targetSliver=7&targetType=primary"));
         Assert.True(ErrorEnvelope.TryParse(
@@ -70,7 +70,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     }
 
     [Fact]
-    public async Task Decoding_symbols_name_their_targets()
+    public async Task Decoding_symbols_are_requested_by_target_slivers_and_type()
     {
         using HttpResponseMessage response = await GetAsync(Decoding("?targetSlivers=4&targetSlivers=2&targetType=secondary"));
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
@@ -90,7 +90,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     [InlineData(StorageNodeReason.NoSymbolsSpecified, 400)]
     [InlineData(StorageNodeReason.RecoverySymbolOutOfRange, 400)]
     [InlineData(StorageNodeReason.Unavailable, 503)]
-    public async Task Refusals_have_their_status(StorageNodeReason reason, int code)
+    public async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         using HttpResponseMessage response = await GetAsync(Recovery("?id=1-2"));
@@ -98,7 +98,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     }
 
     [Fact]
-    public async Task Beyond_the_number_that_may_run_requests_are_turned_away_at_once()
+    public async Task Requests_over_the_concurrency_limit_get_503_immediately()
     {
         Node.Hold = new TaskCompletionSource();
         Task<HttpResponseMessage> first = GetAsync(Recovery("?id=1-2"));

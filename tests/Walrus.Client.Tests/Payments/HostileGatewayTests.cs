@@ -17,7 +17,7 @@ public sealed class HostileGatewayTests
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed(new byte[32]);
 
     [Fact]
-    public async Task One_that_never_has_enough_gets_no_more_than_the_limit()
+    public async Task Read_fails_after_four_attempts_if_the_gateway_keeps_demanding_more()
     {
         ulong required = MiB;
         int reads = 0;
@@ -32,7 +32,7 @@ public sealed class HostileGatewayTests
     }
 
     [Fact]
-    public async Task Terms_that_make_no_sense_end_the_read()
+    public async Task Invalid_terms_fail_the_read()
     {
         ReadPayer payer = Payer(limit: 50, static _ => Json(HttpStatusCode.PaymentRequired,
             new ErrorEnvelope(ErrorStatus.PaymentRequired, Reason.EVoucherShrunken, ErrorDomains.Daemon, "more").ToJsonUtf8()));
@@ -41,7 +41,7 @@ public sealed class HostileGatewayTests
     }
 
     [Fact]
-    public async Task Progress_goes_on_from_step_to_step_until_the_gateway_breaks_off()
+    public async Task Progress_accumulates_across_steps_until_the_gateway_disconnects()
     {
         int steps = 0;
         List<ReadProgress> reports = [];
@@ -58,7 +58,7 @@ public sealed class HostileGatewayTests
     [InlineData(HttpStatusCode.OK, 2 * MiB)]
     [InlineData(HttpStatusCode.PartialContent, MiB - 1)]
     [InlineData(HttpStatusCode.PartialContent, MiB + 1)]
-    public async Task Something_else_than_the_step_is_not_taken(HttpStatusCode code, int length)
+    public async Task Response_that_does_not_match_the_requested_range_is_rejected(HttpStatusCode code, int length)
     {
         using MemoryStream read = new();
         ReadPayer payer = Payer(limit: 50, _ => new HttpResponseMessage(code) { Content = new ByteArrayContent(new byte[length]) });
@@ -67,7 +67,7 @@ public sealed class HostileGatewayTests
     }
 
     [Fact]
-    public async Task After_a_refusal_that_lasts_nothing_is_tried_again()
+    public async Task Permanent_voucher_error_is_not_retried()
     {
         int reads = 0;
         ReadPayer payer = Payer(limit: 50, _ =>
@@ -80,7 +80,7 @@ public sealed class HostileGatewayTests
     }
 
     [Fact]
-    public void Steps_are_of_whole_MiB()
+    public void Step_size_must_be_a_positive_whole_number_of_MiB()
     {
         using HttpClient http = new();
         Assert.Throws<ArgumentException>(() => new ReadPayer(http, Reader, new ReadPaymentOptions { Limit = 1, StepBytes = 1000 }));

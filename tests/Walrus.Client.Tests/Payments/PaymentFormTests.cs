@@ -12,7 +12,7 @@ public sealed class PaymentFormTests
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed(new byte[32]);
 
     [Fact]
-    public void A_voucher_comes_out_of_its_header_as_it_went_in() => Gen.Select(Gen.ULong, Gen.UInt).ForAll((bytes, expiry) =>
+    public void Voucher_round_trips_through_its_header() => Gen.Select(Gen.ULong, Gen.UInt).ForAll((bytes, expiry) =>
     {
         SignedVoucher voucher =
             SignedVoucher.Sign(new Voucher(new ObjectId(default(Bytes32)), bytes, new Epoch(expiry)), new NetworkId(default), Reader);
@@ -21,10 +21,10 @@ public sealed class PaymentFormTests
     }, iter: 20);
 
     [Fact]
-    public void Anything_else_is_no_voucher() => Gen.String[0, 400].ForAll(text => Assert.False(VoucherHeader.TryParse(text, out _)));
+    public void Random_strings_are_not_vouchers() => Gen.String[0, 400].ForAll(text => Assert.False(VoucherHeader.TryParse(text, out _)));
 
     [Fact]
-    public void A_voucher_is_exactly_as_long_as_a_voucher()
+    public void Voucher_must_be_exactly_140_bytes()
     {
         for (int length = 0; length < 190; length++)
             Assert.Equal(length == 140, VoucherHeader.TryParse(Convert.ToBase64String(new byte[length]), out _));
@@ -32,7 +32,7 @@ public sealed class PaymentFormTests
     }
 
     [Fact]
-    public void Terms_come_out_of_an_envelope_as_they_went_in() =>
+    public void Terms_round_trip_through_envelope_metadata() =>
         Gen.Select(Gen.ULong, Gen.UInt, Gen.ULong, Gen.Bool, Gen.Bool).ForAll((price, epoch, bytes, isKnown, isClosing) =>
         {
             ChannelTerms channel =
@@ -42,7 +42,7 @@ public sealed class PaymentFormTests
         });
 
     [Fact]
-    public void Terms_that_lack_something_make_no_sense()
+    public void Terms_with_a_missing_or_invalid_field_are_rejected()
     {
         PaymentTerms terms = new(Reader.Address, 1, new Epoch(2), 3, new ChannelTerms(default, 4, 5, 6, 7, 8, new Epoch(9)));
         foreach (string name in terms.ToMetadata().Keys.Where(static name => name is not ("channel" or "withdrawableFrom")))

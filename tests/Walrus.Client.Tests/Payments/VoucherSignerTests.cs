@@ -18,7 +18,7 @@ public sealed class VoucherSignerTests
     private static readonly PaymentTerms Terms = new(default, Price, new Epoch(2), 0, null);
 
     [Fact]
-    public void The_same_promise_is_counted_once_and_a_greater_one_by_what_it_adds()
+    public void Repeated_voucher_is_counted_once_and_a_larger_voucher_adds_the_difference()
     {
         VoucherSigner signer = new(Reader, limit: 50);
         Assert.Equal(MiB, Sign(signer, At(0, 0), MiB).Voucher.CumulativeBytes);
@@ -32,7 +32,7 @@ public sealed class VoucherSignerTests
     }
 
     [Fact]
-    public void However_vouchers_are_settled_they_cost_no_more_than_was_counted() =>
+    public void Settlement_never_costs_more_than_the_promised_total() =>
         Gen.Select(Gen.ULong[1, 5 * MiB], Gen.Bool).Array[1, 20].ForAll(steps =>
         {
             VoucherSigner signer = new(Reader, limit: ulong.MaxValue);
@@ -51,7 +51,7 @@ public sealed class VoucherSignerTests
         });
 
     [Fact]
-    public void A_channel_that_was_opened_again_begins_anew()
+    public void Reopened_channel_restarts_the_cumulative_byte_count()
     {
         VoucherSigner signer = new(Reader, limit: 50);
         Sign(signer, At(0, 0), 2 * MiB);
@@ -60,7 +60,7 @@ public sealed class VoucherSignerTests
     }
 
     [Fact]
-    public void What_does_not_fit_is_too_dear()
+    public void Cost_above_the_limit_is_rejected()
     {
         VoucherSigner signer = new(Reader, limit: 50);
         Assert.Throws<ReadTooDearException>(() => signer.RequireAffordable(Blob, VoucherSigner.Cost(ulong.MaxValue, ulong.MaxValue)));

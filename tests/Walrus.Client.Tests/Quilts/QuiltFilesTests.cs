@@ -41,7 +41,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Files_are_read_without_the_rest()
+    public async Task File_is_read_without_fetching_the_whole_quilt()
     {
         QuiltIndex index = await ListAsync();
         Assert.Equal(["large", "none", "small"], index.Patches.Select(static patch => patch.Identifier));
@@ -53,7 +53,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     [Theory]
     [InlineData("large")]
     [InlineData("none")]
-    public async Task A_file_of_any_length_is_read_in_pieces(string name)
+    public async Task Large_and_empty_files_are_read_correctly(string name)
     {
         using QuiltFileRead read = await OpenAsync(await ListAsync(), name);
         Assert.Equal(name == "large" ? Large : [], await CopyAsync(read));
@@ -65,7 +65,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     [InlineData(1_000_000, 10)]
     [InlineData(1_499_999, 1)]
     [InlineData(70_000, 500_000)]
-    public async Task A_part_of_a_file_costs_the_columns_that_hold_it(int offset, int length)
+    public async Task Range_read_fetches_only_the_columns_that_it_needs(int offset, int length)
     {
         QuiltIndex index = await ListAsync();
         using QuiltFileRead read = await _files.OpenPartAsync(_quilt.Metadata, _network.Committee, index.Find("large")!.Columns, Test);
@@ -81,7 +81,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     [InlineData((int)NodeFault.Refuse)]
     [InlineData((int)NodeFault.Hang)]
     [InlineData((int)NodeFault.Lie)]
-    public async Task Nodes_that_fail_do_not_keep_a_file_from_being_read(int fault)
+    public async Task Files_are_readable_with_three_faulty_nodes(int fault)
     {
         _network.Break((NodeFault)fault, 0, 4, 8);
         QuiltIndex index = await _network.PumpAsync(ListAsync());
@@ -93,7 +93,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_six_nodes_gone_a_file_costs_no_more_than_its_columns()
+    public async Task With_six_nodes_down_a_read_downloads_only_the_size_of_its_columns()
     {
         QuiltIndex index = await ListAsync();
         _network.Break(NodeFault.Refuse, 0, 1, 3, 4, 6, 8);
@@ -104,7 +104,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Too_few_nodes_are_reported_and_leave_no_memory_behind()
+    public async Task Read_fails_without_leaking_memory_when_too_few_nodes_respond()
     {
         // The remaining node does not hold the first column.
         _network.Break(NodeFault.Refuse, Enumerable.Range(1, 9));
@@ -112,7 +112,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Columns_without_a_file_are_refused()
+    public async Task Columns_without_a_file_and_blobs_that_are_not_quilts_are_rejected()
     {
         await Assert.ThrowsAsync<InvalidQuiltException>(
             () => _files.OpenAsync(_quilt.Metadata, _network.Committee, new QuiltColumns(new(0), new(1)), Test));

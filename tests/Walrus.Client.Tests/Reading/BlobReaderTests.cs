@@ -45,7 +45,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     [InlineData(0, 101)]
     [InlineData(100, 1)]
     [InlineData(1, long.MaxValue)]
-    public async Task Refuses_ranges_outside_the_blob(long offset, long length)
+    public async Task Rejects_ranges_outside_the_blob(long offset, long length)
     {
         EncodedBlob blob = Stored(100);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => ReadAsync(blob, new ByteRange(offset, length)));
@@ -92,7 +92,7 @@ public sealed class BlobReaderTests : ReadingNetwork
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public async Task F_bad_nodes_are_read_around(int fault, int firstRow)
+    public async Task Read_succeeds_with_the_maximum_number_of_faulty_nodes(int fault, int firstRow)
     {
         EncodedBlob blob = Stored(20_000);
         Network.Break((NodeFault)fault, Enumerable.Range(firstRow, 3).Select(row => HolderOf(blob, row)));
@@ -115,7 +115,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Liars_are_named()
+    public async Task Node_that_returns_a_corrupt_sliver_is_reported()
     {
         EncodedBlob blob = Stored(20_000);
         int liar = HolderOf(blob, 2);
@@ -127,7 +127,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Lost_slivers_are_named_and_their_nodes_not_mistrusted()
+    public async Task Lost_sliver_is_reported_as_missing_rather_than_corrupt()
     {
         EncodedBlob blob = Stored(20_000);
         Network.Nodes[HolderOf(blob, 1)].Drop(blob.Id, new SliverPairIndex(1), Axis.Primary);
@@ -137,7 +137,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Secondary_slivers_serve_where_primary_ones_are_lost()
+    public async Task Read_falls_back_to_secondary_slivers_when_primary_slivers_are_lost()
     {
         EncodedBlob blob = Stored(20_000);
         for (int row = 0; row < 7; row++)
@@ -149,7 +149,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Metadata_come_from_any_node_that_has_true_ones()
+    public async Task Metadata_is_read_from_any_node_that_has_a_valid_copy()
     {
         EncodedBlob blob = Stored(1000), other = Stored(1000, seed: 2);
         Network.Break(NodeFault.Refuse, 0, 1, 2);
@@ -167,7 +167,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_silent_node_is_waited_for_once_and_then_avoided()
+    public async Task Hanging_node_delays_one_read_and_is_then_avoided()
     {
         EncodedBlob blob = Stored(20_000);
         await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test);
@@ -186,7 +186,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Shards_on_the_move_are_read_from_where_they_were()
+    public async Task Moving_shards_are_read_from_their_previous_owners()
     {
         EncodedBlob blob = Stored(20_000);
         // Every shard is reassigned to an adjacent node, and no data has been transferred yet.
@@ -200,7 +200,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Giving_up_is_a_cancellation()
+    public async Task Cancelling_a_read_throws_OperationCanceledException()
     {
         EncodedBlob blob = Stored(20_000);
         await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test);

@@ -15,7 +15,7 @@ public sealed class BundledReadTests : ReadingNetwork
     [Theory]
     [InlineData(ConsistencyCheck.Default)]
     [InlineData(ConsistencyCheck.Strict)]
-    public async Task A_read_takes_one_request_a_node(ConsistencyCheck check)
+    public async Task Read_sends_one_sliver_request_per_node(ConsistencyCheck check)
     {
         EncodedBlob blob = Stored(Length);
         Assert.Equal(blob.Bytes, await ReadAsync(blob, check: check));
@@ -38,7 +38,7 @@ public sealed class BundledReadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Nodes_without_bundles_are_asked_for_one_once_and_not_blamed()
+    public async Task Nodes_without_bundle_support_are_probed_once_and_not_reported()
     {
         EncodedBlob blob = Stored(Length);
         Network.Break(NodeFault.NoBundles, Enumerable.Range(0, 10));
@@ -54,7 +54,7 @@ public sealed class BundledReadTests : ReadingNetwork
     [InlineData((int)NodeFault.Endless, NodeObservationKind.Wrong)]
     [InlineData((int)NodeFault.Truncate, NodeObservationKind.Unreachable)]
     [InlineData((int)NodeFault.ResetBundles, NodeObservationKind.Unreachable)]
-    public async Task A_bad_bundle_is_read_around_and_its_node_named(int fault, NodeObservationKind kind)
+    public async Task Read_survives_a_bad_bundle_and_reports_its_node(int fault, NodeObservationKind kind)
     {
         EncodedBlob blob = Stored(Length);
         Network.Break((NodeFault)fault, 4);
@@ -63,7 +63,7 @@ public sealed class BundledReadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_silent_node_is_read_around()
+    public async Task Read_survives_a_hanging_node()
     {
         EncodedBlob blob = Stored(Length);
         Network.Break(NodeFault.Hang, 4);
@@ -71,7 +71,7 @@ public sealed class BundledReadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_sliver_that_a_bundle_lacks_is_named()
+    public async Task Sliver_missing_from_a_bundle_is_reported()
     {
         EncodedBlob blob = Stored(Length);
         Network.Nodes[HolderOf(blob, 12)].Drop(blob.Id, new SliverPairIndex(12), Axis.Primary);
@@ -80,7 +80,7 @@ public sealed class BundledReadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Good_slivers_of_bad_bundles_serve_when_there_are_no_others()
+    public async Task Valid_slivers_from_bad_bundles_are_used_when_no_others_are_available()
     {
         EncodedBlob blob = Stored(Length), other = Stored(Length, seed: 2);
         Network.Break(NodeFault.Refuse, Enumerable.Range(4, 6).Select(row => HolderOf(blob, row)));

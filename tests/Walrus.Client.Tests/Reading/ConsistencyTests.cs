@@ -39,7 +39,7 @@ public sealed class ConsistencyTests : ReadingNetwork
     [InlineData(56, 15)] // The garbage covers part of a row, and whole rows.
     [InlineData(56, 14)] // The garbage covers only whole rows.
     [InlineData(56, 0)]
-    public async Task Bytes_behind_the_end_are_found_before_the_first_byte(int length, int end)
+    public async Task Non_zero_padding_is_detected_when_the_read_is_opened(int length, int end)
     {
         EncodedBlob blob = WithGarbageBehind(length, end);
         await Assert.ThrowsAsync<InconsistentBlobException>(
@@ -50,7 +50,7 @@ public sealed class ConsistencyTests : ReadingNetwork
     }
 
     [Fact]
-    public void Rows_of_padding_are_told_from_data_at_any_number_of_shards()
+    public void Padding_rows_are_distinguished_from_data_rows_for_any_shard_count()
     {
         foreach (int shards in Enumerable.Range(7, 30).Append(301))
         {
@@ -61,7 +61,7 @@ public sealed class ConsistencyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Rebuilding_finds_them_as_well()
+    public async Task Non_zero_padding_is_detected_during_a_rebuild()
     {
         EncodedBlob blob = WithGarbageBehind(56, 55);
         Network.Break(NodeFault.Refuse, HolderOf(blob, 0));
@@ -69,7 +69,7 @@ public sealed class ConsistencyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Default_reads_agree_on_the_bytes_or_fail_and_strict_ones_fail()
+    public async Task Inconsistent_blob_fails_strict_reads_and_reads_that_need_decoding()
     {
         EncodedBlob blob = WithForeignRow(1);
         byte[] direct = await ReadAsync(blob);

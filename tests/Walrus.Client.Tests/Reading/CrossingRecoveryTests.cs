@@ -18,14 +18,14 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     protected override int Shards => 100;
 
     [Fact]
-    public async Task A_range_in_a_missing_row_costs_that_row()
+    public async Task Range_in_a_missing_row_downloads_only_the_size_of_that_row()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
         Assert.Equal((RowBytes, false), await CostOfAsync(new ByteRange(6 * RowBytes + 10, 100)));
     }
 
     [Fact]
-    public async Task A_whole_blob_costs_its_rows_and_is_not_rebuilt()
+    public async Task Whole_blob_is_read_without_a_rebuild_when_three_nodes_are_down()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(0, 4, 33));
         (long bytes, bool wasRebuilt) = await CostOfAsync(range: null);
@@ -34,7 +34,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public Task Any_range_is_right_with_any_window_and_any_three_gone() =>
+    public Task Any_range_is_read_correctly_with_any_window_and_any_three_nodes_down() =>
         Gen.Select(Gen.Shuffle(Enumerable.Range(0, 10).ToArray(), 3), Gen.Int[1, 40], Gen.Int[0, Length - 1], Gen.Double.Unit).ForAllAsync(
             async drawn =>
             {
@@ -51,7 +51,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     [InlineData((int)NodeFault.Truncate)]
     [InlineData((int)NodeFault.Endless)]
     [InlineData((int)NodeFault.Fail)]
-    public async Task Others_stand_in_for_a_helper_that_fails(int fault)
+    public async Task Failed_helper_node_is_replaced_by_other_nodes(int fault)
     {
         Network.Break(NodeFault.Refuse, HoldersOf(6));
         Network.Break((NodeFault)fault, HoldersOf(8, 9));
@@ -59,7 +59,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_late_helper_that_nobody_can_replace_is_waited_for()
+    public async Task Recovery_waits_for_a_slow_helper_node_that_cannot_be_replaced()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
         Network.Ways[HolderOf(Blob, 9)].Latency = 1.5 * Options.SlowAfter;
@@ -67,7 +67,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_helper_whose_symbols_alone_are_wrong_changes_no_byte()
+    public async Task Corrupt_symbols_cause_a_rebuild_that_returns_the_correct_bytes()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(6));
         EncodedBlob other = Stored(Length, seed: 2);
@@ -78,7 +78,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_helper_that_lies_changes_no_byte_and_only_it_is_called_a_liar()
+    public async Task Corrupt_helper_node_is_the_only_node_reported_and_the_read_succeeds()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(6));
         Network.Break(NodeFault.Lie, HoldersOf(9));
@@ -88,7 +88,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Nodes_without_the_route_are_remembered_and_not_blamed()
+    public async Task Nodes_without_the_symbols_route_are_not_queried_again_or_reported()
     {
         Network.Nodes.ForEach(static node => node.ServesSymbolBundles = false);
         Network.Break(NodeFault.Refuse, HoldersOf(6));

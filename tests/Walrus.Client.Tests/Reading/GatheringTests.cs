@@ -34,14 +34,14 @@ public sealed class GatheringTests
     };
 
     [Fact]
-    public async Task Asks_no_more_than_needed()
+    public async Task Sends_only_as_many_requests_as_needed()
     {
         Assert.Equal([1, 2], (await Gathering(2, 5).RunAsync([Answer(1), Answer(2), Answer(3)], Test))!.Order());
         Assert.Equal(2, _asked);
     }
 
     [Fact]
-    public async Task Failures_are_made_up_for()
+    public async Task Failed_requests_are_replaced()
     {
         Gathering<int> gathering = Gathering(2, 2);
         Assert.Equal([1, 2], (await gathering.RunAsync([Failure(), Answer(1), Failure(), Answer(2), Answer(3)], Test))!.Order());
@@ -50,7 +50,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public async Task Too_few_are_none()
+    public async Task Returns_null_when_too_few_requests_succeed()
     {
         Assert.Null(await Gathering(2, 2).RunAsync([Failure(), Answer(1), Failure()], Test));
         Assert.Equal([1], _discarded);
@@ -58,7 +58,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public async Task Slow_ones_are_doubled_and_dropped()
+    public async Task Slow_requests_are_hedged()
     {
         Task<IReadOnlyList<int>?> gathering = Gathering(2, 2).RunAsync([Answer(1), Silence(), Silence(), Answer(2)], Test);
         Assert.Equal(2, _asked);
@@ -71,7 +71,7 @@ public sealed class GatheringTests
     }
 
     [Theory, InlineData(32, 5), InlineData(4, 9), InlineData(1, 28)]
-    public async Task A_row_of_silent_candidates_is_passed_in_growing_steps(int parallel, int waits)
+    public async Task Hedging_doubles_until_it_gets_past_consecutive_hanging_candidates(int parallel, int waits)
     {
         ImpatientTime time = new();
         Gathering<int> gathering = new(needed: 1, parallel, Slow, time, _discarded.Add);
@@ -80,7 +80,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public async Task Unused_answers_are_discarded_and_other_errors_end_it()
+    public async Task Unexpected_exception_propagates_and_discards_collected_responses()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => Gathering(2, 2).RunAsync([Answer(5), _ => Task.FromException<int>(new InvalidOperationException())], Test));

@@ -15,7 +15,7 @@ public sealed class KnownSliversTests : ReadingNetwork
     protected override int Shards => 100;
 
     [Fact]
-    public async Task Slivers_are_known_once_they_were_read_or_encoded()
+    public async Task Slivers_are_cached_after_they_are_read_or_encoded()
     {
         EncodedBlob read = Stored(Length), encoded = Stored(Length, seed: 2);
         await ReadAsync(read, new ByteRange(0, 1));
@@ -33,7 +33,7 @@ public sealed class KnownSliversTests : ReadingNetwork
     [InlineData(true, 10)]
     [InlineData(false, Length)]
     [InlineData(false, 10)]
-    public async Task A_wrong_sliver_is_caught_at_every_read(bool wasReadBefore, int count)
+    public async Task Corrupt_sliver_is_detected_on_every_read(bool wasReadBefore, int count)
     {
         EncodedBlob blob = Stored(Length), other = Stored(Length, seed: 2);
         await ReadAsync(other);
@@ -49,7 +49,7 @@ public sealed class KnownSliversTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Known_bytes_count_only_at_their_place_and_in_their_shape()
+    public async Task Cached_digest_does_not_match_a_different_index_axis_or_symbol_size()
     {
         EncodedBlob blob = Stored(Length);
         await ReadAsync(blob);
@@ -64,7 +64,7 @@ public sealed class KnownSliversTests : ReadingNetwork
     }
 
     [Fact]
-    public void The_oldest_blob_makes_room()
+    public void Oldest_blob_is_evicted_when_the_cache_is_full()
     {
         KnownSlivers known = new(capacity: 3000);
         EncodedBlob[] blobs = [Stored(Length, 1), Stored(Length, 2), Stored(Length, 3)];

@@ -14,7 +14,7 @@ public sealed class LongBlobTests : ReadingNetwork
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_node_that_fails_in_the_middle_is_read_around(bool lies)
+    public async Task Read_survives_nodes_that_fail_midway(bool lies)
     {
         EncodedBlob blob = Stored(100_000); // eleven rows
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
@@ -25,7 +25,7 @@ public sealed class LongBlobTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Too_many_that_fail_in_the_middle_leave_a_true_prefix_and_an_error()
+    public async Task Too_many_failures_midway_throw_after_a_correct_prefix()
     {
         EncodedBlob blob = Stored(100_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
@@ -37,7 +37,7 @@ public sealed class LongBlobTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Reads_that_end_early_leave_nothing_behind()
+    public async Task Aborted_read_releases_its_memory()
     {
         EncodedBlob blob = Stored(100_000);
         await using (BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test))

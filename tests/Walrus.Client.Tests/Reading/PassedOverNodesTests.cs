@@ -14,7 +14,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     [Theory]
     [InlineData(28_000)]
     [InlineData(1000)] // This blob is so short that it is decoded whole.
-    public async Task Is_tried_again_now_and_then_by_one_request(int length)
+    public async Task Unreachable_node_is_retried_with_one_request_per_interval(int length)
     {
         await ReadWithOneDownAsync(length);
         for (int tries = 1; tries < 4; tries++)
@@ -32,7 +32,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Serves_again_once_it_is_back()
+    public async Task Node_is_used_again_after_it_recovers()
     {
         await ReadWithOneDownAsync();
         Network.Break(NodeFault.None, _down);
@@ -46,7 +46,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Is_asked_when_nobody_can_stand_in_for_it()
+    public async Task Skipped_node_is_queried_when_no_other_node_can_replace_it()
     {
         await ReadWithOneDownAsync();
         Network.Break(NodeFault.None, _down);

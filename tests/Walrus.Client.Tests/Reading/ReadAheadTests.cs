@@ -24,7 +24,7 @@ public sealed class ReadAheadTests : ReadingNetwork
     [InlineData(0, false)]
     [InlineData(3, false)]
     [InlineData(6, true)]
-    public async Task Nodes_that_fail_midway_are_read_around(int gone, bool isRebuilt)
+    public async Task Read_survives_nodes_that_fail_midway(int gone, bool isRebuilt)
     {
         (EncodedBlob blob, BlobRead read) = await StartAsync();
         await using (read)
@@ -75,7 +75,7 @@ public sealed class ReadAheadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_destination_that_fails_ends_the_fetching()
+    public async Task Failing_destination_stops_the_prefetching()
     {
         (EncodedBlob blob, BlobRead read) = await StartAsync();
         await using (read)
@@ -84,7 +84,7 @@ public sealed class ReadAheadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Giving_up_while_nodes_are_silent_ends_their_requests()
+    public async Task Cancelling_a_read_cancels_its_hanging_requests()
     {
         (_, BlobRead read) = await StartAsync();
         await using (read)

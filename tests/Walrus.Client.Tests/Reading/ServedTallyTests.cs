@@ -8,7 +8,7 @@ namespace Walrus.Client.Tests.Reading;
 public sealed class ServedTallyTests : ReadingNetwork
 {
     [Fact]
-    public async Task Each_node_is_counted_by_the_slivers_it_sent()
+    public async Task Served_bytes_count_the_slivers_that_each_node_sent()
     {
         EncodedBlob blob = Stored(28_000); // four rows of 7000 bytes
         await using BlobRead read =
@@ -21,7 +21,7 @@ public sealed class ServedTallyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_write_that_fails_counts_as_handed_out_and_what_comes_after_does_not()
+    public async Task Failed_write_counts_as_delivered_but_later_bytes_do_not()
     {
         EncodedBlob blob = Stored(28_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
@@ -31,7 +31,7 @@ public sealed class ServedTallyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_blob_put_together_from_others_is_counted_too()
+    public async Task Rebuilt_blob_is_counted()
     {
         EncodedBlob blob = Stored(28_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Strict, Test);

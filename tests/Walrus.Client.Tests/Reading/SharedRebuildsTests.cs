@@ -11,7 +11,7 @@ public sealed class SharedRebuildsTests : ReadingNetwork
     private static readonly ByteRange First = new(10, 1000), Second = new(1_000_000, 1000);
 
     [Fact]
-    public async Task Ranges_at_the_same_time_and_soon_after_share_one_rebuild()
+    public async Task Concurrent_and_subsequent_range_reads_share_one_rebuild()
     {
         EncodedBlob blob = StoredWithSixGone();
         BlobRead[] reads = await Task.WhenAll(OpenAsync(blob, First), OpenAsync(blob, Second));
@@ -28,7 +28,7 @@ public sealed class SharedRebuildsTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task An_idle_blob_gives_way_to_a_read_that_needs_its_memory()
+    public async Task Idle_blob_is_evicted_when_another_read_needs_memory()
     {
         EncodedBlob blob = StoredWithSixGone(), other = Stored(SharedRebuilds.MinBlobBytes, seed: 2);
         await ReadAsync(blob, First);
@@ -37,7 +37,7 @@ public sealed class SharedRebuildsTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_reader_that_gives_up_does_not_stop_the_others()
+    public async Task Cancelling_one_reader_does_not_cancel_the_shared_rebuild()
     {
         EncodedBlob blob = StoredWithSixGone();
         Network.Break(NodeFault.Hang, HolderOf(blob, 9));
@@ -54,7 +54,7 @@ public sealed class SharedRebuildsTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_failed_rebuild_is_not_kept()
+    public async Task Failed_rebuild_is_not_cached()
     {
         EncodedBlob blob = StoredWithSixGone();
         Network.Break(NodeFault.Refuse, HolderOf(blob, 9));
@@ -65,7 +65,7 @@ public sealed class SharedRebuildsTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_verified_read_takes_nothing_from_one_that_skipped_roots()
+    public async Task Verified_read_does_not_reuse_an_unverified_rebuild()
     {
         EncodedBlob blob = StoredWithSixGone();
         await using (BlobRead trusting =

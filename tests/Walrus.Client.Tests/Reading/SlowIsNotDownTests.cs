@@ -14,7 +14,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     protected override int Shards => 31;
 
     [Fact]
-    public async Task When_all_nodes_are_late_none_is_reported_and_the_next_read_waits_for_them()
+    public async Task When_all_nodes_are_slow_none_is_reported_and_the_next_read_waits_for_them()
     {
         EncodedBlob blob = Stored(100_000);
         Network.Ways.ForEach(way => way.Latency = TimeSpan.FromSeconds(2));
@@ -29,7 +29,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     [Theory]
     [InlineData(2, true)]
     [InlineData(7, false)]
-    public async Task A_request_outlasts_its_timeout_while_its_node_answers_others_but_not_for_ever(int timeouts, bool succeeds)
+    public async Task Timeout_is_extended_up_to_a_limit_while_the_node_serves_other_requests(int timeouts, bool succeeds)
     {
         EncodedBlob blob = Stored(1000);
         StorageNodeClient node = Network.Clients.For(Network.Committee.Members[0]);
@@ -46,7 +46,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_read_waits_for_memory_while_others_give_theirs_back()
+    public async Task Read_keeps_waiting_for_memory_while_other_leases_are_released()
     {
         EncodedBlob blob = Stored(100_000);
         MemoryLease[] others = [.. Enumerable.Range(0, 5).Select(_ => Memory.TryTake(40_000)!)];
@@ -63,7 +63,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task A_read_is_refused_at_its_start_when_no_memory_comes_back()
+    public async Task Opening_a_read_fails_when_no_memory_is_released()
     {
         EncodedBlob blob = Stored(100_000);
         using MemoryLease all = Memory.TryTake(Memory.TotalBytes)!;

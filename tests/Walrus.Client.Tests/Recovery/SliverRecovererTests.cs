@@ -37,7 +37,7 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     [Theory]
     [InlineData(Axis.Primary)]
     [InlineData(Axis.Secondary)]
-    public async Task Exactly_as_many_symbols_are_read_as_it_takes(Axis axis)
+    public async Task Recovery_reads_only_the_required_number_of_symbols(Axis axis)
     {
         EncodedBlob blob = Stored(100_000);
         foreach (LostSliver lost in LostBy(Self, blob, axis))
@@ -55,7 +55,7 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     [InlineData((int)NodeFault.Truncate)]
     [InlineData((int)NodeFault.Endless)]
     [InlineData((int)NodeFault.Fail)]
-    public async Task A_third_of_the_nodes_may_do_what_they_like(int fault)
+    public async Task Recovery_succeeds_despite_faulty_nodes(int fault)
     {
         EncodedBlob blob = Stored(50_000);
         Network.Break((NodeFault)fault, 0, 5);
@@ -67,7 +67,7 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     }
 
     [Fact]
-    public async Task Own_symbols_are_not_asked_for()
+    public async Task Locally_held_symbols_are_not_requested()
     {
         EncodedBlob blob = Stored(50_000);
         LostSliver lost = LostBy(Self, blob, Axis.Primary).First();
@@ -77,7 +77,7 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     }
 
     [Fact]
-    public async Task Too_few_symbols_are_an_error_that_names_what_failed()
+    public async Task Recovery_with_too_few_symbols_throws_and_lists_the_failed_nodes()
     {
         EncodedBlob blob = Stored(1_000);
         Network.Break(NodeFault.Refuse, 0, 1, 5, 6);
@@ -88,7 +88,7 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     }
 
     [Fact]
-    public async Task Nodes_that_lack_the_sources_are_replaced_by_others()
+    public async Task Nodes_that_lack_the_source_slivers_are_replaced_by_others()
     {
         EncodedBlob blob = Stored(20_000);
         foreach (int node in (int[])[7, 8])

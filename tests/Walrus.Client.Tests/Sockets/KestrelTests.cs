@@ -57,7 +57,7 @@ public sealed class KestrelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_largest_sliver_goes_both_ways()
+    public async Task Largest_sliver_can_be_uploaded_and_downloaded()
     {
         byte[] sliver = EncodedBlob.Pattern(Limit, 1);
         Assert.Equal(StoreOutcome.Stored, await Client.PutSliverAsync(Blob, new(3), Axis.Primary, sliver, Test));
@@ -70,7 +70,7 @@ public sealed class KestrelTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Too_large_bodies_are_refused_before_they_are_sent(bool chunked)
+    public async Task Oversized_body_is_rejected_with_413(bool chunked)
     {
         using HttpClient http = new() { BaseAddress = _url };
         using HttpRequestMessage request = new(HttpMethod.Put, new Uri($"/v1/blobs/{Blob}/slivers/1/primary", UriKind.Relative));
@@ -84,7 +84,7 @@ public sealed class KestrelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Head_keeps_the_length()
+    public async Task Head_returns_the_content_length()
     {
         using HttpClient http = new() { BaseAddress = _url };
         using HttpResponseMessage response =
@@ -96,7 +96,7 @@ public sealed class KestrelTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_shard_is_streamed_and_what_breaks_off_is_seen_to_be_incomplete(bool breaksOff)
+    public async Task Shard_is_streamed_and_a_truncated_stream_is_detected(bool breaksOff)
     {
         byte[] data = EncodedBlob.Pattern(300_000, 2);
         byte[] sliver = new Sliver(Axis.Primary, new SliverIndex(1), 1000, data).ToBytes();
@@ -121,7 +121,7 @@ public sealed class KestrelTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_went_away_refuses()
+    public async Task Stopped_server_is_reported_as_a_refused_connection()
     {
         await _app!.StopAsync(Test);
         var failed = await Assert.ThrowsAsync<NodeUnreachableException>(() => Client.GetMetadataAsync(Blob, Test));

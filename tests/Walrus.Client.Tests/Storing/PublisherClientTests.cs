@@ -15,7 +15,7 @@ public sealed class PublisherClientTests
     private static readonly MemoryBlobSource Bytes = new("hello"u8.ToArray());
 
     [Fact]
-    public async Task An_order_becomes_the_query_and_the_blob_the_body()
+    public async Task Store_sends_the_options_as_the_query_and_the_blob_as_the_body()
     {
         string? query = null, body = null;
         using StubHandler gateway = new(async (request, cancellation) =>
@@ -34,7 +34,7 @@ public sealed class PublisherClientTests
     }
 
     [Fact]
-    public async Task Without_an_order_a_blob_is_stored_for_a_week_and_only_the_store_has_the_token()
+    public async Task Default_store_lasts_a_week_and_only_the_store_request_has_the_token()
     {
         const string Info = """
             {"networkId":"0x1","epoch":3,"epochState":"ChangeDone","epochDurationMs":86400000,"nShards":7,"maxEpochsAhead":53,
@@ -53,7 +53,7 @@ public sealed class PublisherClientTests
     }
 
     [Fact]
-    public async Task A_permanent_copy_costs_nothing_and_gives_no_object()
+    public async Task Already_certified_blob_has_no_cost_and_no_new_object()
     {
         using StubHandler gateway =
             Answers(HttpStatusCode.OK, $$$"""{"alreadyCertified":{"blobId":"{{{Blob}}}","endEpoch":40,"object":"0x3"}}""");
@@ -70,7 +70,7 @@ public sealed class PublisherClientTests
     [InlineData(HttpStatusCode.RequestEntityTooLarge, "the body exceeds the limit", "the body exceeds the limit")]
     [InlineData(HttpStatusCode.BadGateway, "", "The gateway returned 502.")]
     [InlineData(HttpStatusCode.OK, "{}", "{}")]
-    public async Task A_refusal_is_told_in_whatever_form_it_comes(HttpStatusCode code, string body, string message)
+    public async Task Every_form_of_error_response_throws_StoreRefusedException(HttpStatusCode code, string body, string message)
     {
         using StubHandler gateway = Answers(code, body);
         StoreRefusedException refused =
@@ -80,7 +80,7 @@ public sealed class PublisherClientTests
     }
 
     [Fact]
-    public async Task A_connection_that_breaks_half_way_leaves_the_outcome_open()
+    public async Task Broken_upload_is_distinguished_from_an_unreachable_gateway()
     {
         using StubHandler unreachable =
             new((_, _) => throw new HttpRequestException("refused", new SocketException((int)SocketError.ConnectionRefused)));
@@ -94,7 +94,7 @@ public sealed class PublisherClientTests
     }
 
     [Fact]
-    public async Task A_file_that_cannot_be_read_is_not_the_fault_of_the_gateway()
+    public async Task Unreadable_file_throws_IOException_rather_than_a_gateway_error()
     {
         using StubHandler gateway = new(async (request, cancellation) =>
         {

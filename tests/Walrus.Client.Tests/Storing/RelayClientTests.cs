@@ -15,7 +15,7 @@ public sealed class RelayClientTests
     private static readonly MemoryBlobSource Bytes = new("hello"u8.ToArray());
 
     [Fact]
-    public async Task The_relay_gets_the_blob_and_gives_a_certificate()
+    public async Task Upload_sends_the_blob_and_returns_the_certificate()
     {
         string? query = null, body = null;
         string signature = Convert.ToBase64String(new byte[BlsSignature.Length]);
@@ -38,7 +38,7 @@ public sealed class RelayClientTests
         HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[-1],"serialized_message":[],"signature":""}}""", "is malformed")]
     [InlineData(
         HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[1],"serialized_message":[],"signature":""}}""", "is malformed")]
-    public async Task Any_other_answer_is_a_refusal(HttpStatusCode code, string body, string message)
+    public async Task Error_or_malformed_response_throws_StoreRefusedException(HttpStatusCode code, string body, string message)
     {
         using StubHandler relay = new((_, _) => Task.FromResult(Answer(code, body)));
         StoreRefusedException refused =
@@ -49,7 +49,7 @@ public sealed class RelayClientTests
     [Theory]
     [InlineData("\"no_tip\"", true)]
     [InlineData("""{"send_tip":{"address":"0x1","kind":{"const":105}}}""", false)]
-    public async Task A_relay_says_whether_it_wants_a_tip(string terms, bool isFree)
+    public async Task IsFreeAsync_reports_whether_the_relay_requires_a_tip(string terms, bool isFree)
     {
         using StubHandler relay = new((_, _) => Task.FromResult(Answer(HttpStatusCode.OK, terms)));
         Assert.Equal(isFree, await Client(relay).IsFreeAsync());

@@ -12,7 +12,7 @@ public sealed class StoreOrderTests
     [InlineData(14 * 24, 53, 2)]
     [InlineData(1, 53, 53)]
     [InlineData(1, 400, 169)]
-    public void Without_a_wish_a_blob_lasts_for_seven_days_whenever_its_first_epoch_ends(int epochHours, uint mostEpochs, uint epochs)
+    public void Default_lifetime_is_at_least_seven_days_or_the_network_maximum(int epochHours, uint mostEpochs, uint epochs)
     {
         LedgerInfo info = new(default, new Epoch(3), "ChangeDone", 7, mostEpochs, 1, 1, 1, []);
         NetworkDetails network = new(

@@ -8,7 +8,7 @@ public sealed class TextFileTests
     private const string Text = "{\"name\": \"Grüße, привет\"}\r\n";
 
     [Fact]
-    public void Every_encoding_gives_the_same_text()
+    public void Every_encoding_decodes_to_the_same_text()
     {
         foreach (byte[] file in SavedText.InEveryEncoding(Text).Append([.. Encoding.UTF32.Preamble, .. Encoding.UTF32.GetBytes(Text)]))
         {
@@ -24,5 +24,5 @@ public sealed class TextFileTests
     [InlineData("4100A7C39F55")]
     [InlineData("FFFE410000D84100")]
     [InlineData("4142C3")]
-    public void Other_bytes_are_not_text(string hex) => Assert.Null(TextFile.TryDecodeStart(Convert.FromHexString(hex), isWhole: true));
+    public void Binary_data_is_not_text(string hex) => Assert.Null(TextFile.TryDecodeStart(Convert.FromHexString(hex), isWhole: true));
 }

@@ -9,5 +9,5 @@ public sealed class VisibleTextTests
     [InlineData("photo\u202egpj.exe", @"photo\u202egpj.exe")]
     [InlineData("one\u2028two", @"one\u2028two")]
     [InlineData("漢字 \U0001F469\u200D\U0001F467 می\u200Cخواهم", "漢字 \U0001F469\u200D\U0001F467 می\u200Cخواهم")]
-    public void What_would_change_the_line_is_spelled_out(string text, string visible) => Assert.Equal(visible, text.Visible());
+    public void Unsafe_characters_are_escaped(string text, string visible) => Assert.Equal(visible, text.Visible());
 }

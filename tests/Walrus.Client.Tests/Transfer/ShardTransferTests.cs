@@ -61,7 +61,7 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     [Theory]
     [InlineData(Axis.Primary)]
     [InlineData(Axis.Secondary)]
-    public async Task What_verifies_is_kept_and_counted(Axis axis)
+    public async Task Valid_slivers_are_stored_and_counted(Axis axis)
     {
         await GiveAsync(axis, _blobs);
         Assert.Equal(_blobs[^1].Id, await FetchAsync(axis, 10));
@@ -74,7 +74,7 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     }
 
     [Fact]
-    public async Task Only_an_empty_answer_has_no_last_blob()
+    public async Task Last_blob_is_null_only_for_an_empty_response()
     {
         await GiveAsync(Axis.Primary, []);
         Assert.Null(await FetchAsync(Axis.Primary, 10));
@@ -93,7 +93,7 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     [InlineData(Wrong.Axis)]
     [InlineData(Wrong.Count)]
     [InlineData(Wrong.Before)]
-    public async Task A_wrong_sliver_is_not_kept_and_ends_the_answer(Wrong wrong)
+    public async Task Invalid_sliver_is_not_stored_and_ends_the_transfer(Wrong wrong)
     {
         await MisleadAsync(wrong);
         await Assert.ThrowsAsync<InvalidNodeAnswerException>(() => FetchAsync(Axis.Primary, wrong == Wrong.Count ? 3 : 4));
@@ -106,7 +106,7 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     [InlineData(StorageNodeReason.ShardNotAssigned)]
     [InlineData(StorageNodeReason.InvalidEpoch)]
     [InlineData(StorageNodeReason.Unavailable)]
-    public async Task A_refusal_says_why_and_blames_nobody(StorageNodeReason reason)
+    public async Task Rejected_request_exposes_its_reason_and_does_not_report_the_node(StorageNodeReason reason)
     {
         _node.Failure = new StorageNodeRefusalException(reason, "why");
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(() => FetchAsync(Axis.Primary, 4));

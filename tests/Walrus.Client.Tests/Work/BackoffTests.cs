@@ -7,7 +7,7 @@ public sealed class BackoffTests : TimeProvider
     private readonly List<double> _pauses = [];
 
     [Fact]
-    public void Pauses_double_up_to_the_limit_and_start_over_after_a_reset()
+    public void Delay_doubles_up_to_the_limit_and_restarts_after_a_reset()
     {
         Backoff backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5), this);
 

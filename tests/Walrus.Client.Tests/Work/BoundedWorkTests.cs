@@ -7,7 +7,7 @@ public sealed class BoundedWorkTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Runs_no_more_at_a_time_than_it_has_slots()
+    public async Task Concurrency_does_not_exceed_the_slot_count()
     {
         using BoundedWork work = new(3);
         int running = 0, most = 0;
@@ -39,7 +39,7 @@ public sealed class BoundedWorkTests
     }
 
     [Fact]
-    public async Task The_first_failure_of_parallel_work_is_the_failure()
+    public async Task Parallel_failure_is_unwrapped_to_its_first_exception()
     {
         using BoundedWork work = new(1);
         await Assert.ThrowsAsync<IOException>(() => work.RunAsync(
@@ -48,7 +48,7 @@ public sealed class BoundedWorkTests
     }
 
     [Fact]
-    public async Task Work_that_waits_can_be_given_up()
+    public async Task Queued_work_can_be_cancelled()
     {
         using BoundedWork work = new(1);
         using ManualResetEventSlim go = new();

@@ -20,7 +20,7 @@ public sealed class SliverVerificationQueueTests
     }
 
     [Fact]
-    public async Task Every_sliver_gets_its_own_verdict()
+    public async Task Each_sliver_in_a_batch_gets_its_own_result()
     {
         using BoundedWork work = new(2);
         SliverVerificationQueue queue = new(Blob.Metadata, work);
@@ -39,7 +39,7 @@ public sealed class SliverVerificationQueueTests
     }
 
     [Fact]
-    public async Task Work_that_is_gone_fails_each_and_not_the_process()
+    public async Task Disposed_worker_fails_each_verification_without_crashing()
     {
         BoundedWork work = new(1);
         work.Dispose();
