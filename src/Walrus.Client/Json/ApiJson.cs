@@ -7,9 +7,9 @@ using Walrus.Client.Auditing;
 namespace Walrus.Client.Json;
 
 /// <summary>
-/// Writes and reads the fixed JSON bodies of gateways and storage nodes. Each is one record in this folder, and its OpenAPI schema follows
-/// from it. Writers send every member, null included. Readers ignore unknown members and require those that are not nullable. The
-/// attributes below mark exceptions.
+/// Serializes the fixed JSON bodies of gateways and storage nodes. Each body is a record in this folder, from which its OpenAPI schema is
+/// derived. Writers send every member, including nulls. Readers ignore unknown members and require non-nullable members. The attributes
+/// below mark exceptions.
 /// </summary>
 internal static class ApiJson
 {
@@ -28,14 +28,14 @@ internal static class ApiJson
         }
         catch (JsonException malformed)
         {
-            // The serializer's own messages name internal types, and users read these.
+            // The serializer's own messages name internal types, so they are replaced with messages that are meant for users.
             throw MissingNames(json, typeof(T)).FirstOrDefault() is { } name
                 ? Missing(name)
                 : new FormatException($"'{malformed.Path}' is malformed.", malformed);
         }
     }
 
-    /// <summary>An attribute of the record's parameter for this member.</summary>
+    /// <summary>Gets an attribute of the record's constructor parameter for this member.</summary>
     public static T? Attribute<T>(this JsonPropertyInfo member) where T : Attribute =>
         member.AssociatedParameter?.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false) is [T found] ? found : null;
 
@@ -72,7 +72,7 @@ internal static class ApiJson
             type.OnDeserialized = RejectNullItems;
         foreach (JsonPropertyInfo member in type.Properties)
         {
-            // The serializer needs a member for every parameter of a constructor, so an unread one gets a name that no answer has.
+            // The serializer needs a member for every constructor parameter, so an unread member gets a name that no response contains.
             if (member.Attribute<UnreadAttribute>() is not null)
                 member.Name = $"({member.Name})";
             else if (!member.IsSetNullable)
@@ -91,11 +91,11 @@ internal static class ApiJson
 [AttributeUsage(AttributeTargets.Parameter)]
 internal sealed class OmitNullAttribute : Attribute;
 
-/// <summary>The member is always sent. It is nullable because some readers accept an answer without it.</summary>
+/// <summary>The member is always sent. It is nullable because some readers accept a response without it.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 internal sealed class AlwaysSentAttribute : Attribute;
 
-/// <summary>Readers do not need the member: they skip it whatever it holds, and it keeps its default value.</summary>
+/// <summary>Readers do not need the member, so they skip its value and leave it at its default.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 internal sealed class UnreadAttribute : Attribute;
 
@@ -107,7 +107,7 @@ internal sealed class UnionAttribute : Attribute
     public string? OrText { get; set; }
 }
 
-/// <summary>JSON Schema keywords that do not follow from the type.</summary>
+/// <summary>JSON Schema keywords that cannot be derived from the type.</summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Class)]
 internal sealed class KeywordsAttribute(string json) : Attribute
 {
@@ -124,7 +124,7 @@ internal sealed record Amount(ulong Value)
 
     public static implicit operator ulong(Amount amount) => amount.Value;
 
-    /// <exception cref="FormatException">The text is not such a number.</exception>
+    /// <exception cref="FormatException">The string is not an unsigned 64-bit integer.</exception>
     public static Amount Parse(string text) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)
             ? value

@@ -9,7 +9,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Json;
 
-/// <summary>The answer to a store (HTTP API 5.1). This file has the bodies of publisher, aggregator, relay and controls.</summary>
+/// <summary>The response to a store (HTTP API 5.1). This file defines the publisher, aggregator, relay and control bodies.</summary>
 [Union]
 internal sealed record BlobStoreResultBody(
     NewlyCreatedBody? NewlyCreated = null, AlreadyCertifiedBody? AlreadyCertified = null, MarkedInvalidBody? MarkedInvalid = null);
@@ -48,7 +48,7 @@ internal sealed record ReusedSpaceBody(ulong EncodedLength);
 
 internal sealed record ExtendedSpaceBody(ulong EncodedLength, uint EpochsExtended);
 
-/// <summary>The answer to the store of a quilt (HTTP API 5.2).</summary>
+/// <summary>The response to storing a quilt (HTTP API 5.2).</summary>
 internal sealed record QuiltStoreResultBody(BlobStoreResultBody BlobStoreResult, StoredPatchBody[] StoredQuiltBlobs);
 
 internal sealed record StoredPatchBody(
@@ -69,7 +69,7 @@ internal sealed record QuiltPatchBody(
     public const string IdSchema = """{"$ref":"#/components/schemas/QuiltPatchId"}""";
 }
 
-/// <summary>The relay's answer (HTTP API 8). Its lists of bytes are lists of numbers, not base64.</summary>
+/// <summary>The relay's response (HTTP API 8). Its byte lists are serialized as arrays of numbers, not as Base64.</summary>
 internal sealed record RelayedBlobBody(
     [Unread, Keywords("""{"minItems":32,"maxItems":32}"""),
         Description("The 32 bytes of the id.")][property: JsonPropertyName("blob_id")] List<byte> BlobId,
@@ -87,7 +87,7 @@ internal sealed record ProblemBody(
     [OmitNull][property: JsonPropertyName("expected-offset")] long? ExpectedOffset,
     [OmitNull][property: JsonPropertyName("provided-offset")] long? ProvidedOffset);
 
-/// <summary><c>GET /v1/read-channels/{reader}</c>.</summary>
+/// <summary>The response to <c>GET /v1/read-channels/{reader}</c>.</summary>
 internal sealed record ReadTermsBody(
     Address Gateway, Amount ReadPricePerMib,
     [Description("Epoch in which a voucher must still be valid.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry,
@@ -101,7 +101,7 @@ internal sealed record ReadTermsBody(
 
     public static PaymentTerms Read(JsonElement json)
     {
-        // Only null says that there is no channel, which makes a reader pay into a new one.
+        // Require the property. Only an explicit null means that there is no channel, which makes the reader pay into a new one.
         _ = json.Member("channel");
         ReadTermsBody terms = ApiJson.Read<ReadTermsBody>(json);
         return new PaymentTerms(terms.Gateway, terms.ReadPricePerMib, new Epoch(terms.MinExpiry), 0, terms.Channel?.ToTerms());
@@ -116,7 +116,7 @@ internal sealed record ChannelBody(
         WithdrawableFrom is { } from ? new Epoch(from) : null);
 }
 
-/// <summary>The nodes, as development controls and the admin API list them (interfaces 4).</summary>
+/// <summary>The node list of the development controls and the admin API (interfaces 4).</summary>
 internal sealed record NodeListBody(NodeBody[] Nodes);
 
 internal sealed record NodeBody(

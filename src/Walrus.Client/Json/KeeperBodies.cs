@@ -15,11 +15,11 @@ internal sealed record KeeperTokenBody(
     [Description("Its smallest units for one WAL.")] string Price,
     [Description("Its smallest units for 10^18 wei of gas.")] string GasPrice);
 
-/// <summary>Terms that a keeper takes now. Times are Unix seconds, and amounts are decimal strings.</summary>
+/// <summary>The terms that a keeper currently accepts. Times are Unix seconds, and amounts are decimal strings.</summary>
 internal sealed record KeeperQuoteBody(
     string Keeper, string Token, ulong Size, ulong Until, ulong Deadline, string Amount, string RatePerDay, ulong Notice);
 
-/// <summary>What a keeper does for an endowment at today's prices.</summary>
+/// <summary>A keeper's plan for an endowment at current prices.</summary>
 internal sealed record KeeperEndowmentBody(
     [Description("The date up to which it keeps the blobs, in Unix seconds.")] ulong LastsUntil,
     [Description("Why it stops renewing before the balance is used up.")] string? Obstacle,
@@ -30,6 +30,6 @@ internal sealed record KeeperEndowmentBody(
     [Description("The balance that this plan assumes, from a final block.")] string PlannedBalance,
     [Description("The rate that this plan assumes, from a final block.")] string PlannedRatePerDay);
 
-/// <summary>How far a keeper is with an order.</summary>
+/// <summary>The status of a keeper's order.</summary>
 internal sealed record KeeperOrderBody(
     [Keywords("""{"enum":["awaitingUpload","storing","settled","declined","expired"]}""")] string State, BlobId[] Missing, string? Reason);

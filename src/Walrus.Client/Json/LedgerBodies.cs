@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 
-/// <summary><c>GET /v1/ledger/info</c>. This file has the bodies of the ledger API (interfaces 2).</summary>
+/// <summary>The response to <c>GET /v1/ledger/info</c>. This file defines the bodies of the ledger API (interfaces 2).</summary>
 internal sealed record LedgerInfoBody(
     string NetworkId,
     uint Epoch,

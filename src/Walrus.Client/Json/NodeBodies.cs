@@ -5,7 +5,7 @@ using Walrus.Client.StorageNodes;
 namespace Walrus.Client.Json;
 
 /// <summary>
-/// A node's view of a blob (HTTP API 7.4). This file has the bodies of the storage-node API, without the success wrapper.
+/// A blob's status at a node (HTTP API 7.4). This file defines the bodies of the storage node API, without the success wrapper.
 /// </summary>
 [Union(OrText = Nonexistent)]
 internal sealed record BlobStatusBody(PermanentBody? Permanent = null, DeletableBody? Deletable = null, InvalidBody? Invalid = null)
@@ -29,7 +29,7 @@ internal sealed record CountsBody(
 [Keywords("""{"$ref":"#/components/schemas/EventId"}""")]
 internal sealed record EventIdBody(string TxDigest, Amount EventSeq);
 
-/// <summary>A node's view of itself (HTTP API 7.7).</summary>
+/// <summary>A node's health report (HTTP API 7.7).</summary>
 internal sealed record HealthInfoBody(
     UptimeBody Uptime, uint Epoch, byte[] PublicKey,
     [Keywords("""{"examples":["Active"]}""")] string NodeStatus, EventProgress EventProgress,

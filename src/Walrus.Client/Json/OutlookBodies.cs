@@ -4,7 +4,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
 
-/// <summary>One thing that can run out: when it does, and what to do.</summary>
+/// <summary>A forecast for one resource that can run out, with the recommended action.</summary>
 internal sealed record OutlookBody(
     [Description(
         "disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, redundancy or process.")]
@@ -27,13 +27,13 @@ internal sealed record OutlookBody(
 
     public bool NeedsAction() => NeedsOperator() || Level == Notice;
 
-    /// <summary>Whether it is something that a user has published.</summary>
+    /// <summary>Whether the entry is about content that a user has published.</summary>
     public bool IsContent() => Kind is "site" or "collection" or "endowment";
 
-    /// <summary>Whether it stands for something unchecked on which stored data depends.</summary>
+    /// <summary>Whether the entry's state is unknown, and stored data depends on it.</summary>
     public bool MayHideRisk() => Level == Unknown && LosesData && (Kind == Process || IsContent());
 
-    /// <summary>"The site demo expires in 6 days".</summary>
+    /// <summary>Returns a headline such as "The site demo expires in 6 days".</summary>
     public string Headline()
     {
         (string future, string past) = Kind switch
@@ -61,14 +61,14 @@ internal sealed record OutlookBody(
         null => Kind is Redundancy or "renewals" or "challenge" ? "good" : "no end in sight",
     };
 
-    /// <summary>The date, if it is still ahead.</summary>
+    /// <summary>Returns the date on which the resource runs out, if it is in the future.</summary>
     public DateTimeOffset? FindDate() =>
         SecondsLeft > 0 && DateTimeOffset.TryParse(RunsOutAt, CultureInfo.InvariantCulture, out DateTimeOffset date) ? date : null;
 
-    /// <summary>", on 2027-01-31", or an empty string.</summary>
+    /// <summary>Returns a suffix such as ", on 2027-01-31", or an empty string.</summary>
     public string DescribeDate() => FindDate()?.ToString("', on 'yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>What, when and what to do, in one line.</summary>
+    /// <summary>Describes the problem, its date and its remedy in one line.</summary>
     public string Describe()
     {
         string?[] sentences = [$"{Headline()}{DescribeDate()}.", State, Consequence, Remedy, Command is null ? null : $"Run `{Command}`."];

@@ -5,7 +5,7 @@ using System.Text;
 namespace Walrus.Client.S3;
 
 /// <summary>
-/// AWS Signature Version 4 for one secret, moment and region. The server verifies with it, and our own clients sign with it.
+/// AWS Signature Version 4 for one secret, timestamp and region. The server verifies with it, and our own clients sign with it.
 /// </summary>
 internal sealed class SignatureV4
 {
@@ -15,7 +15,7 @@ internal sealed class SignatureV4
 
     private readonly byte[] _key;
 
-    // A key takes four HMACs to derive, and serves for a day.
+    // The last key is cached, because it takes four HMACs to derive and is valid for a day.
     private static SigningKey? s_last;
 
     public SignatureV4(string secret, DateTimeOffset time, string region = "us-east-1")
@@ -42,7 +42,7 @@ internal sealed class SignatureV4
 
     public static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    /// <summary>Signs a request. Path and query are decoded; the headers have lower-case names and are sorted.</summary>
+    /// <summary>Signs a request. The path and query must be decoded, and the headers must be sorted and have lower-case names.</summary>
     public string SignRequest(
         string method, string path, IEnumerable<KeyValuePair<string, string>> query,
         IReadOnlyCollection<KeyValuePair<string, string>> headers, string payload)
@@ -59,7 +59,7 @@ internal sealed class SignatureV4
     public string SignTrailer(string previous, string trailer) =>
         Sign($"{Algorithm}-TRAILER", $"{previous}\n{Hash(Encoding.UTF8.GetBytes(trailer))}");
 
-    /// <summary>Signs the policy of a POST form, as it is sent: in base64.</summary>
+    /// <summary>Signs the Base64-encoded policy of a POST form.</summary>
     public string SignPolicy(string policy) => Convert.ToHexStringLower(Hmac(_key, policy));
 
     private string Sign(string algorithm, string text) => Convert.ToHexStringLower(Hmac(_key, $"{algorithm}\n{Time}\n{Scope}\n{text}"));
@@ -121,7 +121,7 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
         return CreateUrl(path, signed);
     }
 
-    // "a/../b" is an ordinary key.
+    // Path canonicalization is disabled, because "a/../b" is a valid object key.
     private Uri CreateUrl(string path, Dictionary<string, string> query) => new(
         $"{endpoint.Scheme}://{Host}{SignatureV4.EncodePath(path)}{(query.Count > 0 ? "?" : "")}{SignatureV4.EncodeQuery(query)}",
         new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });

@@ -5,14 +5,14 @@ using System.Net.Security;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// TLS that sends and receives many records in one system call. A plain <see cref="SslStream"/> makes a call or two for every record of
-/// 16 KB, and wakes its peer as often. An idle connection holds no buffer.
+/// A TLS stream that sends and receives many records per system call. A plain <see cref="SslStream"/> makes one or two calls for each 16 KB
+/// record, and wakes its peer just as often. An idle connection holds no buffer.
 /// </summary>
 internal sealed class BatchingSslStream(Stream connection) : SslStream(new RecordBuffer(connection))
 {
     private const int BatchBytes = 256 << 10;
 
-    /// <summary>Everything is sent when this completes, because HTTP handlers do not flush.</summary>
+    /// <summary>Flushes after each write, because HTTP handlers do not flush.</summary>
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await base.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
@@ -22,7 +22,7 @@ internal sealed class BatchingSslStream(Stream connection) : SslStream(new Recor
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>Unlike <see cref="BufferedStream"/>, it lets a write pass while a read waits.</summary>
+    /// <summary>Buffers TLS records. Unlike <see cref="BufferedStream"/>, it allows a write while a read is pending.</summary>
     private sealed class RecordBuffer(Stream connection) : Stream
     {
         // The reader and the writer are never completed: that would return their buffers to the pool while a call may still use them.
@@ -54,7 +54,7 @@ internal sealed class BatchingSslStream(Stream connection) : SslStream(new Recor
         public override async Task FlushAsync(CancellationToken cancellationToken) =>
             await _output.FlushAsync(cancellationToken).ConfigureAwait(false);
 
-        /// <summary>Blocking writes, such as the alert that ends a failed handshake, are sent at once.</summary>
+        /// <summary>Synchronous writes, such as the alert that ends a failed handshake, are not buffered.</summary>
         public override void Write(byte[] buffer, int offset, int count) => connection.Write(buffer, offset, count);
 
         public override void Flush() => connection.Flush();

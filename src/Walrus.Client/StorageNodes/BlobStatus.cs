@@ -7,34 +7,34 @@ public abstract record BlobStatus
 {
     private BlobStatus() { }
 
-    /// <summary>Never registered, or expired, or deleted.</summary>
+    /// <summary>The blob was never registered, has expired, or was deleted.</summary>
     public sealed record Nonexistent : BlobStatus;
 
     /// <summary>A permanent blob object exists.</summary>
-    /// <param name="EndEpoch">First epoch in which the blob is no longer stored.</param>
-    /// <param name="IsCertified">Whether it is certified, or only registered.</param>
+    /// <param name="EndEpoch">The first epoch in which the blob is no longer stored.</param>
+    /// <param name="IsCertified">Whether the blob is certified, rather than only registered.</param>
     /// <param name="StatusEvent">The event that led to this status.</param>
-    /// <param name="DeletableCounts">Deletable objects beside it.</param>
-    /// <param name="InitialCertifiedEpoch">Epoch of the first certification; null before.</param>
+    /// <param name="DeletableCounts">The counts of the blob's deletable objects.</param>
+    /// <param name="InitialCertifiedEpoch">The epoch of the first certification, or null if the blob is not certified yet.</param>
     public sealed record Permanent(
         Epoch EndEpoch, bool IsCertified, EventId StatusEvent, DeletableCounts DeletableCounts, Epoch? InitialCertifiedEpoch) : BlobStatus;
 
     /// <summary>Only deletable blob objects exist.</summary>
-    /// <param name="InitialCertifiedEpoch">Epoch of the first certification; null before.</param>
-    /// <param name="DeletableCounts">How many there are.</param>
+    /// <param name="InitialCertifiedEpoch">The epoch of the first certification, or null if the blob is not certified yet.</param>
+    /// <param name="DeletableCounts">The counts of the blob's deletable objects.</param>
     public sealed record Deletable(Epoch? InitialCertifiedEpoch, DeletableCounts DeletableCounts) : BlobStatus;
 
-    /// <summary>Certified to be inconsistent.</summary>
-    /// <param name="Event">The event that says so.</param>
+    /// <summary>The blob has been certified as inconsistent.</summary>
+    /// <param name="Event">The event that marked the blob as invalid.</param>
     public sealed record Invalid(EventId Event) : BlobStatus;
 }
 
-/// <summary>Deletable blob objects of one blob id.</summary>
-/// <param name="Total">All of them.</param>
-/// <param name="Certified">Those that are certified.</param>
+/// <summary>The counts of a blob's deletable objects.</summary>
+/// <param name="Total">The total number of objects.</param>
+/// <param name="Certified">The number of certified objects.</param>
 public readonly record struct DeletableCounts(uint Total, uint Certified);
 
-/// <summary>Position of an event on the ledger.</summary>
-/// <param name="TxDigest">Digest of the transaction, base58.</param>
-/// <param name="EventSeq">Number of the event in its transaction.</param>
+/// <summary>Identifies an event on the ledger.</summary>
+/// <param name="TxDigest">The digest of the transaction, in Base58.</param>
+/// <param name="EventSeq">The index of the event in its transaction.</param>
 public readonly record struct EventId(string TxDigest, ulong EventSeq);

@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="BlobStatus"/>: camelCase, except the two counters.</summary>
+/// <summary>Serializes <see cref="BlobStatus"/> as JSON. Names are camelCase, except for the two counters.</summary>
 public static class BlobStatusJson
 {
-    /// <summary>Writes the value alone, without the success wrapper.</summary>
+    /// <summary>Writes the value without the success wrapper.</summary>
     public static void Write(Utf8JsonWriter writer, BlobStatus status)
     {
         ArgumentNullException.ThrowIfNull(writer);
@@ -25,8 +25,8 @@ public static class BlobStatusJson
         });
     }
 
-    /// <summary>Reads the value alone.</summary>
-    /// <exception cref="FormatException">It is none of the four kinds, or a field is missing or wrong.</exception>
+    /// <summary>Reads a value that has no success wrapper.</summary>
+    /// <exception cref="FormatException">The kind of status is unknown, or a field is missing or invalid.</exception>
     public static BlobStatus Read(JsonElement json) => (json.ValueKind == JsonValueKind.Object
         ? ApiJson.Read<BlobStatusBody>(json)
         : null) switch

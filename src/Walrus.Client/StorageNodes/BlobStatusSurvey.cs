@@ -5,14 +5,14 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Asks the nodes of a committee for the status of a blob, and believes what nodes with more than a third of the shards say:
-/// one of them is honest.
+/// Queries a committee for the status of a blob. It accepts a status that nodes with more than a third of the shards report, because at
+/// least one of these nodes is honest.
 /// </summary>
-/// <param name="nodes">Reaches the nodes.</param>
-/// <param name="parameters">Parameters of the network.</param>
+/// <param name="nodes">The storage node clients.</param>
+/// <param name="parameters">The network's encoding parameters.</param>
 public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameters parameters)
 {
-    /// <summary>The status, or null if too few nodes agree.</summary>
+    /// <summary>Gets the blob's status, or null if too few nodes agree.</summary>
     public async Task<BlobStatus?> AskAsync(IEnumerable<LedgerMember> committee, BlobId blob, CancellationToken cancellation = default)
     {
         Dictionary<BlobStatus, int> votes = [];
@@ -27,7 +27,7 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
                 continue;
             answered += weight;
             votes[status] = votes.GetValueOrDefault(status) + weight;
-            // Nodes that follow the ledger with a delay are outvoted once a quorum has answered.
+            // Wait for a quorum of responses, so that nodes that lag behind the ledger are outvoted.
             if (answered >= parameters.Shards - parameters.MaxFaulty && Winner(votes) is not null)
                 break;
         }

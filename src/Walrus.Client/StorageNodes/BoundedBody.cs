@@ -2,18 +2,19 @@ using Walrus.Client.Buffers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Reads bodies whose length the sender decides, up to a limit and never further.</summary>
+/// <summary>Reads untrusted HTTP bodies with a size limit.</summary>
 internal static class BoundedBody
 {
     private const int FirstBuffer = 16 * 1024;
 
-    /// <summary>The whole body, or null when it is longer than <paramref name="limit"/> bytes.</summary>
-    /// <exception cref="IOException">It ends before the length it declared.</exception>
+    /// <summary>Reads the whole body, or returns null if it exceeds <paramref name="limit"/> bytes.</summary>
+    /// <exception cref="IOException">The body is shorter than its declared length.</exception>
     public static Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellationToken) =>
         ReadAsync(content, limit, arrived: null, cancellationToken);
 
     /// <summary>
-    /// The same for a caller without a deadline: <see cref="HttpClient.Timeout"/> ends with the headers of a streamed answer.
+    /// Reads a body with an idle timeout, for callers without a deadline. <see cref="HttpClient.Timeout"/> covers only the headers of a
+    /// streamed response.
     /// </summary>
     /// <exception cref="IOException">The body ends early, or no byte of it arrives for <paramref name="maxSilence"/>.</exception>
     public static async Task<PooledBytes?> ReadAsync(
@@ -32,7 +33,7 @@ internal static class BoundedBody
         }
     }
 
-    /// <summary>The same, with a call whenever bytes have arrived.</summary>
+    /// <summary>Reads a body, and invokes a callback whenever bytes arrive.</summary>
     public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, Action? arrived, CancellationToken cancellationToken)
     {
         long? declared = content.Headers.ContentLength;
@@ -56,7 +57,7 @@ internal static class BoundedBody
     private static async Task<PooledBytes?> ReadAsync(
         Stream stream, int capacity, int limit, Action? arrived, CancellationToken cancellationToken)
     {
-        // One byte more than expected: the end of the stream shows without growing the buffer.
+        // Rent one extra byte, so that the end of the stream is detected without growing the buffer.
         PooledBytes buffer = PooledBytes.Rent(capacity + 1);
         try
         {

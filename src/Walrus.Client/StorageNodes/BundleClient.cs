@@ -5,15 +5,15 @@ using Walrus.Core.Messages;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The routes of one node that carry a <see cref="SliverBundle"/> or a <see cref="SymbolBundle"/>. They are not part of the official API:
-/// a node that lacks them is remembered for a while, and callers use the official routes instead. Safe for concurrent use.
+/// Calls a node's routes for <see cref="SliverBundle"/> and <see cref="SymbolBundle"/>. They are not part of the official API. If a node
+/// lacks them, this is remembered for a while, and callers use the official routes instead. This class is thread-safe.
 /// </summary>
 internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions options, TimeProvider time)
 {
-    /// <summary>The time after which a node without the routes is tried again: it may have been upgraded.</summary>
+    /// <summary>The time after which a node without the routes is tried again, because it may have been upgraded.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    // Release 1.0 has bundles of slivers, but not of symbols.
+    // The routes are tracked separately, because release 1.0 supports sliver bundles but not symbol bundles.
     private readonly OptionalRoute _slivers = new(time), _symbols = new(time);
 
     /// <summary>False while the node is known to lack the routes for slivers.</summary>
@@ -22,7 +22,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// <summary>False while the node is known to lack the route for symbols.</summary>
     public bool OffersSymbols => _symbols.IsOffered;
 
-    /// <summary>Stores a bundle, given in pieces; false when the node lacks the route.</summary>
+    /// <summary>Stores a bundle that is given in pieces. Returns false if the node lacks the route.</summary>
     public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => _slivers.TryAsync(
         () => channel.SendAsync(
             HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout,
@@ -30,7 +30,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
         hasBody: true);
 
     /// <summary>
-    /// Stores a bundle that completes the node's share, and returns its unchecked confirmation; null when the node lacks the route.
+    /// Stores a bundle that completes the node's share. Returns the unverified confirmation, or null if the node lacks the route.
     /// </summary>
     public Task<SignedMessage?> TryPutAndConfirmAsync(
         BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
@@ -43,12 +43,13 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             hasBody: true);
     }
 
-    /// <summary>The limit for an upload's first call, which must notice a silent node about as early as a call without slivers.</summary>
+    /// <summary>The timeout for an upload's first call, which must detect a hung node about as quickly as a call without slivers.</summary>
     public TimeSpan ConfirmTimeout(ReadOnlyMemory<byte>[] body) =>
         options.RequestTimeout + options.TransferTimeout * body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
 
     /// <summary>
-    /// A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.
+    /// Gets a bundle of the requested slivers that the node holds, up to <paramref name="limit"/> bytes. Returns null if the node lacks the
+    /// route.
     /// </summary>
     public Task<PooledBytes?> TryGetAsync(
         BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => _slivers.TryAsync(
@@ -57,7 +58,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
                 limit, options.TransferTimeout, cancellationToken),
             hasBody: false);
 
-    /// <summary>The answer to a <see cref="SymbolBundle"/>; null when the node lacks the route.</summary>
+    /// <summary>Gets the symbols of a <see cref="SymbolBundle"/>, or null if the node lacks the route.</summary>
     public Task<PooledBytes?> TryGetAsync(SymbolBundle request, int symbolSize, CancellationToken cancellationToken) => _symbols.TryAsync(
         () => channel.DownloadAsync(
             request.Path, request.Pairs.Count * request.EntryLength(symbolSize), options.TransferTimeout, cancellationToken),
@@ -93,10 +94,10 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
 
         private bool MeansNoRoute(StorageNodeException failure, bool hasBody) => failure switch
         {
-            // From a router, or from a proxy that limits paths or bodies: the node's own refusals name a reason.
+            // An error without a reason code comes from routing, or from a proxy that limits paths or bodies.
             StorageNodeRefusedException { Reason: StorageNodeReason.Other, HttpStatus: 400 or 403 or 404 or 405 or 413 or 414 or 501 } =>
                 true,
-            // A server that refuses a request without reading its body may reset the connection before its answer is read.
+            // A server that rejects a request without reading its body may reset the connection before the response is read.
             NodeUnreachableException { Kind: UnreachableKind.Broken } => hasBody && !_hasServed,
             _ => false,
         };

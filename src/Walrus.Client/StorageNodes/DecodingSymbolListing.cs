@@ -4,10 +4,10 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Decoding symbols of several slivers: a BCS map in ascending order of the slivers.</summary>
+/// <summary>Serializes the decoding symbols of several slivers as a BCS map, ordered by sliver index.</summary>
 public static class DecodingSymbolListing
 {
-    /// <summary>The bytes of a listing.</summary>
+    /// <summary>Serializes a listing.</summary>
     public static byte[] ToBytes(IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> symbols)
     {
         ArgumentNullException.ThrowIfNull(symbols);
@@ -20,8 +20,8 @@ public static class DecodingSymbolListing
         return writer.ToArray();
     }
 
-    /// <summary>The listing whose bytes these are, to the last.</summary>
-    /// <exception cref="BcsException">They are truncated, followed by others, or the slivers do not ascend.</exception>
+    /// <summary>Parses a listing, which must use all the bytes.</summary>
+    /// <exception cref="BcsException">The input is truncated or has trailing bytes, or the slivers are out of order.</exception>
     public static IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> FromBytes(ReadOnlySpan<byte> bytes)
     {
         BcsReader reader = new(bytes);

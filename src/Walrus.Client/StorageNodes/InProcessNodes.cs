@@ -5,26 +5,30 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A connector that knows the nodes of its own process.</summary>
+/// <summary>A connector that can find the nodes that run in its own process.</summary>
 internal interface IInProcessNodes
 {
-    /// <summary>The node with this address and key, if it runs here and may be called without HTTP now.</summary>
+    /// <summary>Finds the node with this address and key, if it runs in this process and can currently be called without HTTP.</summary>
     IInProcessNode? Find(Uri nodeUrl, ReadOnlyMemory<byte> networkKey);
 }
 
-/// <summary>A node of this process. If it refuses or fails, its calls return null, and a request over HTTP then tells why.</summary>
+/// <summary>
+/// A node in this process. Its methods return null on any failure, and the caller repeats the request over HTTP to get the error.
+/// </summary>
 internal interface IInProcessNode
 {
-    /// <summary>Lends those of the slivers that the node holds, in its store's buffers. That saves a request and three copies.</summary>
+    /// <summary>
+    /// Lends the requested slivers that the node holds, in the store's own buffers. This saves a request and three copies.
+    /// </summary>
     ValueTask<LentSlivers?> TryLendAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken);
 
-    /// <summary>The blob's id and metadata, which the caller disposes.</summary>
+    /// <summary>Lends the blob's id and metadata. The caller disposes the result.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken);
 
-    /// <summary>The answer to a <see cref="SymbolBundle"/>, which the caller disposes.</summary>
+    /// <summary>Lends the symbols of a <see cref="SymbolBundle"/>. The caller disposes the result.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken);
 
-    /// <summary>Stores a bundle with the metadata and the node's whole share, and confirms it. It copies the pieces at once.</summary>
+    /// <summary>Stores and confirms a bundle with the metadata and the node's whole share. The pieces are copied immediately.</summary>
     Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
 }
 

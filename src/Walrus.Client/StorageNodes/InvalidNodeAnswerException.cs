@@ -1,8 +1,10 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>The node's answer is too long, cannot be decoded, or fails verification. A correct node never sends one.</summary>
+/// <summary>
+/// Thrown when a node's response is too long, cannot be decoded, or fails verification. A correct node never causes this.
+/// </summary>
 public sealed class InvalidNodeAnswerException : StorageNodeException
 {
-    /// <summary>With a message that names the defect of the answer.</summary>
+    /// <summary>Creates the exception with a message that describes the invalid response.</summary>
     public InvalidNodeAnswerException(Uri node, string message, Exception? inner = null) : base(node, message, inner) { }
 }

@@ -9,13 +9,15 @@ using Walrus.Client.Work;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Requests to one node: each has a time limit and a bounded answer, and fails with a <see cref="StorageNodeException"/>.
+/// Sends requests to one node, each with a timeout and a response size limit. Failures throw a <see cref="StorageNodeException"/>.
 /// </summary>
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
     private readonly Progress _downloads = new(time);
 
-    /// <summary>Gets part of a blob. The timeout counts from the last byte of any such answer: a busy node serves others first.</summary>
+    /// <summary>
+    /// Downloads blob data. Progress on any download from this node restarts the timeout, because a busy node queues requests.
+    /// </summary>
     public Task<PooledBytes> DownloadAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) => SendAsync(
         HttpMethod.Get, path, content: null, timeout,
         (response, token) => ReadBytesAsync(RequireOk(response), limit, token, _downloads.Note), cancellationToken, progress: _downloads);
@@ -53,7 +55,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
-            // Not disposed: that would dispose the content, which ends with CloseAsync below.
+            // Disposing the request would dispose its content too early. CloseAsync disposes the content below.
             HttpRequestMessage request = Request(method, path, content);
             addHeaders?.Invoke(request.Headers);
             using HttpResponseMessage response = await http
@@ -71,7 +73,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         }
         catch (Exception broken) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(broken))
         {
-            // The connection failed just as the caller gave up. HttpClient does not always report that as a cancellation.
+            // The connection failed just as the caller cancelled. HttpClient does not always report that as a cancellation.
             // This clause must come second: otherwise a cancellation between the two filters would match neither.
             throw new OperationCanceledException(broken.Message, broken, cancellationToken);
         }
@@ -85,7 +87,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
     private static HttpRequestMessage Request(HttpMethod method, string path, UploadContent? content) => new(method, path)
     {
         Content = content,
-        // Cleartext listeners speak HTTP/1.1 only.
+        // Cleartext listeners support only HTTP/1.1.
         Version = HttpVersion.Version11,
         VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
     };
@@ -112,11 +114,11 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         await BoundedBody.ReadAsync(response.Content, limit, arrived, cancellationToken).ConfigureAwait(false)
             ?? throw new InvalidNodeAnswerException(url, $"The response exceeds {limit} bytes.");
 
-    /// <summary>The data of an answer with status 200.</summary>
+    /// <summary>Reads the JSON data of a response, which must have status 200.</summary>
     public Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
         ReadJsonBodyAsync(RequireOk(response), read, cancellationToken);
 
-    /// <summary>The data of any successful answer.</summary>
+    /// <summary>Reads the JSON data of any successful response.</summary>
     public async Task<T> ReadJsonBodyAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         using PooledBytes body = await ReadBytesAsync(response, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
@@ -127,18 +129,18 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         }
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
         {
-            // InvalidOperationException: text in JSON that is not UTF-8.
+            // InvalidOperationException is thrown for a JSON string that is not valid UTF-8.
             throw new InvalidNodeAnswerException(url, $"The response is not the expected JSON: {e.Message}", e);
         }
     }
 }
 
-/// <summary>Tells failures of the way to a node from everything else.</summary>
+/// <summary>Distinguishes transport failures from other exceptions.</summary>
 internal static class TransportFailure
 {
     /// <summary>
-    /// The kind of failure that <paramref name="exception"/> is, or null when it is none: above all when the caller
-    /// itself gave up, which stays a cancellation.
+    /// Classifies <paramref name="exception"/>, or returns null if it is not a transport failure. In particular, a cancellation by the
+    /// caller remains a cancellation.
     /// </summary>
     public static UnreachableKind? Of(Exception exception, CancellationToken caller, CancellationToken deadline) => exception switch
     {
@@ -146,9 +148,9 @@ internal static class TransportFailure
         StorageNodeException => null,
         _ when deadline.IsCancellationRequested => UnreachableKind.TimedOut,
         HttpRequestException e => OfRequest(e),
-        // The connection was reset at once, or not made in its own, shorter time.
+        // The connection was reset immediately, or the shorter connect timeout expired.
         SocketException or OperationCanceledException { InnerException: TimeoutException } => UnreachableKind.Refused,
-        // Handlers report a server that aborts as a cancellation, although none was requested.
+        // Handlers report a server abort as a cancellation, even though none was requested.
         OperationCanceledException or IOException => UnreachableKind.Broken,
         _ => null,
     };

@@ -4,12 +4,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="NodeHealth"/>.</summary>
+/// <summary>Serializes <see cref="NodeHealth"/> as JSON.</summary>
 public static class NodeHealthJson
 {
     private static readonly string[] StatusNames = ["unknown", "ready", "inTransfer", "inRecovery", "readOnly"];
 
-    /// <summary>Writes the value alone, without the success wrapper.</summary>
+    /// <summary>Writes the value without the success wrapper.</summary>
     public static void Write(Utf8JsonWriter writer, NodeHealth health)
     {
         ArgumentNullException.ThrowIfNull(writer);
@@ -26,13 +26,13 @@ public static class NodeHealthJson
             health.LatestCheckpointSequenceNumber, health.Problems is [] ? null : health.Problems, health.VotedHeight));
     }
 
-    /// <summary>Reads the value alone.</summary>
-    /// <exception cref="FormatException">A field is missing or wrong.</exception>
+    /// <summary>Reads a value that has no success wrapper.</summary>
+    /// <exception cref="FormatException">A field is missing or invalid.</exception>
     public static NodeHealth Read(JsonElement json)
     {
         HealthInfoBody health = ApiJson.Read<HealthInfoBody>(json);
         (int owned, OwnedShardsBody status, int readOnly) = health.ShardSummary;
-        // Bounded, so that a hostile uptime is an odd number and not an overflow.
+        // Clamp the uptime, so that a hostile value cannot cause an overflow.
         long seconds = (long)Math.Min(health.Uptime.Secs, uint.MaxValue);
         return new NodeHealth(
             TimeSpan.FromTicks(seconds * TimeSpan.TicksPerSecond + health.Uptime.Nanos / TimeSpan.NanosecondsPerTick),

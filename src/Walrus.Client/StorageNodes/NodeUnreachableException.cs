@@ -1,22 +1,22 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>How the way to a node failed.</summary>
+/// <summary>The kinds of transport failure.</summary>
 public enum UnreachableKind
 {
     /// <summary>No connection could be made.</summary>
     Refused,
 
-    /// <summary>The connection broke before the answer was complete.</summary>
+    /// <summary>The connection broke before the response was complete.</summary>
     Broken,
 
-    /// <summary>The answer was not complete within the time allowed.</summary>
+    /// <summary>The response was not complete within the timeout.</summary>
     TimedOut,
 }
 
-/// <summary>The node could not be reached, or went away in the middle of an answer. Says nothing about what it did.</summary>
+/// <summary>Thrown when a node cannot be reached or disconnects during a response. The request may still have been processed.</summary>
 public sealed class NodeUnreachableException : StorageNodeException
 {
-    /// <summary>A failure of the transport.</summary>
+    /// <summary>Creates the exception for a transport failure.</summary>
     public NodeUnreachableException(Uri node, UnreachableKind kind, string message, Exception? inner = null)
         : base(node, message, inner) => Kind = kind;
 

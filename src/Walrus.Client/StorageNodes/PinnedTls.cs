@@ -5,9 +5,9 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Secures connections to the storage node that has one network key. Nothing is sent to a server that lacks the key.</summary>
+/// <summary>Secures connections to a storage node by pinning its network key. Nothing is sent to a server that lacks the key.</summary>
 /// <param name="networkKey">The node's key on the ledger.</param>
-/// <param name="warn">Gets the first refusal, and the next one only after a connection has succeeded.</param>
+/// <param name="warn">Receives a warning when a server is rejected. It is not repeated until a connection has succeeded.</param>
 internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>? warn)
 {
     /// <summary>A node that accepts a connection is alive, but it may be busy.</summary>
@@ -15,8 +15,8 @@ internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>?
 
     private int _hasWarned;
 
-    /// <summary>Runs the handshake on a new connection, which it closes if that fails.</summary>
-    /// <exception cref="AuthenticationException">The server shows another key, or does not speak TLS.</exception>
+    /// <summary>Runs the handshake on a new connection, and closes the connection if it fails.</summary>
+    /// <exception cref="AuthenticationException">The server presents a different key, or does not support TLS.</exception>
     public async Task<Stream> SecureAsync(Stream connection, DnsEndPoint server, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte>? shown = null;
@@ -25,7 +25,7 @@ internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>?
             TargetHost = server.Host,
             ApplicationProtocols = [SslApplicationProtocol.Http11],
             CertificateChainPolicy = NetworkKey.CreateOfflinePolicy(),
-            // The session cache is shared by all nodes of one host name.
+            // Resumption is disabled, because all nodes with the same host name would share the session cache.
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = (_, certificate, _, _) => IsPinned((shown = NetworkKey.PublicKeyOf(certificate)).Value),
         };

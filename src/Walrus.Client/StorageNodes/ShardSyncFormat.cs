@@ -3,21 +3,21 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Bytes and limits of an answer of shard synchronisation: version, count, and so many blob ids with their slivers.</summary>
+/// <summary>The format and limits of a shard sync response: a version, a count, and that many blob ids with their slivers.</summary>
 public static class ShardSyncFormat
 {
-    /// <summary>Slivers that may be asked for at once, and that one answer has at most.</summary>
+    /// <summary>The maximum number of slivers in one request or response.</summary>
     public const int MaxSlivers = 1000;
 
-    /// <summary>Bytes after which an answer ends, unless it has no sliver yet.</summary>
+    /// <summary>The size limit of a response in bytes. It does not apply to the first sliver.</summary>
     public const long MaxBytes = 64L << 20;
 
-    /// <summary>Blob id and axis before each sliver.</summary>
+    /// <summary>The size of the blob id and axis that precede each sliver.</summary>
     public const int EntryOverhead = Bytes32.Length + 1;
 
     private const byte Version1 = 0;
 
-    /// <summary>The bytes before the first sliver.</summary>
+    /// <summary>Creates the header that precedes the first sliver.</summary>
     public static byte[] Head(int count)
     {
         BcsWriter writer = new();
@@ -26,7 +26,7 @@ public static class ShardSyncFormat
         return writer.ToArray();
     }
 
-    /// <summary>The prefix of each sliver's own bytes.</summary>
+    /// <summary>Creates the prefix of one sliver.</summary>
     public static byte[] EntryHead(BlobId blob, Axis axis)
     {
         BcsWriter writer = new();
@@ -35,7 +35,7 @@ public static class ShardSyncFormat
         return writer.ToArray();
     }
 
-    /// <exception cref="BcsException">Another version.</exception>
+    /// <exception cref="BcsException">The version is not supported.</exception>
     internal static void RequireVersion(byte version)
     {
         if (version != Version1)

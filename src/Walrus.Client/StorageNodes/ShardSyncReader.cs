@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Reads an answer of shard synchronisation as it comes in: never more than one sliver in memory (data plane 7.6).</summary>
+/// <summary>Streams a shard sync response, holding at most one sliver in memory (data plane 7.6).</summary>
 internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDisposable
 {
     private const int BufferBytes = 64 << 10;
@@ -17,7 +17,7 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
     private readonly byte[] _number = new byte[MaxUlebLength];
 
     /// <exception cref="BcsException">The bytes are not canonical, a sliver is too long, or there are too many slivers.</exception>
-    /// <exception cref="EndOfStreamException">The answer ends early.</exception>
+    /// <exception cref="EndOfStreamException">The response is truncated.</exception>
     public async IAsyncEnumerable<SyncedSliver> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ShardSyncFormat.RequireVersion(await ByteAsync(cancellationToken).ConfigureAwait(false));
@@ -30,7 +30,7 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
             throw new BcsException("The response continues after its last sliver.");
     }
 
-    /// <summary>Closes the answer.</summary>
+    /// <summary>Closes the response stream.</summary>
     public ValueTask DisposeAsync() => _bytes.DisposeAsync();
 
     private async Task<SyncedSliver> SliverAsync(CancellationToken cancellationToken)

@@ -5,31 +5,31 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A sliver in a bundle, not verified.</summary>
-/// <param name="Sliver">The sliver; its data lie in <paramref name="Bcs"/>.</param>
-/// <param name="Bcs">Its untagged form, as stores keep it.</param>
+/// <summary>An unverified sliver in a bundle.</summary>
+/// <param name="Sliver">The sliver, whose data is a slice of <paramref name="Bcs"/>.</param>
+/// <param name="Bcs">The sliver's untagged encoding, as it is stored.</param>
 internal readonly record struct BundledSliver(Sliver Sliver, ReadOnlyMemory<byte> Bcs);
 
 /// <summary>
-/// Several slivers of one blob in one body: optionally the blob's metadata, then slivers in their tagged form up to the end. There is no
-/// count and no table, so any run of slivers in the encoder's memory is a valid body as it lies.
+/// Several slivers of one blob in one body: optional metadata, followed by tagged slivers. There is no count or index, so any run of
+/// slivers in the encoder's memory is a valid body without copying.
 /// </summary>
-/// <param name="Metadata">BCS of the metadata, or empty.</param>
+/// <param name="Metadata">The BCS-encoded metadata, or empty.</param>
 /// <param name="Slivers">The slivers, each at most once.</param>
 internal sealed record SliverBundle(ReadOnlyMemory<byte> Metadata, IReadOnlyList<BundledSliver> Slivers)
 {
-    /// <summary>The longest body, in either direction. Larger blobs take several.</summary>
+    /// <summary>The maximum size of a request or response body. Larger blobs need several bundles.</summary>
     public const int MaxBytes = 4 << 20;
 
-    /// <summary>The number of slivers that one read may ask for; their indices must fit into a URL.</summary>
+    /// <summary>The maximum number of slivers in one read, because their indices must fit in a URL.</summary>
     public const int MaxSliversPerRead = 512;
 
-    /// <summary>Bytes before each sliver: its axis.</summary>
+    /// <summary>The size of the axis tag that precedes each sliver.</summary>
     public const int TagLength = 1;
 
     private const byte MetadataTag = 2;
 
-    /// <summary>The first entry of a bundle that carries metadata.</summary>
+    /// <summary>Creates the metadata entry, which comes first in a bundle.</summary>
     public static byte[] MetadataEntry(ReadOnlySpan<byte> metadata)
     {
         BcsWriter writer = new(TagLength + sizeof(long) + metadata.Length);

@@ -6,7 +6,7 @@ using Walrus.Client.Http;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Reaches storage nodes over TCP, or within the process where they listen in it; one per process, so that connections are shared.
+/// Connects to storage nodes over TCP, or directly if they listen in this process. Use one instance per process to share connections.
 /// </summary>
 public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
 {
@@ -17,9 +17,9 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     // One pool for each key: a connection must never serve a request that expects another key.
     private readonly ConcurrentDictionary<string, SocketsHttpHandler> _pinned = new();
 
-    /// <summary>A connector with its own connections.</summary>
-    /// <param name="connectionsPerNode">Most connections open to one node at a time; further requests wait.</param>
-    /// <param name="connectTimeout">Time for a connection to be made; a dead node must not hold up a quorum. 2 s by default.</param>
+    /// <summary>Creates a connector with its own connection pools.</summary>
+    /// <param name="connectionsPerNode">The maximum number of open connections to one node. Further requests wait.</param>
+    /// <param name="connectTimeout">The connect timeout, which keeps a dead node from delaying a quorum. The default is 2 s.</param>
     /// <param name="inProcess">Connects to a listener in this process; returns null for an address that needs TCP.</param>
     public SocketNodeConnector(int connectionsPerNode = 32, TimeSpan? connectTimeout = null, Func<DnsEndPoint, Stream?>? inProcess = null)
     {
@@ -32,7 +32,7 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         }
     }
 
-    /// <summary>Gets a line when a node fails to prove its network key. Repeated failures of one node give one line.</summary>
+    /// <summary>Receives a warning when a node fails to prove its network key. Repeated failures of a node are reported once.</summary>
     public Action<string>? Warn { get; init; }
 
     /// <inheritdoc/>
@@ -58,12 +58,12 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         handler.MaxConnectionsPerServer = _connectionsPerNode;
         handler.ConnectTimeout = connectTimeout;
         handler.PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30);
-        // Nodes may move to another address; connections are renewed so that DNS is asked again.
+        // Nodes may move to another address, so connections are recycled to pick up DNS changes.
         handler.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
         return handler;
     }
 
-    /// <summary>Its connections use TLS whatever the scheme of a request says.</summary>
+    /// <summary>Creates a handler whose connections use TLS regardless of the request's scheme.</summary>
     private SocketsHttpHandler CreatePinnedHandler(byte[] networkKey)
     {
         PinnedTls tls = new(networkKey, Warn);

@@ -15,9 +15,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The HTTP API of one storage node. Bodies are bytes as the node sent them: bounded in length, not
-/// verified. Every call has a time limit and throws a <see cref="StorageNodeException"/> when it does not succeed.
-/// Safe for concurrent use.
+/// A client for one storage node's HTTP API. Response bodies are limited in size, but are not verified. Every call has a timeout, and
+/// throws a <see cref="StorageNodeException"/> if it fails. This class is thread-safe.
 /// </summary>
 public sealed class StorageNodeClient
 {
@@ -25,11 +24,11 @@ public sealed class StorageNodeClient
     private readonly RedStuffParameters _parameters;
     private readonly StorageNodeClientOptions _options;
 
-    /// <summary>A client of the node at the base address of <paramref name="http"/>, which stays the caller's.</summary>
-    /// <param name="http">Its <see cref="HttpClient.BaseAddress"/> ends with a slash; its own timeout is infinite.</param>
-    /// <param name="parameters">Encoding parameters of the network; they bound what is read.</param>
-    /// <param name="time">The clock of the time limits.</param>
-    /// <param name="options">The time limits.</param>
+    /// <summary>Creates a client for the node at the base address of <paramref name="http"/>, which the caller disposes.</summary>
+    /// <param name="http">A client with an infinite timeout, whose <see cref="HttpClient.BaseAddress"/> ends with a slash.</param>
+    /// <param name="parameters">The network's encoding parameters, which limit the size of responses.</param>
+    /// <param name="time">The clock for timeouts.</param>
+    /// <param name="options">The timeouts.</param>
     public StorageNodeClient(HttpClient http, RedStuffParameters parameters, TimeProvider time, StorageNodeClientOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(http);
@@ -40,24 +39,24 @@ public sealed class StorageNodeClient
         Bundles = new BundleClient(_channel, _options, time);
     }
 
-    /// <summary>Base URL of the node.</summary>
+    /// <summary>The base URL of the node.</summary>
     public Uri Url { get; }
 
-    /// <summary>For routes that only servers use.</summary>
+    /// <summary>The underlying channel, for routes that only servers use.</summary>
     internal NodeChannel Channel => _channel;
 
-    /// <summary>Finds the node in this process. It is asked for each read, since nodes start and stop.</summary>
+    /// <summary>Finds the node in this process. It is called for each read, because nodes start and stop.</summary>
     internal Func<IInProcessNode?> FindInProcess { get; init; } = static () => null;
 
     /// <summary>The routes that carry several slivers at once.</summary>
     internal BundleClient Bundles { get; }
 
-    /// <summary>Blob id and metadata: BCS of BlobMetadataWithId, not verified.</summary>
+    /// <summary>Gets the blob id and metadata as an unverified BCS-encoded BlobMetadataWithId.</summary>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, ForbiddenBlob.</exception>
     public Task<PooledBytes> GetMetadataAsync(BlobId blob, CancellationToken cancellation) =>
         _channel.DownloadAsync($"v1/blobs/{blob}/metadata", StorageNodeLimits.OtherBody, _options.RequestTimeout, cancellation);
 
-    /// <summary>Stores metadata: BCS of BlobMetadata, without the id. The memory is free again when the task has completed.</summary>
+    /// <summary>Stores a BCS-encoded BlobMetadata, without the id. The memory can be reused once the task completes.</summary>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, InvalidMetadata, InvalidBlob, ….</exception>
     public Task<StoreOutcome> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation) =>
         _channel.PutBytesAsync($"v1/blobs/{blob}/metadata", metadata, _options.RequestTimeout, cancellation);
@@ -66,20 +65,20 @@ public sealed class StorageNodeClient
     public Task<StoredStatus> GetMetadataStatusAsync(BlobId blob, CancellationToken cancellation) =>
         _channel.GetJsonAsync($"v1/blobs/{blob}/metadata/status", _options.RequestTimeout, StoredStatusJson.Read, cancellation);
 
-    /// <summary>A sliver of a blob of unknown size: BCS of SliverData, not verified.</summary>
+    /// <summary>Gets a sliver of a blob of unknown size, as an unverified BCS-encoded SliverData.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
         _channel.DownloadAsync(
             SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters), _options.TransferTimeout, cancellation);
 
-    /// <summary>A sliver of a blob of <paramref name="blobSize"/> unencoded bytes: BCS of SliverData, not verified.</summary>
+    /// <summary>Gets a sliver of a blob of <paramref name="blobSize"/> unencoded bytes, as an unverified BCS-encoded SliverData.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, long blobSize, CancellationToken cancellation) =>
         _channel.DownloadAsync(
             SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize),
             _options.TransferTimeout, cancellation);
 
-    /// <summary>Stores a sliver: BCS of SliverData. The memory is free again when the task has completed.</summary>
+    /// <summary>Stores a BCS-encoded SliverData. The memory can be reused once the task completes.</summary>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, MetadataNotFound, InvalidSliver, ShardNotAssigned, ….</exception>
     public Task<StoreOutcome> PutSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
@@ -93,10 +92,10 @@ public sealed class StorageNodeClient
     private static string SliverPath(BlobId blob, SliverPairIndex pair, Axis axis) =>
         $"v1/blobs/{blob}/slivers/{pair}/{axis.WireName()}";
 
-    /// <summary>The node's signed word that it holds all its slivers of the blob; its signature is not checked here.</summary>
+    /// <summary>Gets the node's signed confirmation that it holds all its slivers of the blob. The signature is not verified.</summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="persistence">Permanent, or the deletable blob object.</param>
-    /// <param name="wait">How long the node may wait for the registration; zero: not at all.</param>
+    /// <param name="persistence">Whether the blob is permanent, or which deletable blob object to confirm.</param>
+    /// <param name="wait">How long the node may wait for the registration. Zero disables waiting.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, MissingSlivers.</exception>
     public Task<SignedMessage> GetConfirmationAsync(
@@ -110,8 +109,8 @@ public sealed class StorageNodeClient
         return _channel.GetJsonAsync(path, _options.RequestTimeout + wait, ReadConfirmation, cancellation);
     }
 
-    /// <summary>The node's signature under the block at a height of the ledger, which it executed; not checked here.</summary>
-    /// <exception cref="StorageNodeRefusedException">Unavailable: the node has not come so far.</exception>
+    /// <summary>Gets the node's signature for a ledger block that it has executed. The signature is not verified.</summary>
+    /// <exception cref="StorageNodeRefusedException">Unavailable, if the node has not reached that height.</exception>
     public Task<SignedMessage> GetCheckpointSignatureAsync(ulong height, CancellationToken cancellation) =>
         _channel.GetJsonAsync(
             string.Create(CultureInfo.InvariantCulture, $"v1/checkpoints/{height}/signature"),
@@ -120,26 +119,26 @@ public sealed class StorageNodeClient
     internal static SignedMessage ReadConfirmation(JsonElement data) =>
         SignedMessage.FromJson(data.Member("signed"));
 
-    /// <summary>The status of the blob in the node's view of the ledger.</summary>
+    /// <summary>Gets the status of the blob in the node's view of the ledger.</summary>
     public Task<BlobStatus> GetBlobStatusAsync(BlobId blob, CancellationToken cancellation) =>
         _channel.GetJsonAsync($"v1/blobs/{blob}/status", _options.RequestTimeout, BlobStatusJson.Read, cancellation);
 
-    /// <summary>The node's report on its own health.</summary>
-    /// <param name="detailed">Whether to list its shards one by one.</param>
+    /// <summary>Gets the node's health report.</summary>
+    /// <param name="detailed">Whether to include the status of each shard.</param>
     /// <param name="cancellation">Cancels the call.</param>
     public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
         _channel.GetJsonAsync(
             detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
 
-    /// <summary>The time on the node's machine, to the second; null if the node does not tell.</summary>
+    /// <summary>Gets the time on the node's machine, to the second, or null if the response has no Date header.</summary>
     public Task<DateTimeOffset?> GetTimeAsync(CancellationToken cancellation) => _channel.SendAsync(
         HttpMethod.Get, "v1/health", content: null, _options.RequestTimeout,
         static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
 
-    /// <summary>Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol, not verified.</summary>
+    /// <summary>Gets recovery symbols with their proofs, as an unverified BCS vector of GeneralRecoverySymbol.</summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="filter">Which symbols.</param>
-    /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
+    /// <param name="filter">Selects the symbols.</param>
+    /// <param name="symbolSize">The blob's symbol size in bytes, which limits the size of the response.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….
@@ -152,11 +151,13 @@ public sealed class StorageNodeClient
         return _channel.DownloadAsync($"v1/blobs/{blob}/recoverySymbols?{filter.ToQuery()}", limit, _options.RequestTimeout, cancellation);
     }
 
-    /// <summary>The node's symbols for some systematic slivers, without proofs, as BCS for <see cref="DecodingSymbolListing"/>.</summary>
+    /// <summary>
+    /// Gets the node's symbols for systematic slivers, without proofs, as a BCS-encoded <see cref="DecodingSymbolListing"/>.
+    /// </summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="axis">Axis of the slivers to recover.</param>
+    /// <param name="axis">The axis of the slivers to recover.</param>
     /// <param name="targets">The slivers to recover.</param>
-    /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
+    /// <param name="symbolSize">The blob's symbol size in bytes, which limits the size of the response.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….
@@ -171,7 +172,7 @@ public sealed class StorageNodeClient
             $"v1/blobs/{blob}/decodingSymbols?{query}targetType={axis.WireName()}", limit, _options.RequestTimeout, cancellation);
     }
 
-    /// <summary>Shows the node a proof that the blob is inconsistent. Its signed word on that is not checked here.</summary>
+    /// <summary>Sends a proof that the blob is inconsistent, and returns the node's signed attestation without verifying it.</summary>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, InvalidProof.</exception>
     public Task<SignedMessage> PostInconsistencyProofAsync(BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
     {
@@ -184,10 +185,10 @@ public sealed class StorageNodeClient
 
     /// <summary>Fetches slivers of a shard from a node that has or had it.</summary>
     /// <param name="request">The signed <see cref="SyncShardRequest"/>.</param>
-    /// <param name="sender">Key of the node that signed it.</param>
-    /// <param name="take">Is given each sliver, unverified and in ascending order of the blobs; it owns and disposes it.</param>
+    /// <param name="sender">The key of the node that signed the request.</param>
+    /// <param name="take">Receives each unverified sliver in blob id order, and must dispose it.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <returns>How many slivers came. Continue after the last blob; only 0 is the end.</returns>
+    /// <returns>The number of slivers received. Continue after the last blob until the result is 0.</returns>
     /// <exception cref="StorageNodeRefusedException">RequestUnauthorized, InvalidEpoch, ShardNotAssigned, Unavailable, ….</exception>
     public Task<int> SyncShardAsync(
         SignedMessage request, BlsPublicKey sender, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellation)
@@ -198,7 +199,7 @@ public sealed class StorageNodeClient
         return _channel.SendAsync(
             HttpMethod.Post, "v1/migrate/sync_shard", new UploadContent(BcsFormat.ToBytes(request)), _options.SyncTimeout,
             (response, token) => TakeAllAsync(response, take, token), cancellation,
-            // The bare key is not a scheme, and base64 has characters that a scheme may not have.
+            // Skip validation, because the bare key has no scheme, and Base64 has characters that are invalid in a scheme.
             headers => headers.TryAddWithoutValidation("Authorization", key));
     }
 
@@ -235,7 +236,7 @@ public sealed class StorageNodeClient
         }
     }
 
-    /// <summary>The answers of a shard of the node in the current epoch's storage challenge; not verified.</summary>
+    /// <summary>Gets the unverified answers of one of the node's shards in the current epoch's storage challenge.</summary>
     /// <exception cref="StorageNodeRefusedException">
     /// Unavailable while a round runs; SliverNotFound when the shard did not answer.
     /// </exception>
@@ -250,11 +251,11 @@ public sealed class StorageNodeClient
                 .Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
     }
 
-    /// <summary>The values that the answer of one shard of the node with another was computed from; not verified.</summary>
+    /// <summary>Gets the unverified values from which one of the node's shards computed its answer for another shard.</summary>
     /// <param name="epoch">The current epoch.</param>
     /// <param name="shard">The node's shard.</param>
-    /// <param name="other">The other.</param>
-    /// <param name="length">Bytes of the values of two shards.</param>
+    /// <param name="other">The other shard.</param>
+    /// <param name="length">The expected size of the values, in bytes.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// Unavailable while a round runs; SliverNotFound when the shard did not answer.

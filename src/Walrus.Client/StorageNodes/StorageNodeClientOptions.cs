@@ -1,17 +1,17 @@
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Time limits of single requests to a storage node, from sending to the last byte of the answer. A read of metadata, slivers or symbols
-/// may take up to six times as long while the node keeps sending any of those.
+/// Timeouts for requests to a storage node, measured until the last byte of the response. A read of metadata, slivers or symbols may take
+/// up to six times as long while the node keeps sending data for any such read.
 /// </summary>
 public sealed record StorageNodeClientOptions
 {
-    /// <summary>For statuses, confirmations and metadata.</summary>
+    /// <summary>The timeout for statuses, confirmations and metadata.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>For slivers, which may be tens of megabytes.</summary>
+    /// <summary>The timeout for slivers, which may be tens of megabytes.</summary>
     public TimeSpan TransferTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>For an answer of shard synchronisation, with the time the receiver takes to store its slivers.</summary>
+    /// <summary>The timeout for a shard sync response, including the time that the receiver takes to store its slivers.</summary>
     public TimeSpan SyncTimeout { get; init; } = TimeSpan.FromMinutes(5);
 }

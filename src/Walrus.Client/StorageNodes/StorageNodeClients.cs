@@ -6,7 +6,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The clients of all storage nodes that one process talks to, made when they are first asked for. Safe for concurrent use.
+/// Creates and caches a client for each storage node that the process uses. This class is thread-safe.
 /// </summary>
 public sealed class StorageNodeClients
 {
@@ -16,7 +16,7 @@ public sealed class StorageNodeClients
     private readonly StorageNodeClientOptions _options;
     private readonly ConcurrentDictionary<(Uri Url, string Key), StorageNodeClient> _clients = new();
 
-    /// <summary>Clients over a connector, for a network with these parameters.</summary>
+    /// <summary>Creates the clients for a network with these parameters, using the given connector.</summary>
     public StorageNodeClients(
         IStorageNodeConnector connector, RedStuffParameters parameters, TimeProvider time, StorageNodeClientOptions? options = null)
     {
@@ -27,14 +27,14 @@ public sealed class StorageNodeClients
     }
 
     /// <summary>
-    /// Finds a node's latest URL and network key, so that long reads and uploads follow a change. Null if it knows no better.
+    /// Finds a node's latest URL and network key, so that long reads and uploads follow a change. It returns null if there is no update.
     /// </summary>
     public Func<ObjectId, CommitteeMember?>? Locate { get; init; }
 
-    /// <summary>The client of the node at this base URL, which has no network key.</summary>
+    /// <summary>Gets the client for a node that has no network key.</summary>
     public StorageNodeClient For(Uri nodeUrl) => For(nodeUrl, networkKey: default);
 
-    /// <summary>The client of a member of a committee. If the member has a network key, the client pins it.</summary>
+    /// <summary>Gets the client for a committee member. If the member has a network key, the client pins it.</summary>
     public StorageNodeClient For(CommitteeMember member)
     {
         ArgumentNullException.ThrowIfNull(member);
@@ -43,7 +43,8 @@ public sealed class StorageNodeClients
     }
 
     /// <summary>
-    /// The client of the node at this base URL. Unless the key is empty, it pins the key and uses TLS whatever the URL says.
+    /// Gets the client for the node at this base URL. Unless the key is empty, the client pins it and uses TLS regardless of the URL's
+    /// scheme.
     /// </summary>
     public StorageNodeClient For(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) => _clients.GetOrAdd(
         (nodeUrl, Convert.ToBase64String(networkKey.Span)),
@@ -61,7 +62,7 @@ public sealed class StorageNodeClients
         string address = nodeUrl.AbsoluteUri;
         HttpClient http = new(_connector.HandlerFor(nodeUrl, networkKey), disposeHandler: false)
         {
-            // Relative paths replace what follows the last slash.
+            // The base address needs a trailing slash, because relative paths replace the last segment.
             BaseAddress = address.EndsWith('/') ? nodeUrl : new Uri(address + "/"),
             Timeout = Timeout.InfiniteTimeSpan,
         };

@@ -1,11 +1,11 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A request to one storage node did not succeed. The kinds are the subclasses.</summary>
+/// <summary>The base class for failures of a request to one storage node.</summary>
 public abstract class StorageNodeException : Exception
 {
     private protected StorageNodeException(Uri node, string message, Exception? inner = null)
         : base($"{node}: {message}", inner) => Node = node;
 
-    /// <summary>Base URL of the node.</summary>
+    /// <summary>The base URL of the node.</summary>
     public Uri Node { get; }
 }

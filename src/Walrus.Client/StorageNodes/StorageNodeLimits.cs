@@ -4,40 +4,40 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Largest bodies of the storage-node API, in bytes: what servers accept and clients read.</summary>
+/// <summary>The body size limits of the storage node API, in bytes. They apply to both servers and clients.</summary>
 public static class StorageNodeLimits
 {
-    /// <summary>Bodies on routes that do not carry slivers.</summary>
+    /// <summary>The limit for routes that do not carry slivers.</summary>
     public const int OtherBody = 2 * 1024 * 1024;
 
-    /// <summary>Bytes that a sliver's body may have besides its data; its BCS needs at most 9.</summary>
+    /// <summary>The bytes allowed in a sliver body in addition to its data. The BCS framing needs at most 9.</summary>
     public const int SliverOverhead = 128;
 
-    /// <summary>Largest body of a sliver of any blob that the network can hold.</summary>
+    /// <summary>Returns the limit for a sliver of the largest blob that the network can hold.</summary>
     public static int SliverBody(RedStuffParameters parameters)
     {
         ArgumentNullException.ThrowIfNull(parameters);
         return parameters.SecondarySymbols * RedStuffParameters.MaxSymbolSize + SliverOverhead;
     }
 
-    /// <summary>Largest body of a sliver of this axis for a blob of <paramref name="blobSize"/> unencoded bytes.</summary>
+    /// <summary>Returns the limit for a sliver of this axis, for a blob of <paramref name="blobSize"/> unencoded bytes.</summary>
     public static int SliverBody(RedStuffParameters parameters, Axis axis, long blobSize)
     {
         ArgumentNullException.ThrowIfNull(parameters);
         return parameters.SliverLength(axis, blobSize) + SliverOverhead;
     }
 
-    /// <summary>Bytes that a symbol may have besides its data: axis, indices, length and the longest proof.</summary>
+    /// <summary>The bytes allowed for a symbol in addition to its data: the axis, indices, length and the longest proof.</summary>
     public const int SymbolOverhead = 16 + (Bytes32.Length + 1) * MerkleProof.MaxPathLength;
 
-    /// <summary>Largest answer with this many symbols of this size; and always as much as other routes have.</summary>
+    /// <summary>Returns the limit for a response with this many symbols. It is never less than the limit for other routes.</summary>
     public static int SymbolsBody(int count, int symbolSize) =>
         (int)Math.Min(MaxSymbolsBody, OtherBody + (long)count * (symbolSize + SymbolOverhead));
 
-    /// <summary>Largest listing of symbols that a node makes.</summary>
+    /// <summary>The maximum size of a symbol listing that a node produces.</summary>
     public const int MaxSymbolsBody = 128 << 20;
 
-    /// <summary>Largest proof of inconsistency: the symbols of a sliver, each with its proof.</summary>
+    /// <summary>Returns the limit for an inconsistency proof, which holds the symbols of a sliver with their proofs.</summary>
     public static int ProofBody(RedStuffParameters parameters)
     {
         ArgumentNullException.ThrowIfNull(parameters);

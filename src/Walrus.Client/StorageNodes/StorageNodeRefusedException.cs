@@ -2,13 +2,13 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>The node answered, and declined: for a reason of the protocol, or with a bare HTTP error.</summary>
+/// <summary>Thrown when a node returns an error response, either with a protocol reason or as a bare HTTP error.</summary>
 public sealed class StorageNodeRefusedException : StorageNodeException
 {
-    /// <summary>An answer with an error status.</summary>
-    /// <param name="node">Base URL of the node.</param>
+    /// <summary>Creates the exception for a response with an error status.</summary>
+    /// <param name="node">The base URL of the node.</param>
     /// <param name="httpStatus">The HTTP status code.</param>
-    /// <param name="envelope">The envelope of the body, when it is one.</param>
+    /// <param name="envelope">The error envelope, if the body contains one.</param>
     public StorageNodeRefusedException(Uri node, int httpStatus, ErrorEnvelope? envelope)
         : base(node, envelope is null ? $"HTTP {httpStatus}" : $"{envelope.Reason}: {envelope.Message}")
     {
@@ -20,17 +20,17 @@ public sealed class StorageNodeRefusedException : StorageNodeException
     /// <summary>The HTTP status code.</summary>
     public int HttpStatus { get; }
 
-    /// <summary>The error as the node put it; null when the body was no envelope.</summary>
+    /// <summary>The node's error envelope, or null if the body did not contain one.</summary>
     public ErrorEnvelope? Envelope { get; }
 
-    /// <summary>Why, in the protocol's terms.</summary>
+    /// <summary>The protocol's reason code.</summary>
     public StorageNodeReason Reason { get; }
 
-    /// <summary>Whether the same request may succeed later: the node is overloaded or failed inside.</summary>
+    /// <summary>Whether a retry may succeed, because the node is overloaded or had an internal error.</summary>
     public bool IsTransient => HttpStatus is 429 or >= 500;
 
     /// <summary>
-    /// Whether the node said that its store takes no writes: its disk is full, read-only or failing, which no moment's wait changes.
+    /// Whether the node reported that its store is not writable. Its disk is full, read-only or failing, so a quick retry will not help.
     /// </summary>
     public bool IsUnwritable => Envelope is { } said && StorageNodeReasons.SaysUnwritable(said);
 }

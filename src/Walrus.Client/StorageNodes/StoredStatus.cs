@@ -1,27 +1,27 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Whether a node has metadata or a sliver; in JSON in lower case.</summary>
+/// <summary>Whether a node has a blob's metadata or a sliver. JSON uses lower-case names.</summary>
 public enum StoredStatus
 {
-    /// <summary>Not there.</summary>
+    /// <summary>The node does not have the data.</summary>
     Nonexistent,
 
-    /// <summary>In memory until the blob is registered.</summary>
+    /// <summary>The data is held in memory until the blob is registered.</summary>
     Buffered,
 
-    /// <summary>Durable.</summary>
+    /// <summary>The data is stored durably.</summary>
     Stored,
 }
 
 /// <summary>The result of storing metadata or a sliver.</summary>
 public enum StoreOutcome
 {
-    /// <summary>201: durable now.</summary>
+    /// <summary>201: the data is now stored durably.</summary>
     Stored,
 
-    /// <summary>200: it was durable before.</summary>
+    /// <summary>200: the data was already stored.</summary>
     AlreadyStored,
 
-    /// <summary>202: kept in memory until the blob is registered.</summary>
+    /// <summary>202: the data is held in memory until the blob is registered.</summary>
     Buffered,
 }

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="StoredStatus"/>: lower case, as the native client wants it.</summary>
+/// <summary>Serializes <see cref="StoredStatus"/> as JSON, in lower case as the native client expects.</summary>
 public static class StoredStatusJson
 {
-    /// <summary>The name in JSON.</summary>
+    /// <summary>Returns the JSON name of a status.</summary>
     public static string WireName(this StoredStatus status) => status switch
     {
         StoredStatus.Stored => "stored",
@@ -14,7 +14,7 @@ public static class StoredStatusJson
     };
 
     /// <summary>Reads a status.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <exception cref="FormatException">The value is not a known status.</exception>
     public static StoredStatus Read(JsonElement json) => (json.ValueKind == JsonValueKind.String ? json.GetString() : null) switch
     {
         "stored" => StoredStatus.Stored,

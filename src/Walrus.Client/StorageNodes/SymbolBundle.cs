@@ -7,16 +7,16 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Asks for the same symbols of several slivers of one blob, without proofs. The answer has an entry for each sliver that the node holds:
-/// its pair in two bytes, little-endian, then the symbols.
+/// A request for the same symbols of several slivers of one blob, without proofs. The response has an entry for each sliver that the node
+/// holds: the pair index as two little-endian bytes, followed by the symbols.
 /// </summary>
 /// <param name="Blob">The blob.</param>
 /// <param name="Axis">The axis of the slivers.</param>
-/// <param name="Pairs">The slivers, each once.</param>
-/// <param name="Symbols">The positions within each sliver, ascending.</param>
+/// <param name="Pairs">The pair indices of the slivers, without duplicates.</param>
+/// <param name="Symbols">The symbol positions within each sliver, in ascending order.</param>
 internal sealed record SymbolBundle(BlobId Blob, Axis Axis, IReadOnlyList<SliverPairIndex> Pairs, IReadOnlyList<SliverIndex> Symbols)
 {
-    /// <summary>Bytes before the symbols of an entry.</summary>
+    /// <summary>The size of an entry's header in bytes.</summary>
     public const int HeaderLength = sizeof(ushort);
 
     public string Path =>
@@ -26,8 +26,8 @@ internal sealed record SymbolBundle(BlobId Blob, Axis Axis, IReadOnlyList<Sliver
 
     public static void WriteHeader(SliverPairIndex pair, Span<byte> entry) => BinaryPrimitives.WriteUInt16LittleEndian(entry, pair.Value);
 
-    /// <summary>The entries of an answer, as slivers that have only the symbols asked for. Their data stay where they are.</summary>
-    /// <exception cref="BcsException">The answer is cut off, or has an entry that was not asked for.</exception>
+    /// <summary>Parses a response, without copying, into slivers that contain only the requested symbols.</summary>
+    /// <exception cref="BcsException">The response is truncated, or has an entry that was not requested.</exception>
     public List<Sliver> Parse(ReadOnlyMemory<byte> answer, RedStuffParameters parameters, int symbolSize)
     {
         HashSet<SliverPairIndex> asked = [.. Pairs];

@@ -3,22 +3,22 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Which recovery symbols are asked for.</summary>
-/// <param name="ProofAxis">Axis of the slivers that the proofs are to come from; any when null.</param>
+/// <summary>Selects the recovery symbols to request.</summary>
+/// <param name="ProofAxis">The axis of the slivers that the proofs must come from, or null for either axis.</param>
 public abstract record SymbolFilter(Axis? ProofAxis)
 {
-    /// <summary>Single cells of the matrix.</summary>
+    /// <summary>Selects individual cells of the matrix.</summary>
     /// <param name="Symbols">The cells.</param>
-    /// <param name="ProofAxis">Axis of the slivers that the proofs are to come from; any when null.</param>
+    /// <param name="ProofAxis">The axis of the slivers that the proofs must come from, or null for either axis.</param>
     public sealed record Cells(IReadOnlyList<SymbolId> Symbols, Axis? ProofAxis) : SymbolFilter(ProofAxis);
 
-    /// <summary>Every symbol that the node's slivers provide for one sliver.</summary>
-    /// <param name="Axis">Axis of the sliver to recover.</param>
+    /// <summary>Selects every symbol that the node's slivers provide for one target sliver.</summary>
+    /// <param name="Axis">The axis of the sliver to recover.</param>
     /// <param name="Sliver">The sliver to recover.</param>
-    /// <param name="ProofAxis">Axis of the slivers that the proofs are to come from; any when null.</param>
+    /// <param name="ProofAxis">The axis of the slivers that the proofs must come from, or null for either axis.</param>
     public sealed record Target(Axis Axis, SliverIndex Sliver, Axis? ProofAxis) : SymbolFilter(ProofAxis);
 
-    /// <summary>The query string of this filter.</summary>
+    /// <summary>Formats the filter as a query string.</summary>
     public string ToQuery()
     {
         string query = this switch
@@ -31,9 +31,9 @@ public abstract record SymbolFilter(Axis? ProofAxis)
     }
 }
 
-/// <summary>Names of the axes in paths and queries.</summary>
+/// <summary>The names of the axes in paths and queries.</summary>
 public static class AxisNames
 {
-    /// <summary><c>primary</c> or <c>secondary</c>.</summary>
+    /// <summary>Returns <c>primary</c> or <c>secondary</c>.</summary>
     public static string WireName(this Axis axis) => axis == Axis.Primary ? "primary" : "secondary";
 }

@@ -3,10 +3,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A sliver out of an answer of shard synchronisation, not verified. The caller disposes it.</summary>
-/// <param name="Blob">The blob it is said to belong to.</param>
-/// <param name="Axis">Primary or secondary.</param>
-/// <param name="Body">BCS of SliverData, as stores keep it.</param>
+/// <summary>An unverified sliver from a shard sync response. The caller disposes it.</summary>
+/// <param name="Blob">The blob to which the sender claims the sliver belongs.</param>
+/// <param name="Axis">Whether the sliver is primary or secondary.</param>
+/// <param name="Body">The BCS-encoded SliverData, as it is stored.</param>
 public sealed record SyncedSliver(BlobId Blob, Axis Axis, PooledBytes Body) : IDisposable
 {
     /// <inheritdoc/>

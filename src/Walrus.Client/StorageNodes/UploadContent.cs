@@ -5,8 +5,8 @@ using Walrus.Client.Http;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// A request body in borrowed memory. Handlers may still read a body after the answer has come, so the borrower
-/// closes the content and only then gives the memory back: after <see cref="CloseAsync"/> it is no longer read.
+/// A request body in borrowed memory. Handlers may still be reading the body after the response has arrived, so call
+/// <see cref="CloseAsync"/> before releasing the memory.
 /// </summary>
 internal sealed class UploadContent : HttpContent
 {
@@ -23,7 +23,7 @@ internal sealed class UploadContent : HttpContent
         Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
     }
 
-    /// <summary>Stops a copy that still runs, and waits until it has let go of the memory.</summary>
+    /// <summary>Cancels any running copy, and waits until it no longer reads the memory.</summary>
     public async Task CloseAsync()
     {
         Task copy;
@@ -33,7 +33,7 @@ internal sealed class UploadContent : HttpContent
             copy = _copy;
         }
 
-        // Its outcome belongs to the sender of the request; here only its end matters.
+        // The sender of the request observes any failure. Here it only matters that the copy has ended.
         await copy.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
     }
@@ -53,7 +53,7 @@ internal sealed class UploadContent : HttpContent
     private async Task CopyAsync(Stream stream, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
-        // Then what follows is one write, and not the rest of one: a connection within the process passes it on without a copy.
+        // Flushing first makes the body a single whole write, which an in-process connection passes on without copying.
         if (_pieces is [{ Length: >= LargeBody }])
             await stream.FlushAsync(linked.Token).ConfigureAwait(false);
         foreach (ReadOnlyMemory<byte> piece in _pieces)

@@ -1,10 +1,10 @@
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Uploads that have their certificate and still serve the remaining nodes. Their number and memory are limited, so that a silent node
-/// cannot starve new uploads. Safe for concurrent use.
+/// Tracks uploads that are certified but are still sending to the remaining nodes. Their number and memory are limited, so that a hung node
+/// cannot starve new uploads. This class is thread-safe.
 /// </summary>
-/// <param name="maxBytes">The limit for the slivers that they hold together.</param>
+/// <param name="maxBytes">The maximum total size of the slivers that background uploads hold.</param>
 internal sealed class BackgroundUploads(long maxBytes)
 {
     private const int MaxUploads = 64;
@@ -14,10 +14,10 @@ internal sealed class BackgroundUploads(long maxBytes)
     private long _bytes;
     private TaskCompletionSource _evicted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when the uploads that are in the background now have to stop.</summary>
+    /// <summary>Completes when the current background uploads must stop.</summary>
     public Task Evicted => Volatile.Read(ref _evicted).Task;
 
-    /// <summary>Admits an upload and keeps its slivers alive until <see cref="Leave"/>; false when there is no room.</summary>
+    /// <summary>Admits an upload and keeps its slivers alive until <see cref="Leave"/>. Returns false if a limit is reached.</summary>
     public bool TryEnter(SliverBatch slivers)
     {
         lock (_gate)
@@ -32,7 +32,7 @@ internal sealed class BackgroundUploads(long maxBytes)
         return true;
     }
 
-    /// <summary>An admitted upload no longer reads its slivers.</summary>
+    /// <summary>Removes an admitted upload and releases its slivers.</summary>
     public void Leave(SliverBatch slivers)
     {
         lock (_gate)
@@ -45,7 +45,7 @@ internal sealed class BackgroundUploads(long maxBytes)
     }
 
     /// <summary>
-    /// Stops them all, because an upload without a certificate needs their memory. The nodes that they leave out heal themselves.
+    /// Stops all background uploads, because an uncertified upload needs their memory. The nodes that miss slivers repair themselves.
     /// </summary>
     public void Evict() => Interlocked.Exchange(ref _evicted, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

@@ -17,16 +17,15 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Brings registered blobs to the storage nodes and collects their confirmations. One per
-/// process; safe for concurrent use.
+/// Uploads registered blobs to the storage nodes and collects their confirmations. Use one instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The nodes.</param>
-/// <param name="memory">What encoded slivers may take, over all uploads.</param>
-/// <param name="work">Where encoding runs.</param>
-/// <param name="time">The clock of deadlines and pauses.</param>
-/// <param name="options">Limits.</param>
-/// <param name="verifier">Checks the certificates. A ledger in this process that shares it need not check them again.</param>
-/// <param name="meters">Makes the meter for the time that a quorum takes; null to measure nothing.</param>
+/// <param name="clients">The storage node clients.</param>
+/// <param name="memory">The memory budget for the encoded slivers of all uploads.</param>
+/// <param name="work">Runs the encoding.</param>
+/// <param name="time">The clock for deadlines and retry delays.</param>
+/// <param name="options">The upload limits.</param>
+/// <param name="verifier">Verifies certificates. If a ledger in this process shares it, they are not verified twice.</param>
+/// <param name="meters">Creates the meter for the time to reach a quorum. If null, nothing is measured.</param>
 public sealed class BlobUploader(
     StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,
     BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
@@ -41,20 +40,20 @@ public sealed class BlobUploader(
         meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
     private int _encodings;
 
-    /// <summary>Longest time from the start until a quorum has confirmed.</summary>
+    /// <summary>The maximum time to wait for a quorum of confirmations.</summary>
     public TimeSpan Deadline => _options.Deadline;
 
-    /// <summary>Learns the slivers of encoded blobs, for the reader of the process.</summary>
+    /// <summary>The cache in which the slivers of encoded blobs are recorded for this process's reader.</summary>
     internal KnownSlivers? Known { get; init; }
 
     /// <summary>
-    /// Computes a blob's metadata. A blob of moderate size is encoded in the same pass, if memory for its slivers is free now; the
-    /// others are encoded once more when they are uploaded, in parts that memory has room for.
+    /// Computes a blob's metadata. If the blob has a moderate size and enough memory is free, its slivers are encoded in the same pass.
+    /// Otherwise it is encoded again during the upload, in batches that fit in memory.
     /// </summary>
     /// <param name="parameters">The network's parameters.</param>
-    /// <param name="source">The blob's bytes; read until the last upload has completed.</param>
+    /// <param name="source">The blob's content, which must stay readable until the last upload has completed.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the network's maximum blob size.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public async Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation)
     {
@@ -90,7 +89,7 @@ public sealed class BlobUploader(
         }
     }
 
-    /// <summary>As the other overload, for a blob whose metadata alone is known, within the <see cref="Deadline"/>.</summary>
+    /// <summary>Uploads a blob whose metadata is known but that has not been prepared, within the <see cref="Deadline"/>.</summary>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     public async Task<UploadResult> UploadAsync(
         VerifiedBlobMetadata metadata, IBlobSource source, CommitteeSnapshot committee,
@@ -102,16 +101,16 @@ public sealed class BlobUploader(
     }
 
     /// <summary>
-    /// Serves all nodes at once. Completes once a quorum has confirmed and the other nodes that can be reached have had
-    /// a fair chance: half the quorum's time again. With a <see cref="BlobUploaderOptions.BackgroundTimeout"/> it does not wait for them.
+    /// Uploads to all nodes concurrently. After a quorum has confirmed, the remaining nodes get a grace period of half the time that the
+    /// quorum took. With a <see cref="BlobUploaderOptions.BackgroundTimeout"/>, the call does not wait for them.
     /// </summary>
-    /// <param name="blob">The blob; in use, by several threads, until the task has completed.</param>
+    /// <param name="blob">The blob, which several threads use until the task completes.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="persistence">How the blob is registered.</param>
-    /// <param name="limit">Longest time until a quorum has confirmed.</param>
+    /// <param name="limit">The maximum time to wait for a quorum of confirmations.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
-    /// <exception cref="MemoryBudgetException">Memory for the slivers did not come free in time.</exception>
+    /// <exception cref="MemoryBudgetException">The wait for memory for the slivers timed out.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public async Task<UploadResult> UploadAsync(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation)
@@ -129,7 +128,7 @@ public sealed class BlobUploader(
         long start = time.GetTimestamp();
         UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
         UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options, verifier, time);
-        // The nodes probably still hold a blob that was uploaded lately, so they are asked before slivers are sent.
+        // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
         RunningUpload upload =
             new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
@@ -158,7 +157,7 @@ public sealed class BlobUploader(
         }
     }
 
-    /// <summary>Only an upload with all slivers in memory can outlive its call: the blob's source belongs to the caller.</summary>
+    /// <summary>An upload can outlive its call only if all its slivers are in memory, because the caller owns the blob's source.</summary>
     private bool TryMoveToBackground(RunningUpload upload, PreparedBlob blob)
     {
         if (_options.BackgroundTimeout <= TimeSpan.Zero || blob.Slivers is not { } slivers || !_background.TryEnter(slivers))
@@ -175,7 +174,7 @@ public sealed class BlobUploader(
         _background.Leave(slivers);
     }
 
-    /// <summary>Room for all slivers of a blob; null if they are too many to keep.</summary>
+    /// <summary>Allocates memory for all slivers of a blob. Returns null if they are too large, or the memory is not free.</summary>
     private async ValueTask<SliverBatch?> TryMakeRoomAsync(
         RedStuffParameters parameters, long blobSize, CancellationToken cancellationToken)
     {
@@ -195,7 +194,7 @@ public sealed class BlobUploader(
 }
 
 /// <summary>
-/// Serves all nodes of one upload and reports to its quorum, until they are done or it is disposed. Owns the job and the quorum.
+/// Uploads to all nodes and reports to the quorum, until the nodes are done or it is disposed. It owns the job and the quorum.
 /// </summary>
 internal sealed class RunningUpload : IAsyncDisposable
 {
@@ -209,14 +208,14 @@ internal sealed class RunningUpload : IAsyncDisposable
     public RunningUpload(UploadJob job, UploadQuorum quorum, SliverBatch? atOnce, Func<CancellationToken, SharedEncoding> createEncoding) =>
         (_job, _quorum, _atOnce, _encoding) = (job, quorum, atOnce, createEncoding(_stop.Token));
 
-    /// <summary>Completes when no node is being served any longer; never fails.</summary>
+    /// <summary>Completes when the uploads to all nodes have ended. It never fails.</summary>
     public Task Finished { get; private set; } = Task.CompletedTask;
 
     public void Start(CommitteeSnapshot committee, StorageNodeClients clients)
     {
         NodeUpload[] nodes = [.. committee.Members.Select(
             member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
-        // Nodes of one process share its processors. Those beyond a quorum would delay it, so they wait for the first answer.
+        // In-process nodes share the processors. Nodes beyond a quorum would slow it down, so they wait for the first response.
         bool sharesProcess = _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
         var served = new Task[nodes.Length];
         for (int member = 0, weight = 0; member < nodes.Length; weight += committee.Members[member++].Weight)
@@ -228,7 +227,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         Finished = Task.WhenAll(served);
     }
 
-    /// <summary>Stops, and waits until neither the source nor the slivers are being read.</summary>
+    /// <summary>Cancels the upload, and waits until neither the source nor the slivers are being read.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
@@ -267,12 +266,12 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
     }
 
-    /// <summary>False when the node failed and may be tried again.</summary>
+    /// <summary>Uploads to one node. Returns false if it failed and can be retried.</summary>
     private async Task<bool> TryServeAsync(int member, NodeUpload node, bool isFirst, CancellationToken stop)
     {
         try
         {
-            // A retry goes step by step: that shows early that the node is back, and sends only what it lacks.
+            // A retry uses the step-by-step protocol, which quickly detects that the node is back and sends only the missing slivers.
             SignedMessage? confirmation = isFirst && _atOnce is not null
                 ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false)
                 : null;

@@ -1,73 +1,73 @@
 namespace Walrus.Client.Writing;
 
-/// <summary>Limits of uploads to the storage nodes.</summary>
+/// <summary>Limits for uploads to the storage nodes.</summary>
 public sealed record BlobUploaderOptions
 {
-    /// <summary>Longest time from the start until a quorum has confirmed.</summary>
+    /// <summary>The maximum time to wait for a quorum of confirmations.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// Longest time that a quorum may stay out of reach because nodes have failed: within it they may come back and are tried
-    /// again, after it the upload ends.
+    /// How long to keep retrying failed nodes while a quorum is impossible without them. After this time, the upload fails.
     /// </summary>
     public TimeSpan RecoveryWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Whether nodes that refuse connections also get the <see cref="RecoveryWait"/>, which lets an upload survive their restart. Tests and
-    /// development networks turn it off: their nodes are stopped on purpose.
+    /// development networks turn it off, because their nodes are stopped on purpose.
     /// </summary>
     public bool WaitsForStoppedNodes { get; init; } = true;
 
-    /// <summary>Longest time that a node may take to learn that the blob is registered.</summary>
+    /// <summary>The maximum time to wait for a node to learn that the blob is registered.</summary>
     public TimeSpan RegistrationWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The minimum time that unfinished nodes get after a quorum; otherwise half the time that the quorum took.
-    /// What a node does not get now, it has to recover at many times the cost.
+    /// The minimum grace period for unfinished nodes after a quorum. The usual period is half the time that the quorum took. A node that
+    /// misses slivers now has to recover them later, at many times the cost.
     /// </summary>
     public TimeSpan MinGrace { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// When positive, an upload completes as soon as it has its certificate, and serves the remaining nodes in the background for at most
-    /// this long. <see cref="MinGrace"/> then applies only to blobs whose slivers are not all in memory, and while the background is full.
+    /// If positive, an upload completes as soon as it has its certificate, and continues in the background for at most this long.
+    /// <see cref="MinGrace"/> then applies only if a blob's slivers are not all in memory, or the limit on background uploads is reached.
     /// </summary>
     public TimeSpan BackgroundTimeout { get; init; }
 
-    /// <summary>Time that nodes which answer late hold up the common encoding for all, at most.</summary>
+    /// <summary>The maximum time for which slow nodes can delay the shared encoding.</summary>
     public TimeSpan GatheringWait { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Requests with slivers on their way to one node at a time.</summary>
+    /// <summary>The maximum number of concurrent sliver requests to one node.</summary>
     public int TransfersPerNode { get; init; } = 8;
 
-    /// <summary>Requests with slivers on their way to all nodes of one upload at a time.</summary>
+    /// <summary>The maximum number of concurrent sliver requests in one upload, across all nodes.</summary>
     public int TransfersInAll { get; init; } = 64;
 
-    /// <summary>Times that one request is made when the node is overloaded or the connection breaks.</summary>
+    /// <summary>The maximum number of attempts for a request when the node is overloaded or the connection breaks.</summary>
     public int Attempts { get; init; } = 3;
 
-    /// <summary>First pause before a request is made again; each further one is twice as long.</summary>
+    /// <summary>The delay before the first retry. It doubles for each further retry.</summary>
     public TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Longest pause before a request is made again.</summary>
+    /// <summary>The maximum delay before a retry.</summary>
     public TimeSpan LongestPause { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Most bytes of encoded slivers that one upload holds at a time; a blob with more is encoded in several passes.</summary>
+    /// <summary>The maximum bytes of encoded slivers that one upload holds at a time. A larger blob is encoded in several passes.</summary>
     public long BatchBytes { get; init; } = 256L << 20;
 
     /// <summary>
-    /// Time that the slowest nodes get for a batch after most have taken it, at least; otherwise twice the time that those took.
+    /// The minimum extra time that the slowest nodes get for a batch after most nodes have received it. The usual period is twice the time
+    /// that those nodes took.
     /// </summary>
     public TimeSpan BatchGrace { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Most bytes of parity that are held while the metadata of a blob that takes several passes are computed.</summary>
+    /// <summary>The maximum bytes of parity data to hold while computing the metadata of a blob that needs several passes.</summary>
     public long ParityBytes { get; init; } = 64L << 20;
 
     /// <summary>
-    /// Most bytes of encoded slivers for which a blob is encoded once, in the pass that computes its metadata: they stay in memory
-    /// from then on, while the blob is registered as well.
+    /// The maximum size of a blob's encoded slivers for which the blob is encoded only once, together with its metadata. The slivers then
+    /// stay in memory, including during registration.
     /// </summary>
     public long OnePassBytes { get; init; } = 256L << 20;
 
-    /// <summary>Longest time to wait for memory that other work holds.</summary>
+    /// <summary>The maximum time to wait for memory that other operations hold.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(30);
 }

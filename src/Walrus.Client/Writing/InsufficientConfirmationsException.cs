@@ -3,10 +3,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>An upload ended without a quorum. What nodes hold by then stays with them until the registration ends.</summary>
+/// <summary>Thrown when an upload ends without a quorum. Nodes keep the data that they received until the registration expires.</summary>
 public sealed class InsufficientConfirmationsException : Exception
 {
-    /// <summary>With what became of each node.</summary>
+    /// <summary>Creates the exception with the result for each node.</summary>
     public InsufficientConfirmationsException(BlobId blob, int shards, ImmutableArray<NodeUploadResult> nodes)
         : base(Describe(blob, shards, nodes))
     {
@@ -17,10 +17,10 @@ public sealed class InsufficientConfirmationsException : Exception
     /// <summary>The blob.</summary>
     public BlobId BlobId { get; }
 
-    /// <summary>All nodes, in the committee's order.</summary>
+    /// <summary>The result for each node, in committee order.</summary>
     public ImmutableArray<NodeUploadResult> Nodes { get; }
 
-    /// <summary>Shards of the nodes that confirmed.</summary>
+    /// <summary>The number of shards held by the nodes that confirmed.</summary>
     public int ConfirmedWeight => WeightOf(Nodes);
 
     private static int WeightOf(ImmutableArray<NodeUploadResult> nodes) =>

@@ -2,21 +2,21 @@ using Walrus.Client.Committees;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>How far an upload got at one node.</summary>
+/// <summary>The state of an upload at one node.</summary>
 public enum NodeUploadState
 {
-    /// <summary>The node signed that it holds all its slivers.</summary>
+    /// <summary>The node confirmed that it holds all its slivers.</summary>
     Confirmed,
 
-    /// <summary>The node failed; the failure is given.</summary>
+    /// <summary>The upload to the node failed.</summary>
     Failed,
 
-    /// <summary>The upload ended while the node was still being served.</summary>
+    /// <summary>The upload ended before this node had finished.</summary>
     Unfinished,
 }
 
 /// <summary>The result of an upload at one node.</summary>
 /// <param name="Member">The node.</param>
-/// <param name="State">How far it got.</param>
+/// <param name="State">The state of the upload at this node.</param>
 /// <param name="Failure">The last failure, if any.</param>
 public sealed record NodeUploadResult(CommitteeMember Member, NodeUploadState State, Exception? Failure);

@@ -4,8 +4,8 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// A blob whose metadata is known, on its way to the nodes. Its slivers, if memory had room for all of them, come from the same
-/// pass over the blob as its metadata, and serve any number of uploads. Disposing frees them; not while an upload runs.
+/// A blob whose metadata has been computed, ready for upload. If memory allowed, its slivers were encoded in the same pass, and can be
+/// reused for any number of uploads. Disposing frees them, so do not dispose it while an upload is running.
 /// </summary>
 public sealed class PreparedBlob : IDisposable
 {
@@ -18,7 +18,7 @@ public sealed class PreparedBlob : IDisposable
     /// <summary>The blob's bytes.</summary>
     internal IBlobSource Source { get; }
 
-    /// <summary>All slivers; null when every upload encodes them.</summary>
+    /// <summary>All slivers, or null if each upload has to encode them.</summary>
     internal SliverBatch? Slivers { get; }
 
     /// <inheritdoc/>

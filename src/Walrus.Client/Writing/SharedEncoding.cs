@@ -8,9 +8,9 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Encodes the slivers of an upload for all nodes together, because computing a column costs the same for one shard as
-/// for all. It starts when every node has said what it lacks, or late ones have held it up for long enough; those get
-/// an encoding of their own. Slivers that the blob came with serve every node at once.
+/// Encodes the slivers of an upload once for all nodes, because computing a column costs the same for one shard as for all. Encoding starts
+/// when every node has reported its missing slivers, or after a timeout. Nodes that report later get a separate encoding. If the blob
+/// already has its slivers, they are used immediately.
 /// </summary>
 internal sealed class SharedEncoding(
     UploadJob job, PreparedBlob blob, MemoryBudget memory, BackgroundUploads background,
@@ -28,7 +28,9 @@ internal sealed class SharedEncoding(
 
     private long BlobSize => job.Metadata.UnencodedLength;
 
-    /// <summary>Batches that together hold the slivers of <paramref name="pairs"/>. Each is valid until the next is asked for.</summary>
+    /// <summary>
+    /// Yields batches that together hold the slivers of <paramref name="pairs"/>. Each is valid until the next is requested.
+    /// </summary>
     public async IAsyncEnumerable<SliverBatch> BatchesAsync(
         int member, IReadOnlyCollection<SliverPairIndex> pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -55,14 +57,14 @@ internal sealed class SharedEncoding(
         }
     }
 
-    /// <summary>This node need not be waited for.</summary>
+    /// <summary>Stops delaying the encoding for this node.</summary>
     public void StopWaitingFor(int member)
     {
         lock (_gate)
             Arrive(member);
     }
 
-    /// <summary>Waits until nothing is being encoded; the upload has been stopped before.</summary>
+    /// <summary>Waits for running encodings to end. The upload must already be cancelled.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] running;
@@ -128,8 +130,8 @@ internal sealed class SharedEncoding(
         {
             int pairsPerBatch = (int)Math.Clamp(
                 Math.Min(job.Options.BatchBytes, memory.TotalBytes) / SliverBatch.BytesPerPair(Parameters, BlobSize), 1, Parameters.Shards);
-            // In order, because the first pairs need only the rows of the blob extended, the others only its columns. It also gives every
-            // node its share of each batch.
+            // Sort the pairs, because the first pairs need only the blob's rows extended, and the others only its columns. Sorting also
+            // gives every node a share of each batch.
             (SliverConsumer Consumer, SliverPairIndex Pair)[] wanted =
                 [.. consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair))
                     .OrderBy(static entry => entry.pair.Value)];
@@ -148,7 +150,7 @@ internal sealed class SharedEncoding(
                 await DeliverAsync(consumers).ConfigureAwait(false);
             }
         }
-        // Every failure goes to those who wait for the slivers.
+        // Any failure is passed on to the consumers that are waiting for slivers.
         catch (Exception e)
         {
             failure = e;
@@ -159,8 +161,8 @@ internal sealed class SharedEncoding(
     }
 
     /// <summary>
-    /// Waits until the nodes have taken the batch, so that one is held at a time. A few that are much slower than the others take no
-    /// more: they are served again if the quorum needs them, and otherwise repair themselves.
+    /// Waits until the nodes have received the batch, so that only one batch is held at a time. Nodes that are much slower than the others
+    /// are dropped. They are retried if the quorum needs them, and otherwise repair themselves.
     /// </summary>
     private async Task DeliverAsync(SliverConsumer[] consumers)
     {

@@ -18,13 +18,13 @@ internal readonly record struct SliverSlot(SliverPairIndex Pair, Axis Axis)
 
 /// <summary>
 /// The slivers of some pairs in native memory, framed as entries of a <see cref="SliverBundle"/>, so that sending them copies nothing.
-/// Shared by the nodes it serves: the memory is given back when the last of them has disposed its reference.
+/// The batch is reference-counted, and its memory is released when the last node upload has disposed its reference.
 /// </summary>
 internal sealed class SliverBatch : ISliverMemory, IDisposable
 {
     private const int Absent = -1;
 
-    // The position of each pair of the blob among those in this batch.
+    // Maps each pair index of the blob to its position in this batch.
     private readonly int[] _positions;
     private readonly MemoryLease _lease;
     private readonly NativeMemoryBlock _memory;
@@ -32,7 +32,7 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     private readonly Frame _secondary;
     private int _references = 1;
 
-    /// <summary>Room for the slivers of <paramref name="pairs"/>; takes over the lease.</summary>
+    /// <summary>Allocates memory for the slivers of <paramref name="pairs"/>, and takes ownership of the lease.</summary>
     public SliverBatch(RedStuffParameters parameters, long blobSize, IReadOnlyCollection<SliverPairIndex> pairs, MemoryLease lease)
     {
         _primary = new Frame(parameters.SliverLength(Axis.Primary, blobSize));
@@ -51,32 +51,32 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
         }
     }
 
-    /// <summary>Bytes that the two slivers of a pair take in memory.</summary>
+    /// <summary>Returns the memory needed for the two slivers of a pair, in bytes.</summary>
     public static long BytesPerPair(RedStuffParameters parameters, long blobSize) =>
         (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize)).Length
         + new Frame(parameters.SliverLength(Axis.Secondary, blobSize)).Length;
 
-    /// <summary>Bytes of all slivers.</summary>
+    /// <summary>The total size of the slivers in bytes.</summary>
     public long Bytes => _lease.Bytes;
 
-    /// <summary>Their part of the memory budget.</summary>
+    /// <summary>The batch's lease on the memory budget.</summary>
     public MemoryLease Lease => _lease;
 
-    /// <summary>Whether the slivers of this pair are here.</summary>
+    /// <summary>Whether the batch contains the slivers of this pair.</summary>
     public bool Contains(SliverPairIndex pair) => _positions[pair.Value] != Absent;
 
-    /// <summary>BCS of a sliver, once it has been encoded.</summary>
+    /// <summary>Returns a sliver in BCS format. The batch must have been encoded.</summary>
     public ReadOnlyMemory<byte> Body(SliverSlot slot) =>
         _memory.Slice(OffsetOf(slot.Pair, slot.Axis), EntryLength(slot))[SliverBundle.TagLength..];
 
-    /// <summary>Bytes that a sliver takes in a bundle.</summary>
+    /// <summary>Returns the size of a sliver's bundle entry in bytes.</summary>
     public int EntryLength(SliverSlot slot) => FrameOf(slot.Axis).Length;
 
-    /// <summary>Whether one sliver lies directly behind another.</summary>
+    /// <summary>Whether the second sliver directly follows the first in memory.</summary>
     public bool AreAdjacent(SliverSlot first, SliverSlot second) =>
         OffsetOf(first.Pair, first.Axis) + EntryLength(first) == OffsetOf(second.Pair, second.Axis);
 
-    /// <summary>Slivers as the body of a bundle, in as few pieces as possible.</summary>
+    /// <summary>Returns slivers as the body of a bundle, in as few pieces as possible.</summary>
     public ReadOnlyMemory<byte>[] Entries(IReadOnlyList<SliverSlot> slots)
     {
         List<ReadOnlyMemory<byte>> pieces = [];
@@ -96,10 +96,10 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     public Span<byte> Data(SliverPairIndex pair, Axis axis) =>
         _memory.Span(OffsetOf(pair, axis) + FrameOf(axis).HeaderLength, FrameOf(axis).DataLength);
 
-    /// <summary>One more user, who disposes once.</summary>
+    /// <summary>Adds a reference, which must be disposed exactly once.</summary>
     public void AddReference() => Interlocked.Increment(ref _references);
 
-    /// <summary>One user less.</summary>
+    /// <summary>Releases one reference.</summary>
     public void Dispose()
     {
         if (Interlocked.Decrement(ref _references) > 0)
@@ -113,7 +113,9 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     private long OffsetOf(SliverPairIndex pair, Axis axis) =>
         (long)_positions[pair.Value] * (_primary.Length + _secondary.Length) + (axis == Axis.Primary ? 0 : _primary.Length);
 
-    /// <summary>The bytes around the data of every sliver on one axis: axis and length before, symbol size and index behind.</summary>
+    /// <summary>
+    /// The framing of each sliver on one axis: the axis and length before the data, and the symbol size and index after it.
+    /// </summary>
     private readonly record struct Frame(int DataLength)
     {
         private const int TrailerLength = 2 * sizeof(ushort);

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>One node's place in a common encoding: takes the batches that have pairs for it, until it leaves.</summary>
+/// <summary>One node's subscription to a shared encoding. It receives the batches that contain its pairs, until it leaves.</summary>
 internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
 {
     private readonly Channel<SliverBatch> _batches =
@@ -18,11 +18,11 @@ internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
     /// <summary>Completes when the receiver is done with the last batch that it was offered.</summary>
     public Task Finished => _finished.Task;
 
-    /// <summary>The batches; the receiver disposes each.</summary>
+    /// <summary>Reads the batches. The receiver must dispose each batch.</summary>
     public IAsyncEnumerable<SliverBatch> ReadAllAsync(CancellationToken cancellationToken) =>
         _batches.Reader.ReadAllAsync(cancellationToken);
 
-    /// <summary>Hands over a reference, if the batch is of use.</summary>
+    /// <summary>Queues a reference to the batch, if it contains any of this node's pairs.</summary>
     public void Offer(SliverBatch batch)
     {
         if (!pairs.Any(batch.Contains))
@@ -35,10 +35,10 @@ internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
         Finish();
     }
 
-    /// <summary>The receiver is done with a batch.</summary>
+    /// <summary>Signals that the receiver is done with the current batch.</summary>
     public void Finish() => _finished.TrySetResult();
 
-    /// <summary>There are no more batches, because of <paramref name="failure"/> if given.</summary>
+    /// <summary>Signals that there are no more batches, optionally because of <paramref name="failure"/>.</summary>
     public void Complete(Exception? failure) => _batches.Writer.TryComplete(failure);
 
     /// <summary>Stops accepting batches, and releases the unread ones.</summary>

@@ -13,7 +13,7 @@ internal sealed class UploadJob(
 {
     public VerifiedBlobMetadata Metadata => metadata;
 
-    /// <summary>BCS of the metadata, as nodes take them.</summary>
+    /// <summary>The BCS-encoded metadata that is sent to the nodes.</summary>
     public ReadOnlyMemory<byte> MetadataBody { get; } = BcsFormat.ToBytes(metadata.Metadata);
 
     /// <summary>The metadata as the first entry of a bundle.</summary>
@@ -21,14 +21,14 @@ internal sealed class UploadJob(
 
     public BlobPersistence Persistence => persistence;
 
-    /// <summary>The epoch that confirmations are to be of.</summary>
+    /// <summary>The epoch for which the confirmations must be signed.</summary>
     public Epoch Epoch => epoch;
 
     public BlobUploaderOptions Options => options;
 
     public TimeProvider Time => time;
 
-    /// <summary>Requests with slivers on their way to all nodes.</summary>
+    /// <summary>Limits the concurrent sliver requests across all nodes.</summary>
     public SemaphoreSlim Transfers { get; } = new(options.TransfersInAll);
 
     public Backoff NewBackoff() => new(options.FirstPause, options.LongestPause, time);

@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Counts who confirmed and who failed, by shards, and knows from that whether the upload is decided and whether
-/// failed nodes are needed after all. Safe for concurrent use.
+/// Tracks the confirmed and failed nodes by shard weight, to decide whether an upload has succeeded or failed, and whether failed nodes
+/// must be retried. This class is thread-safe.
 /// </summary>
 internal sealed class UploadQuorum : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class UploadQuorum : IDisposable
     private readonly TaskCompletionSource<ConfirmationCertificate> _certified = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _retries = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // A node that came back and failed again as often is not believed any more, until it confirms: it must not hold up the answer for ever.
+    // After more failures than this, a node counts as failed until it confirms, so that a flapping node cannot delay the result forever.
     private const int FailuresForgiven = 2;
 
     private readonly BlobUploaderOptions _options;
@@ -42,14 +42,14 @@ internal sealed class UploadQuorum : IDisposable
         _entries = new Entry[committee.Members.Length];
     }
 
-    /// <summary>The certificate; fails when a quorum has become impossible.</summary>
+    /// <summary>Completes with the certificate, or fails when a quorum becomes impossible.</summary>
     public Task<ConfirmationCertificate> Certified => _certified.Task;
 
-    /// <summary>True once nodes that failed have to be tried again, false once they need not be.</summary>
+    /// <summary>Completes with true if failed nodes must be retried, or with false if the upload is decided first.</summary>
     public Task<bool> RetriesNeeded => _retries.Task;
 
-    /// <summary>A node's confirmation came in.</summary>
-    /// <exception cref="InvalidMessageException">It confirms something else.</exception>
+    /// <summary>Records a node's confirmation.</summary>
+    /// <exception cref="InvalidMessageException">The confirmation is for a different message.</exception>
     public void Confirm(int member, SignedMessage confirmation)
     {
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class UploadQuorum : IDisposable
         }
     }
 
-    /// <summary>A node failed.</summary>
+    /// <summary>Records a node's failure.</summary>
     public void Fail(int member, Exception failure)
     {
         lock (_gate)
@@ -76,7 +76,7 @@ internal sealed class UploadQuorum : IDisposable
         }
     }
 
-    /// <summary>A node answers and takes slivers, perhaps after it had failed.</summary>
+    /// <summary>Records that a node is accepting slivers, possibly after an earlier failure.</summary>
     public void Resume(int member)
     {
         lock (_gate)
@@ -90,10 +90,10 @@ internal sealed class UploadQuorum : IDisposable
 
     public void Dispose() => _recovery.Dispose();
 
-    /// <summary>The upload cannot continue, through no fault of any node.</summary>
+    /// <summary>Fails the upload for a reason that is not caused by a node.</summary>
     public void Break(Exception failure) => Decide(() => _certified.TrySetException(failure));
 
-    /// <summary>The state of each node so far.</summary>
+    /// <summary>Returns the current state of each node.</summary>
     public ImmutableArray<NodeUploadResult> Results()
     {
         lock (_gate)
@@ -116,12 +116,12 @@ internal sealed class UploadQuorum : IDisposable
             Decide(() => _certified.TrySetException(new InsufficientConfirmationsException(_blob, shards, Results())));
     }
 
-    /// <summary>It lets the running nodes finish first, so that the error names only the stopped ones.</summary>
+    /// <summary>This is true only after the running nodes have finished, so that the error names only the stopped nodes.</summary>
     private bool OnlyStoppedNodesCouldHelp() => !_options.WaitsForStoppedNodes
         && _entries.All(static entry => entry.State is NodeUploadState.Confirmed or NodeUploadState.Failed)
         && !ShardWeights.IsQuorum(Weight(static entry => entry.MayConfirm && !entry.IsStopped), _committee.Parameters.Shards);
 
-    /// <summary>The failed nodes had their time to come back.</summary>
+    /// <summary>Fails the upload because the failed nodes did not recover in time.</summary>
     private void GiveUp()
     {
         lock (_gate)

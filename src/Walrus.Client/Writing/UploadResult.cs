@@ -4,6 +4,6 @@ using Walrus.Core.Messages;
 namespace Walrus.Client.Writing;
 
 /// <summary>An upload that a quorum has confirmed.</summary>
-/// <param name="Certificate">The quorum's confirmations as one, verified.</param>
-/// <param name="Nodes">All nodes, in the committee's order. Those not confirmed repair themselves.</param>
+/// <param name="Certificate">The verified aggregate of the quorum's confirmations.</param>
+/// <param name="Nodes">The result for each node, in committee order. Nodes that did not confirm repair themselves.</param>
 public sealed record UploadResult(ConfirmationCertificate Certificate, ImmutableArray<NodeUploadResult> Nodes);
