@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.StorageNodes;
 
-/// <summary>What is written is read back, and JSON of any other kind is refused as such.</summary>
+/// <summary>Node responses round-trip through JSON, and malformed JSON is rejected.</summary>
 public sealed class AnswerJsonTests
 {
     private static readonly Gen<EventId> Events =
@@ -46,7 +46,7 @@ public sealed class AnswerJsonTests
             }
             catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
             {
-                // The client turns these into an invalid answer.
+                // The client converts these exceptions to InvalidNodeAnswerException.
                 Assert.NotEmpty(e.Message);
             }
         });

@@ -12,7 +12,7 @@ public sealed class BlobStatusSurveyTests
     private static readonly BlobStatus Stored = new BlobStatus.Deletable(new Epoch(1), new DeletableCounts(1, 1));
     private static readonly BlobStatus Gone = new BlobStatus.Nonexistent();
 
-    // Seven shards, of which two may be faulty: nodes of 2, 2, 2 and 1.
+    // The four nodes hold 2, 2, 2 and 1 of the seven shards. Up to two shards may be faulty.
     [Fact]
     public async Task Liars_are_outvoted() => Assert.Equal(Stored, await AskAsync(Gone, Stored, Stored, Stored));
 

@@ -9,7 +9,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Tests.StorageNodes;
 
-/// <summary>A node may answer anything, or nothing: the client ends, with the right error, in bounded memory.</summary>
+/// <summary>For any malicious or missing response, the client fails with the right error and uses bounded memory.</summary>
 public sealed class HostileAnswersTests
 {
     private static readonly BlobId Blob = new(new byte[32]);
@@ -137,7 +137,7 @@ public sealed class HostileAnswersTests
         TaskCompletionSource copying = new();
         Task? copy = null;
         byte[] body = new byte[100];
-        // A handler that answers while it still reads the body, as in-memory servers do.
+        // This handler responds while it is still reading the body, as in-memory servers do.
         StorageNodeClient client = Client(new StubHandler(async (request, _) =>
         {
             copy = request.Content!.CopyToAsync(new StuckStream(copying), CancellationToken.None);

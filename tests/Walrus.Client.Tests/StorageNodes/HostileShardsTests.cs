@@ -8,7 +8,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Tests.StorageNodes;
 
-/// <summary>A former owner may answer anything: the new one ends with the right error, and holds one sliver at most.</summary>
+/// <summary>For any response from a shard's previous owner, the client fails with the right error and holds at most one sliver.</summary>
 public sealed class HostileShardsTests
 {
     private static readonly BlsSecretKey Key = BlsSecretKey.FromSeed(new byte[32]);

@@ -8,7 +8,7 @@ using Walrus.Node;
 
 namespace Walrus.Client.Tests.StorageNodes;
 
-/// <summary>The client against the real endpoints: each call arrives as meant, and each answer comes back.</summary>
+/// <summary>Tests that the client's requests and responses round-trip through the real endpoints.</summary>
 public sealed class StorageNodeClientTests : ApiFixture
 {
     private static readonly SliverPairIndex Pair = new(3);

@@ -8,7 +8,9 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Tests.Writing;
 
-/// <summary>Whatever nodes do, an upload ends: with a certificate that holds when a quorum is correct, else with who is missing.</summary>
+/// <summary>
+/// With any node faults, an upload returns a valid certificate if a quorum is healthy, and otherwise reports the missing nodes.
+/// </summary>
 public sealed class AnyFaultsTests
 {
     private static readonly Gen<NodeFault[]> FaultsOfNodes = FaultGenerator.OfTenNodes(
@@ -39,7 +41,7 @@ public sealed class AnyFaultsTests
                 catch (InsufficientConfirmationsException e)
                 {
                     Assert.True(correct < 7);
-                    // It ends as soon as a quorum is impossible, also when some are still at work.
+                    // The upload fails as soon as a quorum is impossible, even if some nodes are still in progress.
                     Assert.True(e.ConfirmedWeight <= correct);
                 }
 

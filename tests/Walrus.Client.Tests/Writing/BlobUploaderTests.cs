@@ -221,7 +221,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
     }
 
-    /// <summary>Moves the clock until the upload has ended.</summary>
+    /// <summary>Advances the clock until the upload has ended.</summary>
     private Task<UploadResult> PumpAsync(Task<UploadResult> upload) => Network.PumpAsync(upload);
 
     public async ValueTask DisposeAsync()
