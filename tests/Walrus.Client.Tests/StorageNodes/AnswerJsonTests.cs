@@ -27,14 +27,14 @@ public sealed class AnswerJsonTests
     private static byte[] Json(BlobStatus status) => WalrusJson.ToUtf8(writer => BlobStatusJson.Write(writer, status));
 
     [Fact]
-    public void Blob_statuses_are_read_back() => Statuses.ForAll(status =>
+    public void Blob_statuses_round_trip_through_JSON() => Statuses.ForAll(status =>
     {
         using JsonDocument document = JsonDocument.Parse(Json(status));
         Assert.Equal(status, BlobStatusJson.Read(document.RootElement));
     });
 
     [Fact]
-    public void Damaged_statuses_are_other_statuses_or_refused() =>
+    public void Corrupted_status_JSON_parses_or_throws_a_known_exception() =>
         Gen.Select(Statuses, Gen.Int[0, 400], Gen.Byte).ForAll((status, position, value) =>
         {
             byte[] json = Json(status);
@@ -57,7 +57,7 @@ public sealed class AnswerJsonTests
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":-1,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0}}""", false)]
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":0,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0},"shardDetail":{"owned":[{"shard":70000,"status":"ready"}],"other":[]}}""", false)]
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":0,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0},"shardDetail":{"owned":7,"other":[]}}""", false)]
-    public void Health_of_any_origin_is_read_or_refused(string json, bool isGood)
+    public void Untrusted_health_JSON_is_parsed_or_rejected(string json, bool isGood)
     {
         using JsonDocument document = JsonDocument.Parse(Encoding.UTF8.GetBytes(json));
         if (isGood)

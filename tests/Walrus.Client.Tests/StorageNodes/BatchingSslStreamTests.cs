@@ -39,7 +39,7 @@ public sealed class BatchingSslStreamTests : IAsyncLifetime
     [InlineData(1, 1)]
     [InlineData(200_000, 1)]
     [InlineData(1_000_000, 5)]
-    public async Task A_write_arrives_without_a_flush_in_few_sends_while_a_read_waits(int length, int maxSends)
+    public async Task Write_is_sent_in_few_calls_without_a_flush_while_a_read_is_pending(int length, int maxSends)
     {
         byte[] sent = RandomNumberGenerator.GetBytes(length), received = new byte[length], echoed = new byte[length];
         Task echo = _client.ReadExactlyAsync(echoed, Cancel).AsTask();
@@ -54,7 +54,7 @@ public sealed class BatchingSslStreamTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_read_that_waits_can_be_cancelled()
+    public async Task Pending_read_can_be_cancelled()
     {
         using CancellationTokenSource giveUp = new();
         Task read = _client.ReadAsync(new byte[1], giveUp.Token).AsTask();
@@ -63,7 +63,7 @@ public sealed class BatchingSslStreamTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_empty_read_of_an_idle_connection_ends_when_the_server_closes_it()
+    public async Task Zero_byte_read_completes_when_the_server_closes_the_connection()
     {
         Task<int> idle = _client.ReadAsync(Memory<byte>.Empty, Cancel).AsTask();
         Assert.False(idle.IsCompleted);

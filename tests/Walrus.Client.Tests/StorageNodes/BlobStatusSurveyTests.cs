@@ -14,13 +14,13 @@ public sealed class BlobStatusSurveyTests
 
     // The four nodes hold 2, 2, 2 and 1 of the seven shards. Up to two shards may be faulty.
     [Fact]
-    public async Task Liars_are_outvoted() => Assert.Equal(Stored, await AskAsync(Gone, Stored, Stored, Stored));
+    public async Task Node_with_a_wrong_status_is_outvoted() => Assert.Equal(Stored, await AskAsync(Gone, Stored, Stored, Stored));
 
     [Fact]
-    public async Task Dead_nodes_are_done_without() => Assert.Equal(Stored, await AskAsync(null, Stored, Stored, null));
+    public async Task Unreachable_nodes_are_ignored() => Assert.Equal(Stored, await AskAsync(null, Stored, Stored, null));
 
     [Fact]
-    public async Task Too_few_answers_are_none()
+    public async Task Returns_null_when_too_few_nodes_respond()
     {
         Assert.Null(await AskAsync(null, null, Stored, null));
         Assert.Null(await AskAsync(null, null, null, null));

@@ -8,7 +8,7 @@ namespace Walrus.Client.Tests.StorageNodes;
 public sealed class DecodingSymbolListingTests
 {
     [Fact]
-    public void A_listing_is_a_map_in_ascending_order()
+    public void Listing_is_serialized_as_a_map_in_ascending_order()
     {
         TaggedDecodingSymbol symbol = new(Axis.Secondary, new DecodingSymbol(new SliverIndex(5), new byte[] { 8, 9 }));
         byte[] bytes = DecodingSymbolListing.ToBytes(
@@ -24,5 +24,5 @@ public sealed class DecodingSymbolListingTests
     [InlineData(new byte[] { 2, 2, 0, 0, 1, 0, 0 })]
     [InlineData(new byte[] { 1, 1, 0, 0, 0 })]
     [InlineData(new byte[] { 0xff, 0xff, 0xff, 0xff, 0x07 })]
-    public void Other_bytes_are_none(byte[] bytes) => Assert.Throws<BcsException>(() => DecodingSymbolListing.FromBytes(bytes));
+    public void Malformed_bytes_are_rejected(byte[] bytes) => Assert.Throws<BcsException>(() => DecodingSymbolListing.FromBytes(bytes));
 }

@@ -22,7 +22,7 @@ public sealed class HostileAnswersTests
         new(new HttpClient(handler) { BaseAddress = new Uri("http://node/"), Timeout = Timeout.InfiniteTimeSpan }, Parameters, _time);
 
     [Fact]
-    public async Task An_endless_sliver_is_cut_off_just_above_its_length()
+    public async Task Endless_sliver_is_cut_off_just_above_its_expected_length()
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless));
@@ -32,7 +32,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task A_declared_length_above_the_limit_is_not_read_at_all()
+    public async Task Body_with_a_declared_length_above_the_limit_is_not_read()
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless, length: 1L << 40));
@@ -43,7 +43,7 @@ public sealed class HostileAnswersTests
     [Theory]
     [InlineData(HttpStatusCode.OK)]
     [InlineData(HttpStatusCode.InternalServerError)]
-    public async Task Endless_json_and_endless_errors_end(HttpStatusCode status)
+    public async Task Endless_JSON_and_error_bodies_are_cut_off(HttpStatusCode status)
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless, status: status));
@@ -52,7 +52,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task A_truncated_answer_is_a_broken_connection()
+    public async Task Truncated_response_is_reported_as_a_broken_connection()
     {
         StorageNodeClient client = Client(StubHandler.Body(() => new MemoryStream(new byte[10]), length: 20));
         var failed = await Assert.ThrowsAsync<NodeUnreachableException>(() => client.GetMetadataAsync(Blob, Test));
@@ -67,7 +67,7 @@ public sealed class HostileAnswersTests
     [InlineData("{\"success\":{\"code\":200,\"data\":\"\\ud800\"}}")]
     [InlineData("{\"success\":{\"code\":200,\"data\":{\"permanent\":{\"endEpoch\":-1}}}}")]
     [InlineData("{\"success\":{\"code\":200,\"data\":{\"signed\":{\"serializedMessage\":\"*\",\"signature\":\"\"}}}}")]
-    public async Task Json_of_another_shape_is_an_invalid_answer(string body)
+    public async Task JSON_with_an_unexpected_shape_is_an_invalid_response(string body)
     {
         StorageNodeClient client = Client(StubHandler.Body(() => new MemoryStream(System.Text.Encoding.UTF8.GetBytes(body))));
         await Assert.ThrowsAsync<InvalidNodeAnswerException>(() => client.GetMetadataStatusAsync(Blob, Test));
@@ -80,7 +80,7 @@ public sealed class HostileAnswersTests
     [Theory]
     [InlineData(HttpStatusCode.NoContent)]
     [InlineData(HttpStatusCode.Redirect)]
-    public async Task Other_statuses_are_invalid_answers(HttpStatusCode status)
+    public async Task Unexpected_status_code_is_an_invalid_response(HttpStatusCode status)
     {
         StorageNodeClient client = Client(StubHandler.Body(() => new MemoryStream(), status: status));
         await Assert.ThrowsAsync<InvalidNodeAnswerException>(() => client.GetMetadataAsync(Blob, Test));
@@ -88,7 +88,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task Silence_ends_at_the_deadline_of_the_clock_given()
+    public async Task Hanging_request_times_out_according_to_the_time_provider()
     {
         StorageNodeClient client = Client(new StubHandler(async (_, token) =>
         {
@@ -104,7 +104,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task Giving_up_stays_a_cancellation()
+    public async Task Cancelling_a_request_throws_OperationCanceledException()
     {
         using CancellationTokenSource cancel = new();
         StorageNodeClient client = Client(new StubHandler(async (_, token) =>
@@ -118,7 +118,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task A_closed_port_refuses()
+    public async Task Closed_port_is_reported_as_a_refused_connection()
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
@@ -132,7 +132,7 @@ public sealed class HostileAnswersTests
     }
 
     [Fact]
-    public async Task Memory_is_let_go_before_an_upload_returns()
+    public async Task Request_body_is_no_longer_read_after_an_upload_returns()
     {
         TaskCompletionSource copying = new();
         Task? copy = null;

@@ -27,14 +27,14 @@ public sealed class HostileShardsTests
 
     [Theory]
     [MemberData(nameof(Malformed), DisableDiscoveryEnumeration = true)]
-    public async Task What_breaks_the_format_is_blamed_on_the_node(string what, byte[] body)
+    public async Task Malformed_shard_sync_response_is_rejected_as_invalid(string what, byte[] body)
     {
         Assert.NotEmpty(what);
         await Assert.ThrowsAsync<InvalidNodeAnswerException>(() => SyncAsync(body));
     }
 
     [Fact]
-    public async Task A_good_answer_is_taken_and_its_prefixes_are_broken()
+    public async Task Valid_response_is_accepted_and_any_truncation_is_a_broken_connection()
     {
         byte[] good = [0, 1, .. Entry];
         Assert.Equal(1, await SyncAsync(good));

@@ -16,7 +16,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     private StorageNodeClient Client => Host.Client(Node, Time);
 
     [Fact]
-    public async Task Reads_bytes()
+    public async Task Reads_metadata_and_slivers()
     {
         using PooledBytes metadata = await Client.GetMetadataAsync(Blob, Test);
         Assert.Equal(Node.Bytes, metadata.Memory.ToArray());
@@ -26,7 +26,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Fact]
-    public async Task Writes_bytes()
+    public async Task Writes_metadata_and_slivers()
     {
         Node.Outcome = StoreOutcome.AlreadyStored;
         Assert.Equal(StoreOutcome.AlreadyStored, await Client.PutMetadataAsync(Blob, "abc"u8.ToArray(), Test));
@@ -58,7 +58,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Fact]
-    public async Task Reads_confirmations_and_asks_to_wait()
+    public async Task Reads_confirmations_and_passes_the_wait_time()
     {
         SignedMessage signed = await Client.GetConfirmationAsync(Blob, BlobPersistence.Permanent, TimeSpan.Zero, Test);
         Assert.Equal(Node.Signed.SerializedMessage.ToArray(), signed.SerializedMessage.ToArray());
@@ -84,7 +84,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Fact]
-    public async Task Refusals_keep_their_reason()
+    public async Task Every_error_reason_reaches_the_client()
     {
         foreach (StorageNodeReason reason in Enum.GetValues<StorageNodeReason>())
         {
@@ -97,7 +97,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Fact]
-    public async Task Plain_refusals_are_bare_statuses()
+    public async Task Plain_text_error_has_a_status_but_no_envelope()
     {
         Node.Bytes = Encoding.UTF8.GetBytes("x");
         var refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(

@@ -17,7 +17,7 @@ public sealed class AnyFaultsTests
         5, NodeFault.Refuse, NodeFault.Lie, NodeFault.Truncate, NodeFault.Endless, NodeFault.Fail, NodeFault.BreakUploads, NodeFault.Hang);
 
     [Fact]
-    public async Task An_upload_is_certified_or_fails()
+    public async Task Upload_is_certified_exactly_when_a_quorum_is_healthy()
     {
         await using MemoryNetwork network = await MemoryNetwork.StartAsync(nodes: 10, shards: 10);
         MemoryBudget memory = new(64 << 20, network.Time);

@@ -58,7 +58,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_certificate_is_of_a_quorum_for_the_object()
+    public async Task Certificate_is_signed_by_a_quorum_for_the_blob_object()
     {
         ObjectId blobObject = new(new byte[32]);
         EncodedBlob blob = Blob();
@@ -76,7 +76,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     [InlineData((int)NodeFault.Truncate)]
     [InlineData((int)NodeFault.Endless)]
     [InlineData((int)NodeFault.Lie)]
-    public async Task F_failing_nodes_do_no_harm(int fault)
+    public async Task Upload_succeeds_with_the_maximum_number_of_faulty_nodes(int fault)
     {
         Network.Break((NodeFault)fault, 2, 5, 9);
         Task<UploadResult> upload = UploadAsync(Blob());
@@ -87,7 +87,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Hanging_nodes_get_half_the_quorums_time_again_and_no_more()
+    public async Task Hanging_nodes_are_abandoned_after_the_grace_period()
     {
         Network.Break(NodeFault.Hang, 2, 5, 9);
         Task<UploadResult> upload = UploadAsync(Blob(), new() { MinGrace = TimeSpan.FromSeconds(3) });
@@ -100,7 +100,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Refusing_nodes_are_tried_again_only_when_a_quorum_needs_them()
+    public async Task Unreachable_nodes_are_retried_only_when_the_quorum_needs_them()
     {
         Network.Break(NodeFault.Refuse, 2, 5, 9);
         await PumpAsync(UploadAsync(Blob()));
@@ -117,7 +117,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Too_few_nodes_within_the_deadline_say_who_is_missing_and_why()
+    public async Task Upload_without_a_quorum_reports_the_missing_nodes_and_their_errors()
     {
         Network.Break(NodeFault.Refuse, 1, 2, 3, 4);
         var failed = await Assert.ThrowsAsync<InsufficientConfirmationsException>(
@@ -130,7 +130,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bad_confirmations_make_a_quorum_impossible_at_once()
+    public async Task Upload_fails_immediately_when_too_many_nodes_sign_for_a_later_epoch()
     {
         foreach (int node in new[] { 1, 2, 3, 4 })
             Network.Nodes[node].SignsNonsense = true;
@@ -139,7 +139,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_have_not_come_to_the_epoch_yet_are_given_time()
+    public async Task Upload_waits_for_nodes_that_are_still_in_the_previous_epoch()
     {
         foreach (int behind in (int[])[1, 2, 3, 4])
             Network.Nodes[behind].ConfirmationsBehind = 5;
@@ -149,7 +149,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_learn_late_of_the_registration_are_waited_for()
+    public async Task Upload_waits_for_nodes_that_see_the_registration_late()
     {
         foreach (MemoryNode node in Network.Nodes)
             node.StayUnregistered(attempts: 3);
@@ -158,7 +158,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_nodes_have_is_not_sent_again()
+    public async Task Slivers_that_nodes_already_have_are_not_sent_again()
     {
         EncodedBlob blob = Blob();
         blob.StoreOn(Network);
@@ -170,7 +170,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_budget_means_several_passes()
+    public async Task Upload_succeeds_when_a_small_batch_size_requires_several_passes()
     {
         EncodedBlob blob = Blob(300_000);
         UploadResult result = await UploadAsync(blob, new() { BatchBytes = 300_000 });
@@ -192,7 +192,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blob_beyond_all_memory_is_refused_and_not_stuck()
+    public async Task Blob_that_exceeds_the_memory_budget_fails_instead_of_hanging()
     {
         _memory = new MemoryBudget(1000, Network.Time);
         MemoryBudgetException refused = await Assert.ThrowsAsync<MemoryBudgetException>(() => UploadAsync(Blob(300_000)));
@@ -200,7 +200,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_source_that_fails_ends_the_upload_with_its_error()
+    public async Task Unreadable_source_fails_the_upload_with_its_exception()
     {
         EncodedBlob blob = Blob();
         await Assert.ThrowsAsync<IOException>(() => new BlobUploader(Network.Clients, _memory!, Network.Work, Network.Time)
@@ -209,7 +209,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Giving_up_is_a_cancellation()
+    public async Task Cancelling_an_upload_throws_OperationCanceledException()
     {
         Network.Break(NodeFault.Hang, Enumerable.Range(0, 10));
         using CancellationTokenSource cancel = new();

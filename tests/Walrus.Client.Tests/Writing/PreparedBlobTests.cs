@@ -38,7 +38,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     [InlineData(1)]
     [InlineData(20_000)]
     [InlineData(300_001)]
-    public async Task A_blob_is_read_for_its_metadata_and_never_again(int length)
+    public async Task Source_is_not_read_again_after_the_blob_is_prepared(int length)
     {
         EncodedBlob blob = Encoded(length);
         ClosableSource source = new(blob.Bytes);
@@ -56,7 +56,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_same_slivers_serve_another_upload()
+    public async Task Prepared_slivers_are_reused_for_a_second_upload()
     {
         EncodedBlob blob = Encoded(20_000);
         ClosableSource source = new(blob.Bytes);
@@ -71,7 +71,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Slivers_of_a_large_blob_are_not_kept()
+    public async Task Slivers_of_a_large_blob_are_not_kept_in_memory()
     {
         EncodedBlob blob = Encoded(20_000);
         BlobUploader uploader = Uploader(new() { OnePassBytes = 20_000 });
@@ -82,7 +82,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Memory_that_is_taken_is_not_waited_for()
+    public async Task Prepare_does_not_wait_when_no_memory_is_free()
     {
         EncodedBlob blob = Encoded(20_000);
         using PreparedBlob prepared = await PrepareWithoutMemoryAsync(blob);
@@ -92,7 +92,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_source_that_fails_gives_the_memory_back()
+    public async Task Memory_is_released_when_the_source_fails()
     {
         ClosableSource source = new(new byte[20_000]) { IsClosed = true };
         await Assert.ThrowsAsync<IOException>(() => Uploader().PrepareAsync(Network.Parameters, source, Test));
@@ -100,7 +100,7 @@ public sealed class PreparedBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blob_too_large_for_the_network_is_refused()
+    public async Task Blob_too_large_for_the_network_is_rejected()
     {
         await Assert.ThrowsAsync<BlobTooLargeException>(() => Uploader().PrepareAsync(Network.Parameters, new EndlessSource(), Test));
         Assert.Equal(Memory.TotalBytes, Memory.FreeBytes);
