@@ -16,20 +16,20 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Keeper;
 
-/// <summary>Answers the keeper's routes from the last reading of the chain, so that no request waits for the chain.</summary>
+/// <summary>Serves the keeper's routes from the last reading of the chain, so that no request waits for the chain.</summary>
 internal sealed class KeeperDesk(
     KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, StagedBlobs staged, BoundedWork work,
     EscrowWatch events, KeeperHealth health) : IKeeperDesk
 {
-    // Time for finality and for the upload.
+    // The time allowed for the order to become final and for the upload.
     private const ulong OrderTime = 6 * 60 * 60;
 
-    // Gas may get this much more expensive before a quoted order, or an endowment, no longer pays.
+    // The factors by which the gas price may rise before a quoted order or endowment becomes unprofitable.
     private const int OrderGasReserve = 2, EndowmentGasReserve = 4;
 
     private Market Market => planner.ReadMarket(watch.View ?? throw Unavailable("the keeper has not read its chain yet"));
 
-    /// <summary>Why the book may lack something that is final; null if it does not.</summary>
+    /// <summary>The reason why the index may be missing final events, or null if it is up to date.</summary>
     private string? StaleReason =>
         watch.Failure is not null ? "the keeper cannot read its chain"
         : !events.IsCurrent ? "the keeper has not read its chain's newest events"
@@ -58,7 +58,7 @@ internal sealed class KeeperDesk(
             throw Unavailable(obstacle);
 
         ulong size = sizes.Aggregate(0UL, (sum, length) => sum + market.SizeOf(length)), lifetime = seconds ?? market.Lifetime;
-        // The present epoch does not count, and another may begin before the order is stored.
+        // The current epoch does not count, and another epoch may begin before the order is stored.
         BigInteger cost = market.CostOfStoring(size, sizes.Length, market.EpochsIn(lifetime) + 3);
         if (cost > market.Funds)
             throw Unavailable("the keeper has too little WAL");
@@ -105,7 +105,7 @@ internal sealed class KeeperDesk(
         }
     }
 
-    /// <summary>The rate has room for a storage price that rises by half.</summary>
+    /// <summary>Calculates the daily rate to quote, which allows for a 50% increase in the storage price.</summary>
     private static BigInteger RateOf(Market market, TokenPrice price, ulong size, int blobs)
     {
         uint epochs = market.EpochsPerRenewal;

@@ -6,10 +6,14 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Keeper;
 
-/// <summary>Reads the chain's head, and has the keeper's grain send what is due. Events, stores and renewals are other jobs.</summary>
+/// <summary>
+/// Reads the chain's head and tells the keeper's grain to send the transactions that are due. Separate jobs handle events, stores and
+/// renewals.
+/// </summary>
 internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, KeeperHealth health, IGrainFactory grains) : IJob
 {
-    // Proofs pass only while the two clocks agree: before a move if the chain's follows, and after it if the chain's leads.
+    // Proofs are accepted only while the network and chain clocks agree. That is before the network clock moves if the chain's clock moves
+    // second, and after it if the chain's clock moves first.
     public JobOptions Options { get; } = new("keeper_transactions")
     {
         Problem = KeeperHealth.Failing,
@@ -28,7 +32,7 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, Ke
 
     public Task<StepResult> SettleAsync(CancellationToken cancellationToken) => RunAsync(mustRead: true, cancellationToken);
 
-    /// <summary>The grain finds work without asking the chain, so most idle rounds send no request.</summary>
+    /// <summary>Runs one round. The grain checks for work without querying the chain, so most idle rounds send no request.</summary>
     private async Task<StepResult> RunAsync(bool mustRead, CancellationToken cancellationToken)
     {
         try
@@ -39,7 +43,7 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, Ke
         }
         catch (ChainException)
         {
-            // The watch has recorded it.
+            // The chain monitor has already recorded the failure.
             health.RoundFailure = null;
         }
         finally

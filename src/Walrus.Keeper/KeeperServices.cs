@@ -19,7 +19,7 @@ internal static class KeeperServices
         services.AddSingleton(provider => new Chain(parts.Settings.Chain, parts.Settings.Timeout)
         {
             Clock = provider.GetRequiredService<NetworkClock>(),
-            // The jobs back off. One retry lets a round get past a limit on requests per second.
+            // The jobs have their own backoff. One retry is enough for a round to get past a per-second rate limit.
             RetryPauses = [TimeSpan.FromSeconds(Math.Min(parts.Settings.Period.TotalSeconds, 2))],
         });
         services.AddSingleton<EndowmentReader>().AddSingleton<PaymentCosts>();

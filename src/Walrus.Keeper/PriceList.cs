@@ -3,10 +3,10 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Keeper;
 
-/// <summary>What a keeper asks in one token, in its smallest units.</summary>
+/// <summary>A keeper's prices in one token, in the token's smallest unit.</summary>
 /// <param name="Token">The token.</param>
-/// <param name="PerWal">For one WAL.</param>
-/// <param name="PerCoin">For 10^18 wei of gas.</param>
+/// <param name="PerWal">The price of one WAL.</param>
+/// <param name="PerCoin">The price of 10^18 wei spent on gas.</param>
 internal sealed record TokenPrice(EvmAddress Token, BigInteger PerWal, BigInteger PerCoin)
 {
     public static readonly BigInteger WeiPerCoin = BigInteger.Pow(10, 18);

@@ -4,7 +4,7 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Evm.Abi;
 
-/// <summary>Reads the words of a result or of an event in order. Malformed data raises a <see cref="ChainException"/>.</summary>
+/// <summary>Reads the ABI words of a call result or an event in order. Malformed data throws a <see cref="ChainException"/>.</summary>
 internal sealed class AbiReader(byte[] data)
 {
     private int _position;

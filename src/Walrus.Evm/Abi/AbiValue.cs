@@ -6,8 +6,9 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Evm.Abi;
 
 /// <summary>
-/// An argument of a call: one word, or <c>bytes</c>. Our contracts need no more, because their structs have a fixed size and so are
-/// written field by field. Nethereum's encoder works by reflection, which the native build of the command lacks.
+/// An argument of a contract call, which is either one word or <c>bytes</c>. The contracts need no other types, because their structs have
+/// a fixed size and are encoded field by field. Nethereum's encoder is not used because it relies on reflection, which is unavailable in
+/// the native build of the CLI.
 /// </summary>
 internal readonly struct AbiValue
 {
@@ -30,7 +31,7 @@ internal readonly struct AbiValue
 
     public static implicit operator AbiValue(byte[] bytes) => new(default, bytes);
 
-    /// <summary>The topic of an event. Its first bytes select a function or an error.</summary>
+    /// <summary>Hashes a signature. The hash is an event's topic, and its first bytes are the selector of a function or an error.</summary>
     public static Bytes32 HashOf(string signature) => Keccak256.Hash(Encoding.ASCII.GetBytes(signature));
 
     public static byte[] Call(string signature, params ReadOnlySpan<AbiValue> arguments) =>
@@ -54,7 +55,7 @@ internal readonly struct AbiValue
         return [.. heads, .. tails];
     }
 
-    /// <exception cref="OverflowException">The number is negative, or needs more than a word.</exception>
+    /// <exception cref="OverflowException">The number is negative or does not fit in a word.</exception>
     public static Bytes32 WordOf(BigInteger number)
     {
         byte[] digits = number.ToByteArray(isUnsigned: true, isBigEndian: true);

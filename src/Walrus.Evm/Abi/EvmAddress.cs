@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Evm.Abi;
 
-/// <summary>An account or a contract of a chain. As a token, the default stands for the chain's own currency.</summary>
-/// <param name="Word">Its 20 bytes behind 12 zeros, as the ABI has them.</param>
+/// <summary>The address of an account or a contract. As a token address, the default value means the chain's native currency.</summary>
+/// <param name="Word">The address in ABI encoding: 12 zero bytes followed by its 20 bytes.</param>
 internal readonly record struct EvmAddress(Bytes32 Word)
 {
     public const string Form = "0x and 40 hexadecimal digits, with a valid checksum if their case is mixed";
@@ -25,10 +25,10 @@ internal readonly record struct EvmAddress(Bytes32 Word)
         return true;
     }
 
-    /// <summary>Also takes <c>native</c>.</summary>
+    /// <summary>Parses a token address or the keyword <c>native</c>.</summary>
     public static bool TryParseToken(string text, out EvmAddress token) => TryParse(text, out token) || text == "native";
 
-    /// <exception cref="FormatException">The text is not an address.</exception>
+    /// <exception cref="FormatException">The string is not a valid address.</exception>
     public static EvmAddress Parse(string text) =>
         TryParse(text, out EvmAddress address) ? address : throw new FormatException($"Expected an address: {Form}.");
 

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Evm.Abi;
 
-/// <summary>Bytes and numbers as JSON-RPC writes them.</summary>
+/// <summary>Converts bytes and numbers to and from the hexadecimal format of JSON-RPC.</summary>
 internal static class Hex
 {
     public static string Of(ReadOnlySpan<byte> bytes) => $"0x{Convert.ToHexStringLower(bytes)}";
@@ -14,7 +14,7 @@ internal static class Hex
     public static string OfNumber(BigInteger number) =>
         number.IsZero ? "0x0" : $"0x{number.ToString("x", CultureInfo.InvariantCulture).TrimStart('0')}";
 
-    /// <exception cref="FormatException">The text is not hexadecimal.</exception>
+    /// <exception cref="FormatException">The string is not hexadecimal.</exception>
     public static byte[] ToBytes(string? text) => Convert.FromHexString(DigitsOf(text));
 
     /// <inheritdoc cref="ToBytes"/>

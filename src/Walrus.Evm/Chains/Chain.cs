@@ -6,23 +6,23 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Chains;
 
-/// <summary>An Ethereum chain behind one RPC server. Every failure is a <see cref="ChainException"/>.</summary>
+/// <summary>A client for an Ethereum chain that uses one RPC server. All failures throw a <see cref="ChainException"/>.</summary>
 internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
 {
-    /// <summary>Names of blocks. <see cref="Hex.OfNumber"/> makes the others.</summary>
+    /// <summary>The block tags. Use <see cref="Hex.OfNumber"/> to refer to a block by its number.</summary>
     public const string Latest = "latest", Pending = "pending", Finalized = "finalized";
 
-    // A pending block that is older than this many seconds may be just the latest one.
+    // A pending block that is older than this many seconds may really be the latest block.
     private const ulong FreshSeconds = 15;
 
     private readonly RpcClient _rpc = new(url, timeout);
 
     public string Name => _rpc.Name;
 
-    /// <summary>Dates the next block if the server does not.</summary>
+    /// <summary>The clock that supplies the time of the next block if the server does not report it.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>A request that hits a rate limit is repeated after each of these pauses.</summary>
+    /// <summary>The delays before each retry of a rate-limited request.</summary>
     public TimeSpan[] RetryPauses { get; init; } = [.. ((int[])[1, 2, 4, 8]).Select(static seconds => TimeSpan.FromSeconds(seconds))];
 
     public Task<ulong> GetIdAsync(CancellationToken cancellationToken) => AskAsync("eth_chainId", [], ReadU64, cancellationToken);
@@ -34,7 +34,7 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
     public async Task<ChainBlock> GetBlockAsync(string block, CancellationToken cancellationToken) =>
         await FindBlockAsync(block, cancellationToken) ?? throw new ChainException($"The chain at {Name} has no block {block}.");
 
-    /// <summary>The block that a transaction would get into. On an idle chain, the latest one may be hours old.</summary>
+    /// <summary>Gets the block that would include a new transaction. On an idle chain, the latest block may be hours old.</summary>
     public async Task<ChainBlock> GetNextBlockAsync(CancellationToken cancellationToken)
     {
         ChainBlock? pending = await FindPendingBlockAsync(cancellationToken);
@@ -48,7 +48,9 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
         return latest with { Time = Math.Max(latest.Time, now) };
     }
 
-    /// <summary>The newest block that so many others follow; without a number, the one that the server calls finalized.</summary>
+    /// <summary>
+    /// Gets the newest block that has the given number of confirmations, or the server's finalized block if the number is null.
+    /// </summary>
     public async Task<ChainBlock> GetFinalBlockAsync(ulong? confirmations, CancellationToken cancellationToken)
     {
         if (confirmations is not { } depth)
@@ -82,7 +84,9 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
         "eth_getTransactionReceipt", new JsonArray(Hex.Of(hash)),
         static json => json.ValueKind == JsonValueKind.Null ? null : ReadReceipt(json), cancellationToken);
 
-    /// <summary>The events of a range of blocks, both ends included. Each topic lists its choices; none means any.</summary>
+    /// <summary>
+    /// Gets the events in an inclusive range of blocks. Each topic is a list of accepted values, and an empty list matches any value.
+    /// </summary>
     public Task<ChainLog[]> GetLogsAsync(EvmAddress contract, Bytes32[][] topics, ulong from, ulong to, CancellationToken cancellationToken)
     {
         JsonObject filter = new()

@@ -4,8 +4,8 @@ using Walrus.Evm.Abi;
 namespace Walrus.Evm.Chains;
 
 /// <summary>
-/// Reads a contract's events in ranges that the provider accepts. Each provider words its limit differently, so any refusal halves the
-/// range. It grows again after some successes.
+/// Reads a contract's events in block ranges that the provider accepts. Providers report their limits in different words, so any error
+/// halves the range. The range grows again after a number of successful requests.
 /// </summary>
 internal sealed class LogReader(Chain chain, EvmAddress contract, Bytes32[][] topics)
 {
@@ -15,7 +15,9 @@ internal sealed class LogReader(Chain chain, EvmAddress contract, Bytes32[][] to
     private ulong _range = LongestRange;
     private int _successes;
 
-    /// <summary>Reads from a block on, at most up to <paramref name="to"/>. Returns the last block that it has covered.</summary>
+    /// <summary>
+    /// Reads the events of one range that ends at or before <paramref name="to"/>, and returns them with the range's last block.
+    /// </summary>
     public async Task<(ChainLog[] Logs, ulong Last)> ReadSomeAsync(ulong from, ulong to, CancellationToken cancellationToken)
     {
         while (true)
@@ -31,7 +33,7 @@ internal sealed class LogReader(Chain chain, EvmAddress contract, Bytes32[][] to
             catch (ChainException failure) when (length > 1 && failure is not RateLimitException)
             {
                 (_range, _successes) = (length / 2, 0);
-                // The range may have been too slow or too large. But a server that is down should cost only one deadline.
+                // The request may have failed because the range was too large, but an unreachable server should cause only one timeout.
                 if (failure is ChainUnreachableException)
                     throw;
             }

@@ -2,10 +2,10 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Chains;
 
-/// <summary>The precompiles that the light client needs. A call of a missing one succeeds and returns nothing.</summary>
+/// <summary>The precompiles that the light client needs. Calling a missing precompile succeeds and returns no data.</summary>
 internal static class Precompiles
 {
-    // Zeros are a valid input for each of them.
+    // An all-zero input is valid for each of these precompiles.
     private static readonly (string Name, int Address, int InputBytes, int OutputBytes)[] Needed =
     [
         ("BLAKE2b (EIP-152)", 0x09, 213, 64),
@@ -15,14 +15,14 @@ internal static class Precompiles
         ("BLS12-381 (EIP-2537)", 0x11, 128, 256),
     ];
 
-    // The expensive calls of one signature check, and what each costs on Ethereum as a transaction of its own.
+    // The expensive calls in one signature check, with the gas that each costs on Ethereum as a separate transaction.
     private static readonly (int Address, int InputBytes, ulong Gas, ulong Calls)[] SignatureCheck =
     [
         (0x0f, 768, 126_972, 1),
         (0x11, 128, 45_312, 2),
     ];
 
-    /// <summary>How much more gas a signature check costs here than on Ethereum.</summary>
+    /// <summary>Measures how much more gas a signature check costs on this chain than on Ethereum.</summary>
     public static async Task<ulong> MeasureSurchargeAsync(Chain chain, EvmAddress sender, CancellationToken cancellationToken)
     {
         ulong surcharge = 0;

@@ -8,7 +8,7 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Chains;
 
-/// <summary>JSON-RPC over HTTP, with deadlines. Providers put their API keys into the URL, so only its host is shown.</summary>
+/// <summary>A JSON-RPC client over HTTP, with timeouts. Providers put API keys in the URL, so messages show only its host.</summary>
 internal sealed class RpcClient : IDisposable
 {
     private const int MaxAnswerBytes = 32 << 20, MaxMessageLength = 300, MinSecret = 6, TooManyRequests = 429;
@@ -22,7 +22,7 @@ internal sealed class RpcClient : IDisposable
     public RpcClient(Uri url, TimeSpan timeout)
     {
         _url = url;
-        // A trace would record the whole URL.
+        // Disable tracing, because a trace would record the whole URL.
         _http = new HttpClient(HttpHandlers.Create(static sockets => sockets.ActivityHeadersPropagator = null))
         {
             Timeout = timeout,
@@ -37,8 +37,8 @@ internal sealed class RpcClient : IDisposable
 
     public string Name => $"{_url.Scheme}://{_url.Authority}";
 
-    /// <exception cref="ChainUnreachableException">There is no answer, or a malformed one.</exception>
-    /// <exception cref="RpcException">The answer is an error.</exception>
+    /// <exception cref="ChainUnreachableException">The server did not respond, or the response is malformed.</exception>
+    /// <exception cref="RpcException">The server returned an error.</exception>
     public async Task<T> AskAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         JsonObject request = new() { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = parameters };
@@ -71,7 +71,7 @@ internal sealed class RpcClient : IDisposable
         }
         catch (HttpRequestException broken) when (mayRepeat && broken.InnerException is IOException)
         {
-            // A server may close an idle connection just as it is used again.
+            // The server may close an idle connection just as the client reuses it.
             return await PostAsync(json, mayRepeat: false, cancellationToken);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
@@ -96,7 +96,7 @@ internal sealed class RpcClient : IDisposable
         bool Says(string words) => text.Contains(words, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Most servers put it in <c>data</c>. Hardhat puts it in <c>data.data</c>.</summary>
+    /// <summary>Reads the revert data of an error. Most servers put it in <c>data</c>, but Hardhat puts it in <c>data.data</c>.</summary>
     private static byte[] ReadRevertData(JsonElement json) => json.ValueKind switch
     {
         JsonValueKind.Object when json.TryGetProperty("data", out JsonElement inner) => ReadRevertData(inner),

@@ -4,7 +4,7 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>One of the files in <c>contracts/compiled</c>. Its subfolders have those of earlier releases.</summary>
+/// <summary>A compiled contract from <c>contracts/compiled</c>. The subfolders contain the contracts of earlier releases.</summary>
 internal sealed class CompiledContract
 {
     private readonly byte[] _runtime;
@@ -35,7 +35,7 @@ internal sealed class CompiledContract
 
     public byte[] Bytecode { get; }
 
-    /// <summary>This contract in every release, the current one included.</summary>
+    /// <summary>The versions of this contract from all releases, including the current one.</summary>
     public CompiledContract[] Releases => field ??=
     [
         .. typeof(CompiledContract).Assembly.GetManifestResourceNames()
@@ -43,15 +43,15 @@ internal sealed class CompiledContract
             .Select(resource => new CompiledContract(Name, resource)),
     ];
 
-    /// <summary>The name of the error that a call reverted with.</summary>
+    /// <summary>Returns the name of the error that a call reverted with.</summary>
     public static string ExplainRevert(byte[] data) => LightClient._errors.Concat(Escrow._errors)
         .FirstOrDefault(error => data.AsSpan().StartsWith(AbiValue.Call(error)))?.Split('(')[0]
         ?? (data.Length == 0 ? "it gives no reason" : $"error {Hex.Of(data.AsSpan(0, Math.Min(data.Length, AbiValue.SelectorLength)))}");
 
     public bool HasFunction(string name) => _functions.Contains(name);
 
-    /// <summary>The release of this contract that is deployed at an address.</summary>
-    /// <exception cref="ChainException">There is no contract, or another one.</exception>
+    /// <summary>Determines which release of this contract is deployed at an address.</summary>
+    /// <exception cref="ChainException">The address has no contract, or has a different contract.</exception>
     public async Task<CompiledContract> IdentifyAsync(Chain chain, EvmAddress address, CancellationToken cancellationToken)
     {
         byte[] code = await chain.GetCodeAsync(address, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed class CompiledContract
             ?? throw new ChainException($"The contract at {address} is not the {Name} of this release or an earlier one.");
     }
 
-    /// <summary>Whether deployed code is this contract, apart from the values that its constructor has filled in.</summary>
+    /// <summary>Returns whether deployed code matches this contract, ignoring the immutable values that the constructor set.</summary>
     public bool Matches(byte[] code)
     {
         if (code.Length != _runtime.Length)

@@ -4,10 +4,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>An escrow and its light client, which have released code and serve a given network.</summary>
+/// <summary>An escrow and its light client that have been verified to run released code and to serve a given network.</summary>
 internal sealed record Deployment(ulong ChainId, EscrowContract Escrow, LightClientContract LightClient, LightClientTerms Terms)
 {
-    /// <exception cref="ChainException">The contracts are missing, have other code, or are for another network.</exception>
+    /// <exception cref="ChainException">The contracts are missing, have unknown code, or belong to another network.</exception>
     public static async Task<Deployment> OpenAsync(Chain chain, EvmAddress address, Genesis genesis, CancellationToken cancellationToken)
     {
         EscrowContract escrow = await EscrowContract.OpenAsync(chain, address, cancellationToken);

@@ -4,7 +4,7 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>Money that pays a keeper for each newly proven stretch of time (contracts 5). Times are Unix seconds.</summary>
+/// <summary>A deposit that pays a keeper for each new period of storage that it proves (contracts 5). Times are Unix seconds.</summary>
 internal sealed record Endowment(
     EvmAddress Owner, EvmAddress Keeper, EvmAddress Token, Bytes32 Root, ulong Size, BigInteger RatePerDay, ulong Notice,
     ulong PaidUntil, BigInteger Balance, EvmAddress NextKeeper = default, ulong NextKeeperFrom = 0)
@@ -13,19 +13,21 @@ internal sealed record Endowment(
     public const ulong Day = 24 * 60 * 60;
     public const ulong MinLapse = 90 * Day;
 
-    /// <summary>The rate at creation. No claim has paid less for a day.</summary>
+    /// <summary>The rate that the endowment was created with. No claim has paid a lower daily rate.</summary>
     public BigInteger FirstRatePerDay { get => field.IsZero ? RatePerDay : field; init; }
 
-    /// <summary>The unpaid time after which the owner may request a withdrawal; 0 for never.</summary>
+    /// <summary>How long the endowment must go unclaimed before the owner may request a withdrawal, or 0 if it never lapses.</summary>
     public ulong Lapse { get; init; }
 
     /// <summary>Time before this date does not count towards the lapse.</summary>
     public ulong LapseFrom { get; init; }
 
-    /// <summary>When claims end and the owner can withdraw, unless a claim comes first; 0 if no withdrawal is requested.</summary>
+    /// <summary>
+    /// The time at which claims end and the owner can withdraw, unless a claim is made first. It is 0 if no withdrawal was requested.
+    /// </summary>
     public ulong ClosesAt { get; init; }
 
-    /// <summary>When the owner may request a withdrawal if no claim follows; null for never.</summary>
+    /// <summary>The time from which the owner may request a withdrawal if no further claim is made, or null if it never lapses.</summary>
     public ulong? LapsesAt => Lapse == 0 ? null : ulong.CreateSaturating((UInt128)Math.Max(PaidUntil, LapseFrom) + Lapse);
 
     public static Endowment Read(AbiReader words) => new(
@@ -36,23 +38,25 @@ internal sealed record Endowment(
 
     public bool IsClosedAt(ulong time) => ClosesAt > 0 && time >= ClosesAt;
 
-    /// <summary>Whom a claim pays; zero once claims have ended.</summary>
+    /// <summary>Returns the keeper that a claim at the given time pays, or the zero address if claims have ended.</summary>
     public EvmAddress KeeperAt(ulong time) =>
         IsClosedAt(time) ? default : NextKeeperFrom > 0 && time >= NextKeeperFrom ? NextKeeper : Keeper;
 
     public BigInteger PriceOf(ulong seconds) => (RatePerDay * seconds + Day - 1) / Day;
 
-    /// <summary>The deposit with which the balance lasts as long at a higher rate.</summary>
+    /// <summary>Returns the deposit that is needed for the balance to last equally long at a higher rate.</summary>
     public BigInteger DepositFor(BigInteger rate) => (Balance * rate + RatePerDay - 1) / RatePerDay - Balance;
 
-    /// <summary>The date up to which the balance pays.</summary>
+    /// <summary>Returns the date until which the balance pays for storage.</summary>
     public ulong FundedUntil(ulong now) =>
         ulong.CreateSaturating(Math.Max(PaidUntil, now) + (RatePerDay.IsZero ? 0 : Balance * Day / RatePerDay));
 
-    /// <summary>The same if no claim is made: the keeper counts the days since the paid date against the balance.</summary>
+    /// <summary>
+    /// The date until which the balance pays if no claim is made. The keeper counts the days since the paid date against the balance.
+    /// </summary>
     public ulong FundedUntilIfUnclaimed => FundedUntil(PaidUntil);
 
-    /// <summary>What a claim with this safe date pays now.</summary>
+    /// <summary>Returns the amount that a claim with the given safe date would pay now.</summary>
     public BigInteger PayFor(ulong safeDate, ulong now) =>
         BigInteger.Clamp(RatePerDay * ((BigInteger)safeDate - Math.Max(PaidUntil, now)) / Day, 0, Balance);
 }

@@ -9,7 +9,7 @@ namespace Walrus.Evm.Contracts;
 /// <summary>A deployed <c>StorageEscrow</c> (contracts 5).</summary>
 internal sealed class EscrowContract(Chain chain, EvmAddress address)
 {
-    /// <summary>The topics of its events. The next topic is always the id.</summary>
+    /// <summary>The first topic of each escrow event. The second topic is always the id of the order or endowment.</summary>
     public static readonly Bytes32 Ordered = AbiValue.HashOf($"Ordered(bytes32,address,{Order.Tuple},bytes)"),
         Settled = AbiValue.HashOf("Settled(bytes32)"),
         Endowed = AbiValue.HashOf("Endowed(uint256,address,bytes)"),
@@ -22,14 +22,14 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
 
     public EvmAddress Address => address;
 
-    /// <exception cref="ChainException">The address has no released escrow.</exception>
+    /// <exception cref="ChainException">The address does not hold a released version of the escrow.</exception>
     public static async Task<EscrowContract> OpenAsync(Chain chain, EvmAddress address, CancellationToken cancellationToken) =>
         new(chain, address) { _code = await CompiledContract.Escrow.IdentifyAsync(chain, address, cancellationToken) };
 
     public static ContractCall Deploy(EvmAddress lightClient) =>
         new("deployment", To: null, [.. CompiledContract.Escrow.Bytecode, .. AbiValue.Encode(lightClient)]);
 
-    /// <summary>Lets the escrow take so much of an ERC-20.</summary>
+    /// <summary>Creates a call that allows the escrow to spend the given amount of an ERC-20 token.</summary>
     public ContractCall Approve(EvmAddress token, BigInteger amount) =>
         new("approve", token, AbiValue.Call("approve(address,uint256)", address, amount));
 
@@ -48,11 +48,13 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
         return Paying(terms.Token, terms.Balance, call);
     }
 
-    /// <summary>Reverts if the rate has ever been raised.</summary>
+    /// <summary>Creates a call that adds funds to an endowment. The call reverts if the rate has ever been raised.</summary>
     public ContractCall Fund(BigInteger id, EvmAddress token, BigInteger amount) =>
         Paying(token, amount, Call("fund", "uint256,uint256", [id, amount]));
 
-    /// <summary>Reverts if the rate is no longer that of these terms.</summary>
+    /// <summary>
+    /// Creates a call that adds funds to an endowment. The call reverts if the rate differs from the rate in the given terms.
+    /// </summary>
     public ContractCall FundAtRate(BigInteger id, Endowment terms, BigInteger amount) => terms.RatePerDay == terms.FirstRatePerDay
         ? Fund(id, terms.Token, amount)
         : Paying(terms.Token, amount, Call("fundAtRate", "uint256,uint256,uint128", [id, amount, terms.RatePerDay]));
@@ -72,14 +74,16 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
 
     public ContractCall Claim(BigInteger id, byte[] proof) => Call("claim", "uint256,bytes", [id, proof]);
 
-    /// <summary>Whether rates can rise and endowments can lapse. Neither is true of an escrow of release 1.1.</summary>
+    /// <summary>
+    /// Returns whether the escrow supports rate increases and lapsing endowments. An escrow from release 1.1 supports neither.
+    /// </summary>
     public async Task<bool> HasOptionsAsync(CancellationToken cancellationToken)
     {
         _code ??= await CompiledContract.Escrow.IdentifyAsync(chain, address, cancellationToken);
         return _code.HasFunction("optionsOf");
     }
 
-    /// <summary>How much of an owner's ERC-20 the escrow may take.</summary>
+    /// <summary>Gets the amount of an owner's ERC-20 token that the escrow is allowed to spend.</summary>
     public async Task<BigInteger> GetAllowanceAsync(EvmAddress token, EvmAddress owner, CancellationToken cancellationToken)
     {
         byte[] call = AbiValue.Call("allowance(address,address)", owner, address);
@@ -92,7 +96,7 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
     public async Task<OrderState> GetStateAsync(Bytes32 id, CancellationToken cancellationToken) =>
         (OrderState)(await ReadAsync(AbiValue.Call("stateOf(bytes32)", id), Chain.Latest, cancellationToken)).U32();
 
-    /// <summary>Null if there is no such endowment, or it is closed.</summary>
+    /// <summary>Gets an endowment, or null if it does not exist or is closed.</summary>
     public async Task<Endowment?> FindEndowmentAsync(BigInteger id, string block, CancellationToken cancellationToken)
     {
         var found = Endowment.Read(await ReadAsync(AbiValue.Call("endowmentOf(uint256)", id), block, cancellationToken));
@@ -104,7 +108,7 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
         return found with { FirstRatePerDay = words.Number(), Lapse = words.U64(), LapseFrom = words.U64(), ClosesAt = words.U64() };
     }
 
-    /// <summary>The contents that an endowment's owner has named last. Only events have them.</summary>
+    /// <summary>Gets the contents that an endowment's owner specified most recently. They are available only from events.</summary>
     public async Task<byte[]?> FindContentsAsync(BigInteger id, ulong firstBlock, CancellationToken cancellationToken)
     {
         ChainLog? last =
@@ -112,14 +116,14 @@ internal sealed class EscrowContract(Chain chain, EvmAddress address)
         return last is null ? null : new AbiReader(last.Data).Bytes();
     }
 
-    /// <summary>Searches the events from a block on, because the escrow stores only an order's id.</summary>
+    /// <summary>Searches the events for an order, starting at the given block. The escrow itself stores only the order's id.</summary>
     public async Task<(Order Terms, byte[] Contents)?> FindOrderAsync(Bytes32 id, ulong firstBlock, CancellationToken cancellationToken)
     {
         ChainLog? first = await SearchAsync(Ordered, id, firstBlock, cancellationToken).FirstOrDefaultAsync(cancellationToken);
         return first is null ? null : Order.ReadEvent(first.Data);
     }
 
-    /// <summary>The one event of this kind that a transaction has caused here.</summary>
+    /// <summary>Returns the event with the given topic that this escrow emitted in a transaction.</summary>
     public ChainLog EventOf(Receipt receipt, Bytes32 topic) =>
         receipt.Logs.FirstOrDefault(log => log.Source == address && log.Topics is [var first, _, ..] && first == topic)
         ?? throw new ChainException($"The receipt of transaction {Hex.Of(receipt.Hash)} lacks the escrow's event.");

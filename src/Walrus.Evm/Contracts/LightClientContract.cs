@@ -6,10 +6,10 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>What a light client was deployed with. The period and the age are in seconds.</summary>
+/// <summary>The deployment parameters of a light client. The trusting period and the maximum proof age are in seconds.</summary>
 internal sealed record LightClientTerms(Bytes32 Network, ulong EpochDurationMs, ulong TrustingPeriod, ulong MaxProofAge);
 
-/// <summary>The newest checkpoint that a light client has accepted, and when it freezes without another.</summary>
+/// <summary>The newest checkpoint that a light client has accepted, and the time at which it freezes unless it gets a newer one.</summary>
 internal sealed record LightClientStatus(bool IsFrozen, ulong TrustedUntil, ulong Height, Epoch Epoch);
 
 /// <summary>The commitments of the committees that a light client trusts, and their first epochs.</summary>
@@ -18,7 +18,7 @@ internal sealed record TrustedCommittees(Bytes32 Current, Epoch Since, Bytes32 P
 /// <summary>A deployed <c>WalrusLightClient</c> (contracts 3).</summary>
 internal sealed class LightClientContract(Chain chain, EvmAddress address)
 {
-    /// <summary>How many seconds a header or a statement may be ahead of the chain.</summary>
+    /// <summary>The maximum number of seconds by which a header or a statement may be ahead of the chain's clock.</summary>
     public const ulong MaxClockLead = 60;
 
     public EvmAddress Address => address;
@@ -44,7 +44,7 @@ internal sealed class LightClientContract(Chain chain, EvmAddress address)
 
     public async Task<uint> GetShardsAsync(CancellationToken cancellationToken) => (await ReadAsync("shards()", cancellationToken)).U32();
 
-    /// <summary>As of <paramref name="now"/>, the time of the next block.</summary>
+    /// <summary>Gets the light client's status as of <paramref name="now"/>, which is the time of the next block.</summary>
     public async Task<LightClientStatus> GetStatusAsync(ulong now, CancellationToken cancellationToken)
     {
         AbiReader words = await ReadAsync("status()", cancellationToken);

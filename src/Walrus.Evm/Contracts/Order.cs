@@ -5,7 +5,7 @@ using Walrus.Evm.Abi;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>What the escrow knows of an order.</summary>
+/// <summary>The state of an order in the escrow.</summary>
 internal enum OrderState
 {
     Unknown,

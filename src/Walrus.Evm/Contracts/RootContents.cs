@@ -3,13 +3,13 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Evm.Contracts;
 
-/// <summary>What an order or an endowment says that its root covers: a list of blobs, or one collection (contracts 5).</summary>
+/// <summary>The declared contents of an order or an endowment, which are a list of blobs or one collection (contracts 5).</summary>
 internal sealed record RootContents(BlobId[] Ids, bool IsCollection)
 {
-    /// <summary>The most ids that one transaction lists. geth refuses transactions over 128 KiB.</summary>
+    /// <summary>The maximum number of ids in one transaction. geth rejects transactions larger than 128 KiB.</summary>
     public const int MaxListed = 4000;
 
-    /// <summary>Null if the bytes are neither.</summary>
+    /// <summary>Parses the contents, or returns null if the bytes are neither a list of blobs nor a collection.</summary>
     public static RootContents? Find(byte[] bytes)
     {
         (int count, int rest) = Math.DivRem(bytes.Length, Bytes32.Length);

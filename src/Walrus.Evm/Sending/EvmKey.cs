@@ -10,7 +10,7 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Evm.Sending;
 
-/// <summary>The private key of an account of a chain. Nothing shows it, not even an error about its file.</summary>
+/// <summary>The private key of an Ethereum account. The key never appears in output, including errors about its file.</summary>
 internal sealed class EvmKey
 {
     private const int Digits = 64;
@@ -27,7 +27,7 @@ internal sealed class EvmKey
 
     public EvmAddress Address { get; }
 
-    /// <exception cref="InvalidDataException">The file cannot be read, or holds no key.</exception>
+    /// <exception cref="InvalidDataException">The file cannot be read or does not contain a key.</exception>
     public static EvmKey Load(string file)
     {
         if (IsKeyText(file.Trim()) && !File.Exists(file))
@@ -51,10 +51,10 @@ internal sealed class EvmKey
         return number.IsZero || number >= CurveOrder ? null : new EvmKey(Convert.FromHexString(text[^Digits..]));
     }
 
-    /// <summary>A value that only the holder of this key can compute, and that does not reveal it.</summary>
+    /// <summary>Computes an HMAC of the subject. Only the holder of this key can compute it, and it does not reveal the key.</summary>
     public string Mark(Bytes32 subject) => Convert.ToHexStringLower(HMACSHA256.HashData(_key.GetPrivateKeyAsBytes(), subject.ToArray()));
 
-    /// <summary>Signs a transaction of type 2 (EIP-1559), which only this chain accepts.</summary>
+    /// <summary>Signs a type 2 transaction (EIP-1559) that is valid only on the given chain.</summary>
     public byte[] Sign(ulong chainId, ulong nonce, ContractCall call, ulong gas, GasBid bid)
     {
         Transaction1559 transaction =

@@ -3,15 +3,17 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Evm.Sending;
 
-/// <summary>What a transaction offers for each unit of gas, in wei.</summary>
+/// <summary>The fees that a transaction offers for each unit of gas, in wei.</summary>
 internal sealed record GasBid(BigInteger MaxFee, BigInteger Tip)
 {
-    // A transaction that is stuck at this multiple of the market's price is not stuck because of its price.
+    // If a transaction is stuck at this multiple of the market price, a higher fee will not help.
     private const int MaxMarkup = 4;
 
     public static readonly BigInteger Gwei = 1_000_000_000;
 
-    /// <summary>Lasts while the base fee doubles. It outbids a former bid by a quarter, because nodes want at least a tenth.</summary>
+    /// <summary>
+    /// Creates a bid that stays valid if the base fee doubles. It exceeds a previous bid by 25%, because nodes require at least 10%.
+    /// </summary>
     public static GasBid For(GasPrice price, GasBid? former, BigInteger cap)
     {
         cap = BigInteger.Min(cap, MaxMarkup * price.Total);

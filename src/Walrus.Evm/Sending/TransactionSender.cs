@@ -7,12 +7,12 @@ using Walrus.Evm.Contracts;
 
 namespace Walrus.Evm.Sending;
 
-/// <summary>The right to send one transaction. With <c>Replaces</c>, an earlier one is stuck at this nonce.</summary>
+/// <summary>Permission to send one transaction. If <c>Replaces</c> is true, an earlier transaction is stuck at this nonce.</summary>
 internal sealed record Turn(ulong Nonce, bool Replaces);
 
-/// <summary>The limits of a sender.</summary>
-/// <param name="MaxFee">The most wei that it ever offers for a unit of gas.</param>
-/// <param name="Patience">How long a transaction may wait before it is replaced.</param>
+/// <summary>The limits of a transaction sender.</summary>
+/// <param name="MaxFee">The maximum fee for a unit of gas, in wei.</param>
+/// <param name="Patience">How long a transaction may be pending before it is replaced.</param>
 internal sealed record SenderOptions(BigInteger MaxFee, TimeSpan Patience)
 {
     public const int DefaultMaxGwei = 500;
@@ -21,15 +21,15 @@ internal sealed record SenderOptions(BigInteger MaxFee, TimeSpan Patience)
 }
 
 /// <summary>
-/// Sends a key's transactions, one at a time. It keeps nothing on disk and still never does anything twice: the caller takes a
-/// <see cref="Turn"/> before it reads what there is to do, and a turn has the chain's next nonce. So whatever an earlier process has
-/// sent is either visible to the caller, or competes for the same nonce. Not thread-safe.
+/// Sends the transactions of one key, one at a time. It stores nothing on disk but never performs an action twice: the caller takes a
+/// <see cref="Turn"/>, which holds the chain's next nonce, before it checks for work. Any transaction from an earlier process is therefore
+/// either visible to the caller or competing for the same nonce. This class is not thread-safe.
 /// </summary>
 internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, SenderOptions options, TimeProvider time)
 {
     private const int MaxAttempts = 10;
 
-    // geth's limit for a transaction, less its other fields.
+    // geth's size limit for a transaction, minus room for the other fields.
     private const int MaxDataBytes = (128 << 10) - 200;
 
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(20), LongestPause = TimeSpan.FromSeconds(2);
@@ -37,7 +37,7 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
     // How long the latest block may lag behind a receipt.
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
 
-    // Any other error may come after the provider has passed the transaction on.
+    // These errors mean that the transaction was rejected. After any other error, the provider may already have broadcast it.
     private static readonly string[] Refusals =
     [
         "insufficient funds", "enough funds", "underpriced", "intrinsic gas", "gas limit", "oversized", "invalid sender", "base fee",
@@ -47,22 +47,22 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
     private Waiting? _waiting;
     private (ulong Nonce, long At)? _lastMined;
 
-    /// <summary>The attempts at one nonce. Those of an earlier process are unknown.</summary>
+    /// <summary>The attempts to send a transaction with one nonce. Attempts by an earlier process are not included.</summary>
     private sealed record Waiting(ulong Nonce, long Since, long SentAt, GasBid? Bid, (Bytes32 Hash, string Name)[] Attempts);
 
-    /// <summary>Called for each transaction of this sender that has got into a block, with the name of its call.</summary>
+    /// <summary>Called with the name of the call whenever one of this sender's transactions is mined.</summary>
     public Action<string, Receipt>? Mined { get; init; }
 
-    /// <summary>Called for each gas limit, with the name of its call, even if the call is then too expensive to send.</summary>
+    /// <summary>Called with the name of the call whenever a gas limit is estimated, even if the call is too expensive to send.</summary>
     public Action<string, ulong>? Estimated { get; init; }
 
-    /// <summary>A zero-value transfer to itself, which makes an idle chain produce a block.</summary>
+    /// <summary>A zero-value transfer to the sender's own account, which makes an idle chain produce a block.</summary>
     public ContractCall WakeUp => new("wakeUp", key.Address, []);
 
-    /// <summary>How long the present nonce has waited for a block.</summary>
+    /// <summary>How long the transaction with the current nonce has been pending.</summary>
     public TimeSpan Delay => _waiting is { } waiting ? time.GetElapsedTime(waiting.Since) : TimeSpan.Zero;
 
-    /// <summary>Null while a transaction waits for its block, and is not stuck yet.</summary>
+    /// <summary>Returns the next turn, or null while a transaction is pending and not yet considered stuck.</summary>
     public async Task<Turn?> TakeTurnAsync(CancellationToken cancellationToken)
     {
         ulong nonce = await chain.GetNonceAsync(key.Address, Chain.Latest, cancellationToken);
@@ -79,11 +79,13 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         return _waiting is null || time.GetElapsedTime(_waiting.SentAt) >= options.Patience ? new Turn(nonce, _waiting is not null) : null;
     }
 
-    /// <summary>Stops waiting for a transaction that is no longer needed. If the server still has it, the next turn finds it.</summary>
+    /// <summary>
+    /// Stops waiting for a transaction that is no longer needed. If it is still pending on the server, the next turn detects it.
+    /// </summary>
     public void Abandon() => _waiting = null;
 
-    /// <summary>Sends a call if it would succeed, and its gas costs no more than the budget in wei.</summary>
-    /// <exception cref="ChainException">It is not sent, or that is unknown.</exception>
+    /// <summary>Sends a call if it would succeed and its gas cost is within the budget, which is in wei.</summary>
+    /// <exception cref="ChainException">The call was not sent, or it is unknown whether it was sent.</exception>
     public async Task<Bytes32> SendAsync(Turn turn, ContractCall call, BigInteger? budget, CancellationToken cancellationToken)
     {
         byte[] signed = await SignAttemptAsync(turn, call, budget, cancellationToken);
@@ -93,21 +95,21 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         }
         catch (ChainException) when (!turn.Replaces)
         {
-            // If it has arrived after all, the next turn finds it.
+            // If the transaction reached the server anyway, the next turn detects it.
             _waiting = null;
             throw;
         }
     }
 
-    /// <summary>Waits until the transaction that was sent is in a block. Null if no receipt comes within the limit.</summary>
+    /// <summary>Waits for the pending transaction to be mined. Returns null if no receipt arrives within the time limit.</summary>
     public Task<Receipt?> WaitAsync(TimeSpan limit, CancellationToken cancellationToken) =>
         PollAsync(() => FindReceiptAsync(cancellationToken), limit, cancellationToken);
 
     /// <summary>
-    /// Carries out one call for a user, whose wallet may have other transactions waiting. It goes behind them, and replaces only itself.
-    /// It then waits briefly until the latest block shows the result.
+    /// Executes one call for a user whose wallet may have other pending transactions. The call is queued behind those transactions and
+    /// never replaces them. The method then waits briefly until the latest block shows the result.
     /// </summary>
-    /// <exception cref="ChainException">It has failed, or the message says that its outcome is unknown.</exception>
+    /// <exception cref="ChainException">The transaction failed, or its outcome is unknown. The message says which.</exception>
     public async Task<Receipt> TransactAsync(ContractCall call, Action<Bytes32> sent, CancellationToken cancellationToken)
     {
         try
@@ -141,7 +143,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         }
     }
 
-    /// <summary>Fails only if the transaction has certainly been refused. Otherwise it returns the error, if any.</summary>
+    /// <summary>
+    /// Broadcasts a transaction. Throws only if it was definitely rejected, and otherwise returns the error message, if any.
+    /// </summary>
     private async Task<string?> BroadcastAsync(Turn turn, byte[] signed, CancellationToken cancellationToken)
     {
         try
@@ -161,7 +165,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         async Task<ulong?> ReadNonceAsync() => await chain.GetNonceAsync(key.Address, Chain.Pending, cancellationToken);
     }
 
-    /// <summary>All attempts have the same nonce, so at most one of them is carried out.</summary>
+    /// <summary>
+    /// Waits for a receipt and replaces the transaction when it is stuck. All attempts share one nonce, so at most one is executed.
+    /// </summary>
     private async Task<Receipt> WaitOrReplaceAsync(
         Turn turn, ContractCall call, Action<Bytes32> sent, string? error, CancellationToken cancellationToken)
     {
@@ -184,7 +190,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         }
     }
 
-    /// <summary>An attempt counts even if it is refused, so that the next one bids more.</summary>
+    /// <summary>
+    /// Signs and records an attempt. The attempt is recorded even if it is later rejected, so that the next attempt bids more.
+    /// </summary>
     private async Task<byte[]> SignAttemptAsync(Turn turn, ContractCall call, BigInteger? budget, CancellationToken cancellationToken)
     {
         if (call.Data.Length > MaxDataBytes)
@@ -257,7 +265,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         return null;
     }
 
-    /// <summary>Once a transaction is on its way, a request that fails means "not known yet", and never that it has failed.</summary>
+    /// <summary>
+    /// Returns null if a request fails. Once a transaction has been sent, a failed request means only that its outcome is not yet known.
+    /// </summary>
     private static async Task<T?> OrNullAsync<T>(Task<T> request)
     {
         try

@@ -6,17 +6,19 @@ using Walrus.Evm.Chains;
 namespace Walrus.Keeper.Books;
 
 /// <summary>
-/// The keeper's folder. It saves reading the chain's events again and asking for uploads again; nothing in it decides about money.
-/// Each order and endowment has a folder of small notes, which are written once.
+/// The keeper's state folder. It avoids reading the chain's events again and requesting uploads again, but no payment decision depends on
+/// it. Each order and endowment has a subfolder of small files that are written once.
 /// </summary>
 internal sealed class BookFolder(KeeperParts parts)
 {
     public const string Orders = "orders", Endowments = "endowments";
 
-    /// <summary>The notes: the data of the event, that the order is settled, why it is declined, and a collection's blobs.</summary>
+    /// <summary>
+    /// The names of the files that hold the event data, the settled marker, the reason for declining, and a collection's blob list.
+    /// </summary>
     public const string Event = "event", Settled = "settled", Declined = "declined", Listed = "listed";
 
-    /// <summary>An endowment's first claim, and the first at its present rate.</summary>
+    /// <summary>The names of the files that hold an endowment's first claim and its first claim at the current rate.</summary>
     public const string Claimed = "claimed", ClaimedAtRate = "claimed-at-rate";
 
     private readonly string _root = Path.Combine(parts.Folder, $"{parts.Settings.Escrow}-{parts.Settings.Key.Address}");
@@ -44,13 +46,13 @@ internal sealed class BookFolder(KeeperParts parts)
         ? [.. Directory.EnumerateDirectories(folder).Select(static entry => Hex.FindWord(Path.GetFileName(entry))).OfType<Bytes32>()]
         : [];
 
-    /// <summary>The last block whose events are noted. A damaged file counts as none.</summary>
+    /// <summary>Returns the last block whose events have been recorded, or null if the cursor file is missing or corrupt.</summary>
     public ChainBlock? FindCursor()
     {
         string[] fields = File.Exists(CursorFile) ? File.ReadAllText(CursorFile).Split(' ') : [];
         if (fields.Length < 2 || Parse(fields[0]) is not { } number || Hex.FindWord(fields[1]) is not { } hash)
             return null;
-        // Release 1.1 saved no time.
+        // Release 1.1 did not save the block time.
         return new ChainBlock(number, hash, Parse(fields.ElementAtOrDefault(2)) ?? 0, BaseFee: 0);
 
         static ulong? Parse(string? digits) => ulong.TryParse(digits, CultureInfo.InvariantCulture, out ulong value) ? value : null;
@@ -63,7 +65,7 @@ internal sealed class BookFolder(KeeperParts parts)
         File.Move($"{CursorFile}.new", CursorFile, overwrite: true);
     }
 
-    /// <summary>Forgets what was read from the chain. Uploads stay, because their orders may come again.</summary>
+    /// <summary>Deletes the state that was read from the chain. Uploads are kept, because their orders may reappear.</summary>
     public void ForgetEvents()
     {
         Directory.CreateDirectory(_root);

@@ -5,7 +5,9 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>Reads the head of the chain, which is all that the light client's upkeep needs: no events, finality or old state.</summary>
+/// <summary>
+/// Monitors the head of the chain. Maintaining the light client needs only the head, and no events, finality or historical state.
+/// </summary>
 internal sealed class ChainWatch(Chain chain, KeeperSettings settings, LedgerFounding founding, NetworkClock clock) : IDisposable
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
@@ -14,7 +16,7 @@ internal sealed class ChainWatch(Chain chain, KeeperSettings settings, LedgerFou
 
     private sealed record Reading(ChainView View, long Timestamp, TimeSpan ClockOffset);
 
-    /// <summary>The last reading that succeeded. Its time runs on until the next one is long overdue.</summary>
+    /// <summary>The last successful reading. Its time advances with the clock until the next reading is long overdue.</summary>
     public ChainView? View
     {
         get
@@ -26,10 +28,10 @@ internal sealed class ChainWatch(Chain chain, KeeperSettings settings, LedgerFou
         }
     }
 
-    /// <summary>Why the last reading failed; null if it succeeded.</summary>
+    /// <summary>The error from the last reading, or null if it succeeded.</summary>
     public ChainException? Failure { get; private set; }
 
-    /// <summary>Whether even an idle keeper should read again.</summary>
+    /// <summary>Whether the chain should be read again even if the keeper is idle.</summary>
     public bool IsDue =>
         Failure is not null || _last is not { } last || last.ClockOffset != clock.Offset || clock.GetElapsedTime(last.Timestamp) >= MaxAge;
 
@@ -46,7 +48,7 @@ internal sealed class ChainWatch(Chain chain, KeeperSettings settings, LedgerFou
         }
         catch (ChainException failure)
         {
-            // A response that makes no sense may mean that the contracts are gone.
+            // An unexpected response may mean that the contracts no longer exist.
             if (failure is not (RpcException or ChainUnreachableException))
                 VerifyAgain();
             Failure = failure;
@@ -58,14 +60,14 @@ internal sealed class ChainWatch(Chain chain, KeeperSettings settings, LedgerFou
         }
     }
 
-    /// <summary>Makes the next reading check the contracts.</summary>
+    /// <summary>Makes the next reading verify the contracts again.</summary>
     public void VerifyAgain() => _verified = null;
 
     public void Dispose() => _lock.Dispose();
 
     private async Task<Deployment> OpenAsync(CancellationToken cancellationToken)
     {
-        // After a failure, the URL may lead to another chain.
+        // After a failure, the URL may point to a different chain.
         if (_verified is { } known && (Failure is null || await chain.GetIdAsync(cancellationToken) == known.ChainId))
             return known;
         return _verified = await Deployment.OpenAsync(chain, settings.Escrow, founding.Genesis, cancellationToken);

@@ -4,10 +4,10 @@ using Walrus.Evm.Contracts;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>An endowment's state, which counts once this block is final. It has no terms if it is closed.</summary>
+/// <summary>An endowment's state, which takes effect once the block is final. The terms are null if the endowment is closed.</summary>
 internal sealed record EndowmentReading(Endowment? Terms, ChainBlock Block);
 
-/// <summary>Reads endowments, also from a server that has dropped a block's state by the time the block is final.</summary>
+/// <summary>Reads endowments, even from a server that has pruned a block's state by the time the block is final.</summary>
 internal sealed class EndowmentReader(Chain chain, KeeperSettings settings)
 {
     private readonly EscrowContract _escrow = new(chain, settings.Escrow);
@@ -24,7 +24,7 @@ internal sealed class EndowmentReader(Chain chain, KeeperSettings settings)
             if (latest.Number <= final.Number)
                 throw;
             Endowment? terms = await _escrow.FindEndowmentAsync(id, Hex.OfNumber(latest.Number), cancellationToken);
-            // The keeper forgets an endowment that has left it, so such a reading always waits for finality.
+            // The keeper drops an endowment that is no longer assigned to it, so such a reading must always wait for finality.
             bool isOurs = terms?.KeeperAt(latest.Time) == settings.Key.Address;
             return new EndowmentReading(terms, isOurs && await IsUnchangedAsync(id, final, latest, cancellationToken) ? final : latest);
         }
@@ -39,7 +39,7 @@ internal sealed class EndowmentReader(Chain chain, KeeperSettings settings)
         }
         catch (RpcException)
         {
-            // The range is too long for this provider. Waiting for finality needs no events.
+            // The range is too long for this provider. Wait for finality instead, which does not need the events.
             return false;
         }
     }

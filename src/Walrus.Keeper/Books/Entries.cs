@@ -6,7 +6,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>An order or an endowment that names this keeper, with the blobs that its root covers.</summary>
+/// <summary>An order or an endowment that is assigned to this keeper, with the blobs that its root covers.</summary>
 internal abstract class Entry
 {
     protected Entry(string folder, byte[] contents)
@@ -23,13 +23,15 @@ internal abstract class Entry
 
     public string Folder { get; }
 
-    /// <summary>The collection whose manifest lists the blobs, if that had to be read.</summary>
+    /// <summary>
+    /// The collection whose manifest lists the blobs, or null if the blobs were already listed when this entry was created.
+    /// </summary>
     public BlobId? Collection { get; }
 
-    /// <summary>Null until a collection's manifest is known.</summary>
+    /// <summary>The tree of the blobs. For a collection, this is null until the manifest has been read.</summary>
     public BlobTree? Tree { get; private set; }
 
-    /// <summary>Why the keeper never takes it.</summary>
+    /// <summary>The reason why the keeper permanently declines this entry, or null.</summary>
     public string? Flaw { get; private set; }
 
     public IReadOnlyList<BlobId> Blobs => Tree?.Blobs ?? (Collection is { } id ? [id] : []);
@@ -61,22 +63,25 @@ internal sealed class OrderEntry(Order terms, string folder, byte[] contents) : 
 
     public Order Terms => terms;
 
-    /// <summary>Whether a final block has settled it.</summary>
+    /// <summary>Whether the order was settled in a final block.</summary>
     public bool IsClosed { get; set; } = BookFolder.FindNote(folder, BookFolder.Settled) is not null;
 
-    /// <summary>Its state in the latest block, as far as it was asked for. A reorganisation can open it again.</summary>
+    /// <summary>The order's state in the latest block when it was last queried. A chain reorganization can reopen the order.</summary>
     public OrderState State { get; set; } = OrderState.Open;
 
-    /// <summary>Whether its state is read. Worthless orders cost only gas, so that begins once it is complete and pays.</summary>
+    /// <summary>
+    /// Whether the keeper polls the order's state. Anyone can place worthless orders for only the cost of gas, so polling starts once the
+    /// order is fully uploaded and pays enough.
+    /// </summary>
     public bool IsWatched { get; set; }
 
-    /// <summary>When its last blob came, or this process learned of it.</summary>
+    /// <summary>The time of the last upload, or the time at which this process discovered the order.</summary>
     public DateTimeOffset LastUpload { get; set; }
 
-    /// <summary>The lengths of the uploads that wait in its folder.</summary>
+    /// <summary>The lengths of the uploads that are staged in the order's folder.</summary>
     public ConcurrentDictionary<BlobId, long> Staged { get; } = new();
 
-    /// <summary>Held while its files change, or are stored.</summary>
+    /// <summary>The lock that is held while the order's files are being changed or stored.</summary>
     public SemaphoreSlim Turn { get; } = new(1, 1);
 }
 
@@ -85,22 +90,22 @@ internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents)
 {
     public BigInteger Id { get; } = AbiReader.NumberOf(id);
 
-    /// <summary>Its state in a final block; null until that is read.</summary>
+    /// <summary>The endowment's state in a final block, or null until it has been read.</summary>
     public Endowment? Terms { get; set; }
 
-    /// <summary>Whether an event has come since its state was last read.</summary>
+    /// <summary>Whether an event has arrived since the state was last read.</summary>
     public bool HasChanged { get; set; } = true;
 
-    /// <summary>A newer state, whose block is not final yet.</summary>
+    /// <summary>A newer state from a block that is not final yet.</summary>
     public EndowmentReading? Unconfirmed { get; set; }
 
-    /// <summary>No claim is tried before this date, because the latest block has just shown that none is due.</summary>
+    /// <summary>The earliest time for the next claim attempt. It is set when the latest block shows that no claim is due.</summary>
     public DateTimeOffset NextClaimCheck { get; set; }
 
-    /// <summary>The event of the first claim that paid this keeper. The time before that was never paid for.</summary>
+    /// <summary>The event of the first claim that paid this keeper. The keeper was never paid for any earlier time.</summary>
     private byte[]? FirstClaim { get; set; } = BookFolder.FindNote(folder, BookFolder.Claimed);
 
-    /// <summary>The same since the rate was last raised.</summary>
+    /// <summary>The event of the first claim that paid this keeper since the rate was last raised.</summary>
     private byte[]? FirstClaimAtRate { get; set; } = BookFolder.FindNote(folder, BookFolder.ClaimedAtRate);
 
     public void NoteClaim(byte[] data)
@@ -111,14 +116,18 @@ internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents)
         FirstClaimAtRate ??= data;
     }
 
-    /// <summary>Time that was paid for at a lower rate is still owed, but must not be valued at the new one.</summary>
+    /// <summary>
+    /// Records a rate increase. The keeper still owes the time that was paid at the lower rate, but must not value it at the new rate.
+    /// </summary>
     public void NoteRaise()
     {
         File.Delete(Path.Combine(Folder, BookFolder.ClaimedAtRate));
         FirstClaimAtRate = null;
     }
 
-    /// <summary>The time for which this keeper has been paid: at the present rate, and then all of it at the first rate.</summary>
+    /// <summary>
+    /// Lists the periods for which this keeper has been paid: the period at the current rate, then the whole period at the initial rate.
+    /// </summary>
     public IEnumerable<PaidTime> ListPaidTimes()
     {
         if (Terms is not { RatePerDay.Sign: > 0 } terms)
@@ -130,7 +139,7 @@ internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents)
     }
 }
 
-/// <summary>From this date to its paid date, an endowment has paid the keeper at least this rate.</summary>
+/// <summary>A period, from the given date to the paid date, for which an endowment has paid the keeper at least the given rate.</summary>
 internal sealed record PaidTime(ulong From, BigInteger RatePerDay)
 {
     public static PaidTime Since(byte[] claimEvent, BigInteger ratePerDay)

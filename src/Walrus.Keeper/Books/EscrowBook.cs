@@ -5,11 +5,13 @@ using Walrus.Evm.Contracts;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>The orders and endowments that name this keeper, from the events of final blocks. One caller at a time may update it.</summary>
+/// <summary>
+/// An index of this keeper's orders and endowments, built from the events of final blocks. Only one caller at a time may update it.
+/// </summary>
 internal sealed class EscrowBook(
     Chain chain, KeeperSettings settings, BookFolder folder, StagedBlobs staged, EndowmentReader reader, ChainWatch watch)
 {
-    // Clients can ask about an order for this long after its deadline.
+    // Clients can query an order for this long after its deadline.
     private const ulong Memory = Endowment.Day;
 
     private const int RangesPerRound = 16, EndowmentsPerRound = 64;
@@ -21,18 +23,18 @@ internal sealed class EscrowBook(
     private volatile ChainBlock? _cursor;
     private bool _isRecalled, _isSwept;
 
-    /// <summary>The most urgent come first.</summary>
+    /// <summary>The orders, with the earliest deadline first.</summary>
     public IEnumerable<OrderEntry> Orders => _orders.Values.OrderBy(static order => order.Terms.Deadline);
 
     public IEnumerable<EndowmentEntry> Endowments =>
         _endowments.Values.Where(static entry => entry.Terms is not null).OrderBy(static entry => entry.Terms!.PaidUntil);
 
-    /// <summary>The last block whose events are noted.</summary>
+    /// <summary>The last block whose events have been recorded.</summary>
     public ulong LastBlock => _cursor?.Number ?? 0;
 
     public OrderEntry? Find(Bytes32 id) => _orders.GetValueOrDefault(id);
 
-    /// <summary>Does a bounded amount of work, and returns whether the book has reached the final block.</summary>
+    /// <summary>Does a bounded amount of work, and returns whether the index has caught up with the final block.</summary>
     public async Task<bool> UpdateAsync(ChainBlock final, CancellationToken cancellationToken)
     {
         if (!_isRecalled)
@@ -45,12 +47,15 @@ internal sealed class EscrowBook(
         return true;
     }
 
-    /// <summary>Only another block proves that one is gone. A server that lacks it, or lags behind it, is asked again later.</summary>
+    /// <summary>
+    /// Returns whether a reorganization has replaced a block. Only a conflicting block proves this, so the method throws if the server
+    /// lacks the block or lags behind it, and the check is retried later.
+    /// </summary>
     private async Task<bool> IsReplacedAsync(ChainBlock known, ChainBlock final, CancellationToken cancellationToken)
     {
         if (known.Number <= final.Number)
             return (await GetBlockAsync(known.Number, final, cancellationToken)).Hash != known.Hash;
-        // An ancestor cannot be younger. Release 1.1 saved no time.
+        // An ancestor cannot be newer than its descendant. The time is 0 if release 1.1 saved the block.
         if (known.Time > 0 && final.Time > known.Time)
             return true;
         throw new ChainException($"The chain at {chain.Name} lags: its final block is {final.Number}, but {known.Number} was final.");
@@ -95,7 +100,10 @@ internal sealed class EscrowBook(
         _isRecalled = true;
     }
 
-    /// <summary>A final block is gone: it had too few confirmations, or a development chain has restarted. Uploads stay.</summary>
+    /// <summary>
+    /// Resets the index after a final block was replaced, because it had too few confirmations or a development chain restarted. Uploads
+    /// are kept.
+    /// </summary>
     private void StartOver()
     {
         folder.ForgetEvents();
@@ -123,7 +131,7 @@ internal sealed class EscrowBook(
         }
         else if (kind == EscrowContract.Endowed && namesUs)
         {
-            // An owner can correct the contents by naming the keeper again.
+            // An owner can correct the contents by assigning the same keeper again.
             BookFolder.Delete(folder.Of(BookFolder.Endowments, id));
             AddEndowment(id, log.Data);
         }
@@ -177,7 +185,7 @@ internal sealed class EscrowBook(
         return true;
     }
 
-    /// <summary>Adopts a reading whose block has become final. Returns false if the endowment is closed.</summary>
+    /// <summary>Applies a pending reading once its block is final. Returns false if the endowment is closed.</summary>
     private async Task<bool> ConfirmAsync(EndowmentEntry entry, ChainBlock final, CancellationToken cancellationToken)
     {
         if (entry.Unconfirmed is not { } reading || reading.Block.Number > final.Number)

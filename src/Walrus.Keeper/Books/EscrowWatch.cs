@@ -7,12 +7,14 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>Reads what the keeper needs to sell. It is a job of its own, so its failures never hold up the light client.</summary>
+/// <summary>
+/// Monitors the escrow for orders and endowments. This is a separate job, so that its failures never delay the light client.
+/// </summary>
 internal sealed class EscrowWatch(
     Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, PaymentCosts costs, NetworkClock clock, HealthBoard health)
     : IJob, IDisposable
 {
-    // Anyone can ask for an early round, so they are rationed: one for ten regular rounds, and this many in a row.
+    // Any client can trigger an early round, so early rounds are limited to one per ten regular rounds, with a maximum burst size.
     private const double EarlyRoundsSaved = 30, EarlyRoundsEarned = 0.1;
 
     private readonly Problem _behind = new("keeper_events_behind") { Grace = 3 * settings.Timeout };
@@ -37,14 +39,14 @@ internal sealed class EscrowWatch(
     /// <summary>Whether the last round reached the newest final block.</summary>
     public bool IsCurrent { get; private set; }
 
-    // A confirmation depth makes a round four requests instead of three.
+    // With a confirmation depth, a round takes four requests instead of three.
     private TimeSpan IdlePause => settings.Confirmations > 0 ? settings.IdlePause * 4 / 3 : settings.IdlePause;
 
     private string Consequence => costs.IsMeasured
         ? "New orders and endowments must wait."
         : "Nothing is sold or renewed until the escrow has been read once.";
 
-    /// <summary>Says that a client waits for an event.</summary>
+    /// <summary>Requests an early round because a client is waiting for an event.</summary>
     public void Hurry() => _isAwaited = true;
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
@@ -60,7 +62,7 @@ internal sealed class EscrowWatch(
 
     public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
     {
-        // Until then, the contracts have not been checked.
+        // The contracts have not been verified until the chain has been read once.
         if (watch.View is null)
             return StepResult.Done;
         (_lastRound, _isAwaited) = (clock.GetTimestamp(), false);
@@ -74,7 +76,7 @@ internal sealed class EscrowWatch(
         {
             IsCurrent = false;
             health.Report(_behind, $"{failure.Message} {Consequence}");
-            // The runner would log the inner exceptions of a chain's failure, which may contain the provider's secret URL.
+            // The job runner would log the inner exceptions of a chain failure, which may contain the provider's secret URL.
             if (failure is not ChainException)
                 throw;
             return StepResult.FailedIf(failure.Message);

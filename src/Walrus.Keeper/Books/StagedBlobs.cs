@@ -8,7 +8,7 @@ using Walrus.Http;
 
 namespace Walrus.Keeper.Books;
 
-/// <summary>Uploads that wait on disk until their order is complete. Callers hold the order's turn.</summary>
+/// <summary>Holds uploads on disk until their order is complete. Callers must hold the order's lock.</summary>
 internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
 {
     private const string Extension = ".blob", Unfinished = "upload.part";
@@ -20,7 +20,7 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
 
     public static SafeFileHandle Open(OrderEntry order, BlobId blob) => File.OpenHandle(FileOf(order, blob));
 
-    /// <summary>Finds what an earlier process has received.</summary>
+    /// <summary>Loads the uploads that an earlier process received.</summary>
     public void Recall(OrderEntry order)
     {
         File.Delete(Path.Combine(order.Folder, Unfinished));
@@ -32,8 +32,8 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
         }
     }
 
-    /// <summary>Returns when the blob would survive a loss of power.</summary>
-    /// <exception cref="RefusalException">There is no room for it.</exception>
+    /// <summary>Stages a blob, and returns once it is durable on disk.</summary>
+    /// <exception cref="RefusalException">There is not enough space for the blob.</exception>
     public void Add(OrderEntry order, BlobId blob, IBlobSource source)
     {
         string unfinished = Path.Combine(order.Folder, Unfinished);
@@ -56,7 +56,8 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
     }
 
     /// <summary>
-    /// Drops the uploads of the incomplete orders that have been idle longest. Their deposits come back, so they must not block others.
+    /// Frees space by deleting the uploads of the incomplete orders that have been idle the longest. Their deposits are refundable, so
+    /// these orders must not be able to block others.
     /// </summary>
     public void MakeRoom(long bytes, IEnumerable<OrderEntry> others)
     {
@@ -91,7 +92,7 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
         order.Staged.Clear();
     }
 
-    // In hex, because some file systems ignore case.
+    // The name is hexadecimal because some file systems are case-insensitive.
     private static string FileOf(OrderEntry order, BlobId blob) => Path.Combine(order.Folder, $"{blob.Bytes}{Extension}");
 
     private static void Write(string path, IBlobSource source)

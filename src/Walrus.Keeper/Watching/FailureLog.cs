@@ -4,16 +4,16 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Keeper.Watching;
 
-/// <summary>Logs the stack traces of exceptions that the keeper catches in order to go on with other work.</summary>
+/// <summary>Logs the stack traces of exceptions that the keeper catches so that it can continue with other work.</summary>
 internal sealed partial class FailureLog(ILogger<FailureLog> logger)
 {
     // Failed work is retried every few seconds, so each stack trace is logged once.
     private readonly ConcurrentDictionary<string, bool> _logged = new();
 
-    /// <summary>Returns the line for <c>/health</c>.</summary>
+    /// <summary>Records a failure and returns the message to show in <c>/health</c>.</summary>
     public string Note(string work, Exception failure)
     {
-        // The message of a chain's failure says it all, and its inner exceptions may contain the provider's secret URL.
+        // A chain failure is fully described by its message, and its inner exceptions may contain the provider's secret URL.
         if (failure is not ChainException && _logged.TryAdd($"{failure.GetType()}{failure.StackTrace}", true))
             LogFailed(work, failure);
         return $"{work}: {failure.Message}";

@@ -6,12 +6,12 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Keeper.Watching;
 
-/// <summary>Turns each round into problems for <c>/health</c>, and into the report for the dashboard and the metrics.</summary>
+/// <summary>Reports problems to <c>/health</c> after each round, and builds the report for the dashboard and the metrics.</summary>
 internal sealed class KeeperHealth(
     Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, GatewayOptions gateway,
     HealthBoard board, KeeperMetrics metrics)
 {
-    // The account should last for this many transactions.
+    // The account should have enough gas for this many transactions.
     private const int GasReserve = 10;
 
     private const int EndowmentsNamed = 5;
@@ -32,10 +32,10 @@ internal sealed class KeeperHealth(
 
     public string? StoreFailure { get; set; }
 
-    /// <summary>The reason for <see cref="Failing"/> as of the last update; null if there is none.</summary>
+    /// <summary>The reason for <see cref="Failing"/> as of the last update, or null if there is none.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Whether the clocks differed at the last update. A new reading of the chain may end that.</summary>
+    /// <summary>Whether the network and chain clocks differed at the last update. Reading the chain again may resolve this.</summary>
     public bool AreClocksOff { get; private set; }
 
     public void Update()
@@ -70,7 +70,10 @@ internal sealed class KeeperHealth(
         Failure = RoundFailure ?? StoreFailure ?? (AreClocksOff ? $"No proof passes, because {market.Obstacle}." : null);
     }
 
-    /// <summary>Only endowments that are already on credit count, so a brief rise of gas reports nothing.</summary>
+    /// <summary>
+    /// Reports endowments that will end early because of gas costs. Only endowments that are already renewed on credit count, so a brief
+    /// spike in the gas price is not reported.
+    /// </summary>
     private void JudgeCredit(Market market)
     {
         BigInteger[] ending =
@@ -87,7 +90,7 @@ internal sealed class KeeperHealth(
             : null);
     }
 
-    /// <summary>The network's time counts too, because the chain may be out of reach.</summary>
+    /// <summary>Reports a frozen or expiring light client. The network's time is also used, because the chain may be unreachable.</summary>
     private void JudgeLightClient(ChainView view, Market market)
     {
         ulong left = view.Client.TrustedUntil - Math.Min(view.Client.TrustedUntil, market.Now);

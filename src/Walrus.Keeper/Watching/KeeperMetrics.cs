@@ -7,7 +7,7 @@ using Walrus.Evm.Chains;
 
 namespace Walrus.Keeper.Watching;
 
-/// <summary>The keeper's metrics, and a log line for each of its transactions.</summary>
+/// <summary>Publishes the keeper's metrics and logs each of its transactions.</summary>
 internal sealed partial class KeeperMetrics
 {
     private readonly ILogger _logger;

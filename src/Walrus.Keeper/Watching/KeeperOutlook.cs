@@ -7,7 +7,7 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Keeper.Watching;
 
-/// <summary>Says when the keeper's WAL and gas run out, what pay it has forfeited, and which endowments end next.</summary>
+/// <summary>Reports when the keeper's WAL and gas will run out, how much payment it has forfeited, and which endowments end next.</summary>
 internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health, Planner planner, GatewayOptions gateway) : IOutlookSource
 {
     private const int EndowmentsShown = 5;
@@ -39,7 +39,9 @@ internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health
             LosesData = stored.Length > 0,
         };
 
-    /// <summary>The first date on which the account may not cover a renewal; null if it covers all that the endowments pay for.</summary>
+    /// <summary>
+    /// Returns the first date on which the account may be unable to pay for a renewal, or null if it can pay for all funded renewals.
+    /// </summary>
     private static DateTimeOffset? FindShortfall(EndowmentReport[] stored, Market market)
     {
         (uint covered, uint tooFar) = (0, int.MaxValue);
@@ -57,7 +59,9 @@ internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health
             stored.Sum(endowment => (double)endowment.CostPerEpoch * CountEpochsBought(endowment, market, epochs));
     }
 
-    /// <summary>The most epochs that the keeper buys for an endowment in the near future. A renewal buys far ahead.</summary>
+    /// <summary>
+    /// Returns the maximum number of epochs that the keeper buys for an endowment within a period. Each renewal buys many epochs ahead.
+    /// </summary>
     private static long CountEpochsBought(EndowmentReport endowment, Market market, uint within)
     {
         long left = (long)endowment.StoredUntil!.Value.Value - market.Epoch.Value;

@@ -5,7 +5,10 @@ using Walrus.Grains.Jobs;
 
 namespace Walrus.Keeper.Watching;
 
-/// <summary>Tries at the start what the keeper needs from its RPC server, and names what is missing. It repeats until all works.</summary>
+/// <summary>
+/// Checks at startup that the RPC server supports everything the keeper needs, and reports what is missing. The check repeats until it
+/// passes.
+/// </summary>
 internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthBoard health) : IJob
 {
     private static readonly Problem Unsupported = new("keeper_chain_unsupported");
@@ -19,7 +22,7 @@ internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthBo
     {
         try
         {
-            // A server that refuses even this is down, or has the wrong API key. The watch reports that.
+            // If even this request fails, the server is down or the API key is wrong. The chain monitor reports that.
             await chain.GetIdAsync(cancellationToken);
             List<string> missing = await FindMissingAsync(cancellationToken);
             string? reason = missing is [] ? null : string.Join(' ', missing);

@@ -4,36 +4,39 @@ using Walrus.Keeper.Books;
 namespace Walrus.Keeper.Work;
 
 /// <summary>
-/// How far the keeper renews an endowment without a claim. An extension costs WAL and only the claim costs gas, so expensive gas need
-/// not end a blob. But the escrow never pays for days that have passed, so the keeper limits what it advances. Times are Unix seconds.
+/// Determines how far the keeper renews an endowment on credit, without a claim. An extension costs WAL and only the claim costs gas, so a
+/// blob does not have to expire when gas is expensive. However, the escrow never pays for past days, so the keeper limits the credit. Times
+/// are Unix seconds.
 /// </summary>
 /// <param name="Terms">The endowment.</param>
 /// <param name="EpochMs">The length of an epoch.</param>
-/// <param name="StorageCost">What its blobs cost for one epoch, in its token.</param>
-/// <param name="FeeCost">What the ledger's fees for one renewal cost, in its token.</param>
-/// <param name="Limit">The most that the keeper advances between two claims, in its token.</param>
-/// <param name="MinEpochs">The epochs that it advances even if they cost more than that.</param>
+/// <param name="StorageCost">The cost of storing the blobs for one epoch, in the endowment's token.</param>
+/// <param name="FeeCost">The ledger fees for one renewal, in the endowment's token.</param>
+/// <param name="Limit">The maximum credit between two claims, in the endowment's token.</param>
+/// <param name="MinEpochs">The number of epochs that the keeper buys on credit even if they exceed the limit.</param>
 internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger StorageCost, BigInteger FeeCost, BigInteger Limit, uint MinEpochs)
 {
-    // Dates fall between epochs, so the storage that is advanced may start two epochs early and end an epoch late.
+    // Dates are not aligned with epochs, so storage bought on credit may start two epochs early and end one epoch late.
     private const int RoundingEpochs = 3;
 
-    // At the quoted rate, the rest of a balance that is too small for a claim is never longer than this.
+    // At the quoted rate, a remaining balance that is too small to claim never covers more than this many epochs.
     private const int MaxLastEpochs = 10;
 
-    // Only recent epochs count, or a thin margin would add up over the years and be spent again after each deposit.
+    // Only recent epochs count. Otherwise a small margin would accumulate over the years and be spent again after each deposit.
     private const ulong EarningEpochs = 20;
 
-    /// <summary>The latest time for which it has paid this keeper; null if it has not.</summary>
+    /// <summary>The most recent period for which the endowment has paid this keeper, or null if it has never paid.</summary>
     public PaidTime? Paid { get; init; }
 
     /// <summary>Whether the endowment would pay for its storage if gas were free.</summary>
     public bool CoversStorage => Terms.RatePerDay * EpochMs >= StorageCost * Endowment.Day * 1000;
 
-    /// <summary>The date up to which the keeper renews blobs that are stored until the given one; null if it advances nothing.</summary>
+    /// <summary>
+    /// Returns the date to which the keeper renews blobs that are stored until the given date, or null if it gives no credit.
+    /// </summary>
     public ulong? FindEnd(ulong storedUntil)
     {
-        // The owner chooses the first paid date, so time before it may never have been paid for.
+        // The owner chooses the initial paid date, so the time before it may never have been paid for.
         if (!CoversStorage || Terms.PaidUntil == 0 || Terms.PaidUntil > storedUntil + EpochMs / 1000)
             return null;
 
@@ -46,12 +49,15 @@ internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger Storage
         return epochs > 0 ? (ulong)DateAfter(epochs) : null;
     }
 
-    /// <summary>The pay for the days from the paid date to this one, which can no longer be claimed.</summary>
+    /// <summary>Returns the payment for the days between the paid date and the given date, which can no longer be claimed.</summary>
     public BigInteger ForfeitedBy(ulong date) => Terms.PayFor(date, now: Terms.PaidUntil);
 
     private BigInteger DateAfter(BigInteger epochs) => Terms.PaidUntil + epochs * EpochMs / 1000;
 
-    /// <summary>The last epochs of a balance may not pay for a claim. The keeper buys them from its margin on the earlier ones.</summary>
+    /// <summary>
+    /// Counts the epochs that the keeper's margin on earlier epochs pays for. The last epochs of a balance may not cover the cost of a
+    /// claim, so the keeper buys them from this margin.
+    /// </summary>
     private BigInteger CountEarnedEpochs()
     {
         if (Paid is null)

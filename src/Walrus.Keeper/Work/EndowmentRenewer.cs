@@ -5,7 +5,8 @@ using Walrus.Keeper.Books;
 namespace Walrus.Keeper.Work;
 
 /// <summary>
-/// Renews the endowments that no claim is about to renew. It never calls the chain, so neither gas nor a stuck transaction delays it.
+/// Renews endowments that will not be renewed by an upcoming claim. This job never calls the chain, so gas prices and stuck transactions
+/// cannot delay it.
 /// </summary>
 internal sealed class EndowmentRenewer(
     KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, RenewalService renewals) : IJob

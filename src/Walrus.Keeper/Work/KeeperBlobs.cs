@@ -10,7 +10,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Keeper.Work;
 
-/// <summary>The keeper's side of the ledger. Its blobs are permanent and shared, so that any later keeper can extend them.</summary>
+/// <summary>Manages the keeper's blobs on the ledger. They are permanent and shared, so that any later keeper can extend them.</summary>
 internal sealed class KeeperBlobs(
     BlobServices services, GatewayOptions gateway, LedgerReplica replica, RenewalService renewals, KeeperSettings settings)
 {
@@ -18,20 +18,24 @@ internal sealed class KeeperBlobs(
 
     private Publisher Publisher => field ??= services.Publishers.For(gateway.Account);
 
-    /// <summary>Marks the copies that were stored for an order. A payer cannot forge it, and so claim that work has begun.</summary>
+    /// <summary>
+    /// Returns the key that marks the copies stored for an order. A payer cannot forge the key to pretend that work has begun.
+    /// </summary>
     public IdempotencyKey KeyOf(Bytes32 order) => new(settings.Key.Mark(order));
 
-    /// <summary>The longest-lived shared permanent copy of each blob that has one.</summary>
+    /// <summary>Returns the longest-lived shared permanent copy of each blob that has one.</summary>
     public SharedBlob[] FindCopies(IEnumerable<BlobId> blobs) =>
         replica.Read(machine => blobs.Select(machine.FindSharedCopy).OfType<SharedBlob>().ToArray());
 
-    /// <summary>The copies that end earlier than this.</summary>
+    /// <summary>Returns the copies that expire before the given epoch.</summary>
     public DueBlob[] FindDue(IEnumerable<BlobId> blobs, Epoch end) =>
         [.. FindCopies(blobs).Where(copy => copy.Blob.End < end).Select(copy => new DueBlob(copy.Id, end))];
 
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
-    /// <summary>A blob that cannot be stored, so that the others would be paid for in vain. The blocklist stops no renewal.</summary>
+    /// <summary>
+    /// Finds a blob that cannot be stored, in which case paying for the others would be wasted. The blocklist does not apply to renewals.
+    /// </summary>
     public BlobId? FindRefused(IEnumerable<BlobId> blobs, bool isNew) => replica.Read(machine => blobs
         .Where(blob => machine.FindBlob(blob)?.IsClosed == true || (isNew && services.Blocklist?.Contains(blob) == true))
         .Cast<BlobId?>()
@@ -40,7 +44,7 @@ internal sealed class KeeperBlobs(
     public async Task<IEnumerable<BlobId>> ListAsync(BlobId collection, CancellationToken cancellationToken) =>
         (await services.UnfilteredCollections.OpenAsync(collection, cancellationToken)).Blobs;
 
-    /// <summary>The store's key follows from the order, so a registration from before a crash is used again.</summary>
+    /// <summary>Stores a blob. The idempotency key is derived from the order, so a registration from before a crash is reused.</summary>
     public async Task StoreAsync(IBlobSource source, Bytes32 order, Epoch end, CancellationToken cancellationToken)
     {
         IdempotencyKey key = KeyOf(order);
@@ -58,8 +62,8 @@ internal sealed class KeeperBlobs(
         await Publisher.StoreAsync(source, request, Publisher.Now(), cancellationToken);
     }
 
-    /// <summary>Extends those that end earlier, for a proof that needs this end.</summary>
-    /// <exception cref="ChainException">A blob did not get it.</exception>
+    /// <summary>Extends the blobs that expire before the end epoch that a proof requires.</summary>
+    /// <exception cref="ChainException">A blob could not be extended.</exception>
     public async Task ExtendAsync(IReadOnlyList<BlobId> blobs, Epoch end, CancellationToken cancellationToken)
     {
         await replica.RequireCaughtUpAsync(cancellationToken);

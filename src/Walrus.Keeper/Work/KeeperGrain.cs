@@ -18,15 +18,16 @@ namespace Walrus.Keeper.Work;
 [Alias("walrus.keeper"), GrainInterfaceType("walrus.keeper")]
 internal interface IKeeperGrain : IGrainWithStringKey
 {
-    /// <summary>Does what is due, until a transaction has to wait for its block. Returns the last failure, or null.</summary>
+    /// <summary>Sends the transactions that are due, and stops when one remains pending. Returns the last failure, or null.</summary>
     [Alias("act"), ResponseTimeout("00:10:00")]
     Task<string?> ActAsync();
 }
 
 /// <summary>
-/// Owns the key's nonce, and extends blobs before it asks to be paid. It has no state of its own: a round may be cut short anywhere.
+/// Owns the key's nonce, and extends blobs before it requests payment. The grain has no persistent state, so a round can be interrupted at
+/// any point.
 /// </summary>
-/// <remarks>It activates at its caller, because only processes with a keeper have the key.</remarks>
+/// <remarks>The grain is activated on the caller's silo, because only processes that run a keeper have the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class KeeperGrain(
     Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, LightClientUpkeep upkeep,
@@ -35,10 +36,10 @@ internal sealed class KeeperGrain(
 {
     private const int TransactionsPerRound = 32;
 
-    // A development chain has made its block by then, before its clock is moved on.
+    // This gives a development chain time to produce its block before its clock is advanced.
     private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(3);
 
-    // If a new block did not help, the chain's clock is behind, and more blocks would only waste gas.
+    // If a new block did not help, the chain's clock is behind, and producing more blocks would only waste gas.
     private static readonly TimeSpan WakeUpPause = TimeSpan.FromMinutes(5);
 
     private TransactionSender? _sender;
@@ -46,10 +47,10 @@ internal sealed class KeeperGrain(
     private DateTimeOffset _nextWakeUp;
     private string? _failure;
 
-    /// <summary>A call, and the most wei that it may cost.</summary>
+    /// <summary>A call and its maximum cost in wei.</summary>
     private sealed record PreparedCall(ContractCall Call, BigInteger? Budget);
 
-    /// <summary>Work that ends in a transaction. Preparing it returns null if none is needed after all.</summary>
+    /// <summary>Work that results in a transaction. Preparing the work returns null if no transaction is needed after all.</summary>
     private sealed record WorkItem(string Name, Func<CancellationToken, Task<PreparedCall?>> PrepareAsync);
 
     private CancellationToken Stopping => lifetime.ApplicationStopping;
@@ -71,7 +72,7 @@ internal sealed class KeeperGrain(
         }
     }
 
-    /// <summary>Returns whether a transaction has got into a block.</summary>
+    /// <summary>Sends the next transaction, and returns whether it was mined successfully.</summary>
     private async Task<bool> SendNextAsync()
     {
         ChainView view = watch.IsDue ? await watch.ReadAsync(Stopping) : watch.View!;
@@ -82,10 +83,10 @@ internal sealed class KeeperGrain(
         if (isIdle || await sender.TakeTurnAsync(Stopping) is not { } turn)
             return false;
 
-        // What is read after the turn shows all that earlier turns have done.
+        // Read the chain after taking the turn, so that the view includes the effects of all earlier turns.
         view = await watch.ReadAsync(Stopping);
         WorkItem refresh = new("The light client", stop => MaintainLightClientAsync(view, stop));
-        // However slow the other work is, the light client gets its next chance in time.
+        // Limit the duration of the other work, so that the light client is always maintained in time.
         var limit = TimeSpan.FromSeconds(Math.Clamp(view.Deployment.Terms.TrustingPeriod / 12.0, 30, 300));
         using CancellationTokenSource timeout = new(limit, clock.Underlying);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Stopping);
@@ -135,7 +136,9 @@ internal sealed class KeeperGrain(
         return ListPayments(view).Any();
     }
 
-    /// <summary>The book may be behind, so each payment is checked against the latest block when it is prepared.</summary>
+    /// <summary>
+    /// Lists the payments that are due. The index may be stale, so each payment is checked against the latest block when it is prepared.
+    /// </summary>
     private IEnumerable<WorkItem> ListPayments(ChainView view)
     {
         Market market = planner.ReadMarket(view);
@@ -175,7 +178,9 @@ internal sealed class KeeperGrain(
         return null;
     }
 
-    /// <summary>A claim that is not final yet counts as made, and money that is not final yet does not count.</summary>
+    /// <summary>
+    /// Combines the latest and final states conservatively: a claim counts before it is final, but a deposit counts only once it is final.
+    /// </summary>
     private static Endowment WithFinalMoney(Endowment latest, Endowment final) => latest with
     {
         Balance = BigInteger.Min(latest.Balance, final.Balance),
@@ -203,7 +208,7 @@ internal sealed class KeeperGrain(
         return receipt.Succeeded;
     }
 
-    /// <summary>One failure does not hold up the other work, unless a transaction may be on its way.</summary>
+    /// <summary>Tries to send a work item. A failure does not block the other work, unless the transaction may have been sent.</summary>
     private async Task<bool> TrySendAsync(TransactionSender sender, Turn turn, WorkItem work, CancellationToken cancellationToken)
     {
         try

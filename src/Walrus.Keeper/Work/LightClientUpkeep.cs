@@ -7,12 +7,15 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Keeper.Work;
 
-/// <summary>Finds what the light client needs next: the first hand-over that it lacks, or a refresh at a third of its period.</summary>
+/// <summary>
+/// Determines the next call that the light client needs: the first missing hand-over, or a refresh once a third of the trusting period has
+/// passed.
+/// </summary>
 internal sealed class LightClientUpkeep(LedgerReplica replica, CheckpointKeeper checkpoints, LedgerFounding founding)
 {
     private static readonly TimeSpan HandoverLimit = TimeSpan.FromSeconds(5);
 
-    // The committee is the same in these epochs, so their hand-overs need not be read again.
+    // The committee did not change in this range of epochs, so their hand-overs do not need to be read again.
     private (Epoch From, Epoch To) _unchanged;
 
     public async Task<ContractCall?> FindCallAsync(ChainView view, CancellationToken cancellationToken)
@@ -34,11 +37,11 @@ internal sealed class LightClientUpkeep(LedgerReplica replica, CheckpointKeeper 
         }
 
         ulong period = view.Deployment.Terms.TrustingPeriod;
-        // The first checkpoint of a new committee ends the power of the old one's keys.
+        // The first checkpoint of a new committee invalidates the previous committee's keys.
         bool isDue = view.TrustLeft <= period - period / 3, isFirst = view.Client.Epoch < view.Committees.Since;
         if (!(isDue || isFirst) || head.Height <= view.Client.Height || head.Epoch < first || IsAhead(head, view))
             return null;
-        // A ledger that stands still, or whose clock is far behind, must not cost a refresh for each of its blocks.
+        // If the ledger is stalled or its clock is far behind, avoid paying for a refresh for each of its blocks.
         if (!isFirst && head.TimestampMs / 1000 + period < view.Client.TrustedUntil + period / 6)
             return null;
         Checkpoint checkpoint = await checkpoints.CertifyAsync(head) ?? throw new ChainException("Too few nodes sign checkpoints.");

@@ -7,34 +7,34 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Keeper.Work;
 
-/// <summary>What storage and gas cost at one moment, and which dates can be proven. Times are Unix seconds.</summary>
+/// <summary>A snapshot of storage and gas costs, and of the dates that can be proven. Times are Unix seconds.</summary>
 internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, Keeping Keeping, RedStuffParameters Parameters)
 {
-    // A claim's block comes later than its plan, so a plan leaves this much to spare.
+    // A claim is mined some time after it is planned, so a plan leaves this many seconds to spare.
     private const ulong Slack = 120;
 
     public required ulong WritePrice { get; init; }
 
     public required ulong StoreFee { get; init; }
 
-    /// <summary>FROST in the keeper's account.</summary>
+    /// <summary>The balance of the keeper's account, in FROST.</summary>
     public required ulong Funds { get; init; }
 
-    /// <summary>The most wei that a settlement or a claim costs at present.</summary>
+    /// <summary>The current maximum cost of a settlement or a claim, in wei.</summary>
     public required BigInteger GasCost { get; init; }
 
     public ulong Now => Math.Max(Chain.Time, NetworkTime);
 
-    /// <summary>The longest time that a proof can show, less a little for the time that passes until it is used.</summary>
+    /// <summary>The longest duration that a proof can cover, minus a small allowance for the time until the proof is used.</summary>
     public ulong Lifetime => SecondsOf(Keeping.MaxEpochsAhead - 1) - Math.Min(Slack, SecondsOf(1) / 2);
 
-    /// <summary>The epochs that a regular renewal adds. It comes with a quarter of the lifetime left.</summary>
+    /// <summary>The number of epochs that a regular renewal adds. A renewal happens when a quarter of the lifetime is left.</summary>
     public uint EpochsPerRenewal => Math.Max(Keeping.MaxEpochsAhead, Keeping.Window + 2) - Keeping.Window - 1;
 
-    /// <summary>The least time that the keeper needs between paying for storage and being paid.</summary>
+    /// <summary>The minimum time that the keeper needs between paying for storage and being paid.</summary>
     public ulong Margin => Math.Min(10 * 60, Lifetime / 16);
 
-    /// <summary>Why no proof would be accepted now; null if one would.</summary>
+    /// <summary>The reason why no proof would be accepted now, or null if proofs are accepted.</summary>
     public string? Obstacle =>
         Chain.Client.IsFrozen ? "the light client is frozen"
         : Chain.Balance < GasCost ? "the keeper cannot pay for gas"
@@ -59,23 +59,27 @@ internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, K
 
     public ulong SecondsOf(uint epochs) => epochs * EpochMs / 1000;
 
-    /// <summary>The whole epochs in so many seconds.</summary>
+    /// <summary>Returns the number of whole epochs in the given number of seconds.</summary>
     public uint EpochsIn(ulong seconds) => uint.CreateSaturating((UInt128)seconds * 1000 / EpochMs);
 
-    /// <summary>A blob's encoded size, rounded up to a MiB.</summary>
+    /// <summary>Returns a blob's encoded size, rounded up to a whole MiB.</summary>
     public ulong SizeOf(long length) => Pricing.Units((ulong)Parameters.EncodedLength(length)) * (ulong)RedStuffParameters.StorageUnit;
 
     public uint EpochsUntil(Epoch end) => end > Epoch ? end.Value - Epoch.Value : 0;
 
-    /// <summary>The latest date on which a blob with this end expires, if epochs change on time.</summary>
+    /// <summary>Returns the latest date on which a blob with the given end epoch expires, assuming that epochs change on time.</summary>
     public ulong DateOf(Epoch end) => Now + SecondsOf(EpochsUntil(end));
 
-    /// <summary>The end that adds the whole epochs up to a date to the current one, as far as the network sells.</summary>
+    /// <summary>
+    /// Returns the end epoch that covers the current epoch and all whole epochs until a date, limited to the network's maximum.
+    /// </summary>
     public Epoch EndWithin(ulong date) => Epoch.Plus(Math.Min(Keeping.MaxEpochsAhead - 1, EpochsIn(date - Math.Min(date, Now))) + 1);
 
     public ulong SafeDate(Epoch end) => Earliest + (end > Epoch ? SecondsOf(end.Value - Epoch.Value - 1) : 0);
 
-    /// <summary>The first end whose safe date reaches a date; null if the network does not sell so far ahead.</summary>
+    /// <summary>
+    /// Returns the first end epoch whose safe date reaches the given date, or null if the network does not sell storage that far ahead.
+    /// </summary>
     public Epoch? EndFor(ulong date)
     {
         BigInteger epochs = BigInteger.Max(1, TokenPrice.DivideUp(((BigInteger)date - Earliest) * 1000, EpochMs)) + 1;

@@ -9,17 +9,19 @@ using Walrus.Keeper.Watching;
 
 namespace Walrus.Keeper.Work;
 
-/// <summary>The work with bytes, which stays in the process that has them: it reads manifests, and stores complete orders.</summary>
+/// <summary>
+/// Reads manifests and stores fully uploaded orders. This work needs the blob data, so it runs in the process that has the data.
+/// </summary>
 internal sealed class OrderStorer(
     KeeperSettings settings, EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged,
     LedgerReplica replica, NetworkClock clock, KeeperHealth health, FailureLog failures, EscrowWatch events) : IJob
 {
     private const int AtOnce = 4;
 
-    // Each block settles one order at most, so a longer queue could outlast their deadlines.
+    // Each block settles at most one order, so orders in a longer queue could miss their deadlines.
     private const int MaxUnsettled = 16;
 
-    // Reads pause during a storage challenge.
+    // Reading a manifest needs a timeout, because reads pause during a storage challenge.
     private static readonly TimeSpan ManifestLimit = TimeSpan.FromSeconds(10);
 
     public JobOptions Options { get; } =
@@ -27,7 +29,7 @@ internal sealed class OrderStorer(
 
     public TimeSpan Period => settings.Period;
 
-    /// <summary>One order's failure does not hold up the others.</summary>
+    /// <summary>Processes all orders and endowments. A failure in one does not block the others.</summary>
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         string? failure = null;
@@ -74,7 +76,7 @@ internal sealed class OrderStorer(
                 return;
             Market market = planner.ReadMarket(view);
             (OrderReport report, Job? job) = planner.Plan(order, market);
-            // A price or a deadline that fails now may pass later, so those orders keep their uploads.
+            // An order that is declined because of its price or deadline may be accepted later, so its uploads are kept.
             if (order.Flaw is not null || report.Progress is OrderProgress.Settled or OrderProgress.Expired || job?.Unstored is [])
                 staged.Delete(order);
             else if (job is not null && job.Cost <= market.Funds && CanSettle(market))
@@ -90,7 +92,10 @@ internal sealed class OrderStorer(
         market.Obstacle is null && market.Chain.GasPrice <= settings.Sending.MaxFee
         && book.Orders.Count(order => order.IsWatched && planner.Plan(order, market).Job is { Unstored: [] }) < MaxUnsettled;
 
-    /// <summary>Existing copies come first. If one ended meanwhile, the payer could withhold it, and get the rest for nothing.</summary>
+    /// <summary>
+    /// Extends the existing copies, then stores the uploads. If a copy expired in the meantime, the payer could withhold that blob and get
+    /// the other blobs stored for free.
+    /// </summary>
     private async Task StoreAllAsync(OrderEntry order, Job job, CancellationToken cancellationToken)
     {
         await blobs.ExtendAsync(order.Blobs, job.End, cancellationToken);

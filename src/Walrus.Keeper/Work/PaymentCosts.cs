@@ -6,23 +6,23 @@ using Walrus.Grains.Time;
 namespace Walrus.Keeper.Work;
 
 /// <summary>
-/// What a settlement or a claim costs on this chain. The keeper must know that before it buys storage, but can estimate the call only
-/// afterwards. So it measures the parts that differ between chains, and learns from its own transactions.
+/// Estimates the cost of a settlement or a claim on this chain. The keeper needs the cost before it buys storage, but can estimate the
+/// actual call only afterwards. It therefore measures the costs that differ between chains, and learns from its own transactions.
 /// </summary>
 internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, NetworkClock clock)
 {
-    // On Ethereum: a proof and a payment in an ERC-20, and what each absent member adds.
+    // The gas on Ethereum for a proof with an ERC-20 payment, and the additional gas for each member that did not sign.
     private const ulong PaymentGas = 400_000, GasPerAbsent = 6000;
 
-    // A payment checks the same signature as a refresh, and needs up to this much more.
+    // A payment checks the same signature as a refresh, and needs up to this much additional gas.
     private const ulong GasAboveRefresh = 100_000;
 
     private const int IdleRoundsPerMeasurement = 20;
 
-    // Rollups of the OP Stack price data here. Elsewhere the account is empty, and a call returns nothing.
+    // OP Stack rollups have their data fee oracle at this address. On other chains the account is empty, and a call returns nothing.
     private static readonly EvmAddress FeeOracle = EvmAddress.Parse("0x420000000000000000000000000000000000000f");
 
-    // As long as a settlement, and it does not compress.
+    // Incompressible data that is as long as a settlement.
     private static readonly byte[] SampleData = [.. Enumerable.Range(0, 40).SelectMany(static index => SHA256.HashData([(byte)index]))];
 
     private volatile Measurement? _measured;
@@ -33,10 +33,10 @@ internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, Network
 
     public bool IsMeasured => _measured is not null;
 
-    /// <summary>The wei that a rollup charges on top of the gas.</summary>
+    /// <summary>The fee in wei that a rollup charges in addition to the gas.</summary>
     public BigInteger DataFee => _measured?.DataFee ?? _lastReceipt?.DataFee ?? 0;
 
-    /// <summary>The most wei that being paid costs, with a committee of this size.</summary>
+    /// <summary>Returns the maximum cost in wei of collecting a payment with a committee of the given size.</summary>
     public BigInteger At(BigInteger gasPrice, int members)
     {
         ulong expected = PaymentGas + GasPerAbsent * (ulong)(members / 3) + (_measured?.Surcharge ?? 0);
@@ -51,7 +51,9 @@ internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, Network
         _measured = new Measurement(surcharge, await FindDataFeeAsync(cancellationToken), clock.GetTimestamp());
     }
 
-    /// <summary>Refreshes count too. Otherwise one high estimate could stop all payments, and so never be corrected.</summary>
+    /// <summary>
+    /// Records a gas estimate. Refreshes are included, because otherwise one high estimate could stop all payments and never be corrected.
+    /// </summary>
     public void NoteEstimate(string call, ulong gas)
     {
         if (IsLikePayment(call))
@@ -75,7 +77,7 @@ internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, Network
         }
         catch (RpcException refused) when (refused.Revert is not null)
         {
-            // This chain has another contract there.
+            // This chain has a different contract at that address.
             return null;
         }
     }

@@ -8,22 +8,22 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Keeper.Work;
 
-/// <summary>Work that is paid for.</summary>
-/// <param name="End">The epoch until which all blobs must last.</param>
+/// <summary>The storage work that an order or an endowment pays for.</summary>
+/// <param name="End">The epoch until which all blobs must be stored.</param>
 /// <param name="Unstored">The blobs that have no shared copy yet.</param>
-/// <param name="Cost">FROST that are left to spend.</param>
-/// <param name="Budget">The most wei that being paid may cost.</param>
+/// <param name="Cost">The remaining cost of the work, in FROST.</param>
+/// <param name="Budget">The maximum cost of collecting the payment, in wei.</param>
 internal sealed record Job(Epoch End, BlobId[] Unstored, BigInteger Cost, BigInteger Budget);
 
 /// <summary>
-/// Decides what an order or an endowment needs next, from the chain and the ledger alone. So the same decision starts new work and
-/// resumes that of a killed process. What is spent no longer counts, so work that has begun is finished.
+/// Decides what an order or an endowment needs next, based only on the chain and the ledger. The same logic therefore starts new work and
+/// resumes the work of a killed process. Money that is already spent is ignored, so started work gets finished.
 /// </summary>
 internal sealed class Planner(
     KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs, RenewalService renewals,
     PaymentCosts costs)
 {
-    // The encoded bytes that even a slow network stores.
+    // The number of encoded bytes per second that even a slow network can store.
     private const ulong StoredPerSecond = 8 << 20;
 
     private const string TooLittle = "it does not pay for more storage and the gas";
@@ -31,7 +31,7 @@ internal sealed class Planner(
     public Market ReadMarket(ChainView view) =>
         replica.Read(machine => Market.Of(machine, view, clock.GetUnixMilliseconds() / 1000, gateway.Account.Address, costs));
 
-    /// <summary>There is a job only while the order is being stored.</summary>
+    /// <summary>Plans an order. A job is returned only while the order is being stored.</summary>
     public (OrderReport Report, Job? Job) Plan(OrderEntry order, Market market)
     {
         Order terms = order.Terms;
@@ -72,7 +72,9 @@ internal sealed class Planner(
         (OrderReport, Job?) Without(OrderProgress progress, string? reason = null) => (new(order.Id, terms, progress, [], reason), null);
     }
 
-    /// <summary>There is a job when the paid time runs out within a quarter of the longest lifetime, and more time pays.</summary>
+    /// <summary>
+    /// Plans an endowment. A job is returned if the paid time ends within a quarter of the maximum lifetime and a renewal pays enough.
+    /// </summary>
     public (EndowmentReport Report, Job? Job) Plan(EndowmentEntry entry, Endowment terms, Market market)
     {
         (EndowmentReport report, SharedBlob[] copies) = Inspect(entry, terms, market);
@@ -88,7 +90,7 @@ internal sealed class Planner(
             return (WithoutClaim(report, credit, market), null);
 
         bool isDue = terms.PaidUntil <= market.Now + window && !(present > renewals.LatestEndToRenew);
-        // Gas may get cheaper, so a claim at a loss waits until pay is being forfeited, or credit no longer renews the blobs.
+        // Gas may get cheaper, so postpone an unprofitable claim until payment is being forfeited or credit no longer renews the blobs.
         bool isLate = terms.PaidUntil <= market.Now || market.EpochsUntil(present) <= Math.Max(market.Keeping.Window / 2, 1);
         Job? job = isDue ? PlanClaim(terms, copies, present, market, acceptsLoss: isLate && credit.CoversStorage) : null;
         bool willPay = WillClaimPay(credit, market), willCoverGas = WillLateClaimCoverGas(credit, market);
@@ -96,7 +98,7 @@ internal sealed class Planner(
         if (isDue && (!expectsClaim || FindClaimObstacle(market) is not null))
             return (WithoutClaim(report, credit, market), job);
 
-        // The owner should learn of a rate that is too low before the renewal is due.
+        // Tell the owner that the rate is too low before the renewal is due.
         if (job is null && !willPay && !willCoverGas)
             return (WithoutClaim(report, credit, market) with { Obstacle = null, ClaimObstacle = null }, null);
 
@@ -104,7 +106,9 @@ internal sealed class Planner(
         return (report with { LastsUntil = Math.Max(report.LastsUntil, funded), IsAtLoss = !willPay }, job);
     }
 
-    /// <summary>The end that an endowment's blobs should get now, although no claim follows; null if there is none.</summary>
+    /// <summary>
+    /// Returns the end epoch to which an endowment's blobs should be extended without a claim, or null if no extension is needed.
+    /// </summary>
     public Epoch? FindEndWithoutClaim(EndowmentEntry entry, Market market)
     {
         if (entry.Terms is not { } terms)
@@ -118,7 +122,7 @@ internal sealed class Planner(
 
     public static string TooSmall(ulong declared, ulong actual) => $"it declares {declared} encoded bytes, but has at least {actual}";
 
-    /// <summary>Reports what is stored, and any obstacle that does not depend on prices.</summary>
+    /// <summary>Reports the stored blobs, and any obstacle that does not depend on prices.</summary>
     private (EndowmentReport Report, SharedBlob[] Copies) Inspect(EndowmentEntry entry, Endowment terms, Market market)
     {
         SharedBlob[] copies = blobs.FindCopies(entry.Blobs);
@@ -156,7 +160,7 @@ internal sealed class Planner(
         };
     }
 
-    /// <summary>Whether the next regular claim would pay for its storage and its gas at today's prices.</summary>
+    /// <summary>Returns whether the next regular claim would cover its storage and gas at current prices.</summary>
     private bool WillClaimPay(Credit credit, Market market)
     {
         Endowment terms = credit.Terms;
@@ -166,7 +170,10 @@ internal sealed class Planner(
         return terms.RatePerDay * seconds / Endowment.Day >= storage + gas;
     }
 
-    /// <summary>Whether the longest claim would cover its gas, and the rate a renewal's storage, although not both together.</summary>
+    /// <summary>
+    /// Returns whether the longest possible claim would cover its gas and the rate would cover a renewal's storage, each considered
+    /// separately.
+    /// </summary>
     private bool WillLateClaimCoverGas(Credit credit, Market market)
     {
         Endowment terms = credit.Terms;
@@ -176,20 +183,23 @@ internal sealed class Planner(
             && BigInteger.Min(terms.PriceOf(market.Lifetime), terms.Balance) >= gas;
     }
 
-    /// <summary>Why the keeper can send no claim at all, however well it would pay.</summary>
+    /// <summary>Returns the reason why the keeper cannot send any claim, regardless of how much it would pay.</summary>
     private string? FindClaimObstacle(Market market) =>
         market.Obstacle ?? (market.Chain.GasPrice > settings.Sending.MaxFee ? "gas costs more than --evm-max-fee" : null);
 
-    /// <summary>A claim that covers its gas costs less than credit. If it also covers its storage, it loses at most its gas.</summary>
+    /// <summary>
+    /// Plans a claim. A claim that covers its gas is cheaper than renewing on credit. If it also covers its storage, the loss is at most
+    /// the gas.
+    /// </summary>
     private Job? PlanClaim(Endowment terms, SharedBlob[] copies, Epoch present, Market market, bool acceptsLoss)
     {
         TokenPrice price = settings.Prices.Find(terms.Token)!;
         Epoch funded = market.EndWithin(terms.FundedUntil(market.Now));
-        // If more storage does not pay, a claim for what is already there may.
+        // If buying more storage is unprofitable, a claim for the existing storage may still be profitable.
         foreach (Epoch end in (Epoch[])[funded > present ? funded : present, present])
         {
             BigInteger cost = market.CostOfExtending(copies, end), pay = terms.PayFor(market.SafeDate(end), market.Now);
-            // Without a new epoch to show, claims would follow each other for the seconds in between.
+            // Require a new epoch, or the keeper would claim repeatedly for the few seconds since the previous claim.
             bool isNew = market.SafeDate(end) >= Math.Max(terms.PaidUntil, market.Now) + market.SecondsOf(1) / 2;
             BigInteger storage = price.Of(cost, wei: 0), gas = price.Of(frost: 0, market.GasCost);
             if (isNew && pay > 0 && pay >= (acceptsLoss ? BigInteger.Max(storage, gas) : storage + gas))
@@ -200,8 +210,8 @@ internal sealed class Planner(
     }
 
     /// <summary>
-    /// Anyone can claim for the keeper with a longer copy of their own. The keeper's copies must then follow, or they would end before
-    /// the next renewal. Returns the end that is paid for but not bought; null if there is none.
+    /// Returns the end epoch that has been paid for but not yet bought, or null if there is none. Anyone can claim on the keeper's behalf
+    /// using their own longer-lived copy. The keeper must then extend its copies to match, or they would expire before the next renewal.
     /// </summary>
     private Epoch? FindOwedEnd(EndowmentEntry entry, Endowment terms, SharedBlob[] copies, Epoch present, Market market)
     {
@@ -218,7 +228,10 @@ internal sealed class Planner(
         }
     }
 
-    /// <summary>Credit starts when a claim is overdue, and buys a few epochs at a time, because the owner may replace the keeper.</summary>
+    /// <summary>
+    /// Returns the end epoch to buy on credit. Credit starts when a claim is overdue, and buys only a few epochs at a time because the
+    /// owner may replace the keeper.
+    /// </summary>
     private static Epoch? FindAdvancedEnd(Credit credit, Epoch present, Market market)
     {
         uint least = Math.Max(market.Keeping.Window * 3 / 4, 1);
@@ -228,8 +241,9 @@ internal sealed class Planner(
     }
 
     /// <summary>
-    /// The limit is the gas of one claim. It grows when gas is expensive, and a stranger pays about as much to create an endowment.
-    /// While no claim can be sent, which no stranger can cause, even the largest endowment gets a quarter of the longest lifetime.
+    /// Calculates an endowment's credit. The limit is the gas cost of one claim, so it grows when gas is expensive, and an attacker pays
+    /// about as much to create an endowment. While no claim can be sent, which an attacker cannot cause, even the largest endowment gets a
+    /// quarter of the maximum lifetime.
     /// </summary>
     private Credit CreditOf(EndowmentEntry entry, EndowmentReport report, Market market)
     {
@@ -255,7 +269,9 @@ internal sealed class Planner(
         : blobs.FindRefused(entry.Blobs, isNew: entry is OrderEntry) is { } refused ? $"the blob {refused} is blocked or invalid"
         : null);
 
-    /// <summary>Its owner must not be able to send the pay elsewhere after the keeper has bought the storage.</summary>
+    /// <summary>
+    /// Checks that the owner cannot redirect the payment after the keeper has bought the storage. Returns the risk, or null.
+    /// </summary>
     private string? FindRisk(Endowment terms, Market market) =>
         terms.KeeperAt(market.Now) != settings.Key.Address ? "this keeper has not taken over yet, or has been replaced"
         : terms.KeeperAt(market.Now + market.Margin) != settings.Key.Address ? "another keeper is about to take over"
