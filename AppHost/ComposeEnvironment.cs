@@ -11,12 +11,14 @@ using Map = System.Collections.Generic.Dictionary<string, object>;
 namespace Walrus.AppHost;
 
 /// <summary>
-/// Publishes the application's containers for Docker Compose: the Compose file, the cluster's secret and the database's password.
-/// Publishing into the same folder again keeps the secrets, and so the network.
+/// Publishes the application for Docker Compose by writing the Compose file, the cluster secret and the database password. Publishing to
+/// the same folder again keeps the secrets, and therefore the network.
 /// </summary>
 internal sealed partial class ComposeEnvironment(NetworkSettings network) : Resource("compose"), IComputeEnvironmentResource
 {
-    /// <summary>Makes the gateway require tokens. Compose leaves it out, because its ports start out on loopback.</summary>
+    /// <summary>
+    /// The variable that makes the gateway require tokens. Compose omits it, because its ports are bound to loopback by default.
+    /// </summary>
     public const string TokenVariable = "Walrus__JwtDecodeSecret";
 
     private const string Database = "postgres", Password = "${POSTGRES_PASSWORD:?is missing from .env}";
@@ -61,7 +63,7 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         context.Summary.Add("Docker Compose", file);
     }
 
-    /// <summary>Earlier releases published key files. A container that still has its own imports them into the cluster.</summary>
+    /// <summary>Finds the key files that earlier releases published for a container. The container imports them into the cluster.</summary>
     private static string[] FindOldKeys(string folder, ContainerResource container)
     {
         DirectoryInfo keys = new(Path.Combine(folder, "secrets", "keys"));
@@ -109,7 +111,7 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         };
         if (keys.Length > 0)
             service["secrets"] = keys.Select(key => new { source = key, target = $"{network.KeysFolder}/{key}" });
-        // The gateway pays for every store and the dashboard has no login, so all ports start out on loopback.
+        // The gateway pays for every store and the dashboard has no login, so all ports are bound to loopback by default.
         if (ports.ContainsKey("dashboard"))
             service["ports"] = new[]
             {
@@ -120,7 +122,9 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         string Expose(string endpoint, string address) => $"{address}:{ports[endpoint]}:{ports[endpoint]}";
     }
 
-    /// <summary>Prints the status line of <c>/health</c>. The image has bash and openssl, but neither curl nor wget.</summary>
+    /// <summary>
+    /// Returns a command that prints the status line of <c>/health</c>. The image has bash and openssl, but neither curl nor wget.
+    /// </summary>
     private static string AskForHealth(Dictionary<string, int?> ports)
     {
         const string Request = @"printf 'GET /health HTTP/1.0\r\n\r\n'";

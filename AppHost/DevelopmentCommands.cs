@@ -2,10 +2,10 @@ using System.Net.Http.Json;
 
 namespace Walrus.AppHost;
 
-/// <summary>Commands of the Aspire dashboard, besides stopping and starting processes.</summary>
+/// <summary>The commands that the Aspire dashboard offers in addition to stopping and starting processes.</summary>
 internal static class DevelopmentCommands
 {
-    /// <summary>Adds the commands. The gateway carries them out, those on nodes as well.</summary>
+    /// <summary>Adds the commands. The gateway executes all of them, including the commands for nodes.</summary>
     public static void Add(IResourceBuilder<ProjectResource> gateway, IReadOnlyList<IResourceBuilder<ProjectResource>> nodes)
     {
         gateway.WithUrlForEndpoint("http", static _ => new() { Url = "/dev/v1/nodes", DisplayText = "Nodes and their shards" });

@@ -5,13 +5,13 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.AppHost;
 
-/// <summary>The folder of a network on this machine. The first start founds the network there, later ones continue it.</summary>
+/// <summary>The folder of a network on this machine. The first start founds the network there, and later starts resume it.</summary>
 internal static class NetworkFolder
 {
     private const long Capacity = 1L << 50;
     private static readonly TimeSpan UsualEpoch = TimeSpan.FromDays(1);
 
-    /// <summary>Makes sure that there is a genesis file, and that it is that of these settings.</summary>
+    /// <summary>Ensures that a genesis file exists and matches these settings.</summary>
     /// <exception cref="SettingException">The folder is unusable, or holds a network with other settings.</exception>
     public static void Prepare(NetworkSettings network)
     {
@@ -22,7 +22,7 @@ internal static class NetworkFolder
             else
                 Found(network);
 
-            // The folders of older networks lack this key.
+            // Create the bucket key, which is missing from the folders of older networks.
             if (network.S3Database is not null)
                 new KeyRing(network.KeysFolder, seed: null).Buckets();
         }

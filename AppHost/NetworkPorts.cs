@@ -5,16 +5,19 @@ using Microsoft.Extensions.Configuration;
 namespace Walrus.AppHost;
 
 /// <summary>
-/// The ports that the application listens on. One that is taken would answer with another network's data, or end a process.
+/// Checks the ports that the application listens on. If a port is already in use, clients could get another network's data, or a process
+/// could exit.
 /// </summary>
 internal static class NetworkPorts
 {
-    // Settings of Aspire: dashboard, telemetry and state of the resources.
+    // The Aspire settings for the dashboard, telemetry and resource service URLs.
     private static readonly string[] AspireUrls =
         ["ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL"];
 
-    /// <summary>Makes sure that all ports are free.</summary>
-    /// <exception cref="SettingException">Some are taken; each has its line, with the option that changes it.</exception>
+    /// <summary>Ensures that all ports are free.</summary>
+    /// <exception cref="SettingException">
+    /// Some ports are in use. The message has one line for each, with the option that changes it.
+    /// </exception>
     public static void RequireFree(NetworkSettings network, IConfiguration configuration)
     {
         IEnumerable<(int Port, string Option)> ports =

@@ -5,79 +5,80 @@ using Walrus.Client.Text;
 
 namespace Walrus.AppHost;
 
-/// <summary>Where the processes find each other and keep the ledger.</summary>
+/// <summary>Specifies where cluster membership and the ledger are stored.</summary>
 internal enum Topology
 {
-    /// <summary>In files on this machine.</summary>
+    /// <summary>They are stored in files on this machine.</summary>
     Local,
 
-    /// <summary>In a PostgreSQL database.</summary>
+    /// <summary>They are stored in a PostgreSQL database.</summary>
     Postgres,
 
-    /// <summary>In Azure storage.</summary>
+    /// <summary>They are stored in Azure Storage.</summary>
     Azure,
 
-    /// <summary>Nowhere in common: each operator keeps its own copy, and the committee orders it.</summary>
+    /// <summary>Nothing is shared. Each operator keeps its own copy of the ledger, and the committee orders the transactions.</summary>
     Operators,
 }
 
 /// <summary>
-/// The network's settings: section Walrus of appsettings.json, environment variables <c>Walrus__Nodes</c> …, or <c>--Walrus:Nodes=…</c>.
+/// The network's settings. They come from the Walrus section of appsettings.json, environment variables such as <c>Walrus__Nodes</c>, or
+/// arguments such as <c>--Walrus:Nodes=…</c>.
 /// </summary>
 internal sealed record NetworkSettings
 {
     private const int PortsPerOperator = 10;
 
-    /// <summary>Where the processes find each other and keep the ledger.</summary>
+    /// <summary>Where cluster membership and the ledger are stored.</summary>
     public required Topology Topology { get; init; }
 
-    /// <summary>Storage nodes, each a process.</summary>
+    /// <summary>The number of storage nodes. Each node runs in its own process.</summary>
     public required int Nodes { get; init; }
 
-    /// <summary>Shards of the network.</summary>
+    /// <summary>The number of shards.</summary>
     public required int Shards { get; init; }
 
-    /// <summary>Epoch duration; null when not asked for: then a day for a new network, and for others what they have.</summary>
+    /// <summary>The epoch duration. If null, a new network uses one day, and an existing network keeps its duration.</summary>
     public required TimeSpan? Epoch { get; init; }
 
-    /// <summary>Port of publisher, aggregator and ledger API.</summary>
+    /// <summary>The port of the publisher, the aggregator and the ledger API.</summary>
     public required int GatewayPort { get; init; }
 
-    /// <summary>Port of the network's dashboard.</summary>
+    /// <summary>The port of the network's dashboard.</summary>
     public required int DashboardPort { get; init; }
 
-    /// <summary>Port of S3; null: a free one.</summary>
+    /// <summary>The S3 port, or null to use a free port.</summary>
     public int? S3Port { get; init; }
 
-    /// <summary>Name of the connection string of the PostgreSQL database for S3's names; null when there is none, and so no S3.</summary>
+    /// <summary>The name of the connection string for S3's PostgreSQL database. If null, there is no database and S3 is disabled.</summary>
     public string? S3Database { get; init; }
 
-    /// <summary>Port of storage node 0.</summary>
+    /// <summary>The port of storage node 0.</summary>
     public required int NodeBasePort { get; init; }
 
-    /// <summary>Address of all listeners.</summary>
+    /// <summary>The address that all listeners bind to.</summary>
     public required string Bind { get; init; }
 
-    /// <summary>Folder of everything that the network keeps; in a container, where the volume is.</summary>
+    /// <summary>The folder for all of the network's data. In a container, this is the volume's mount point.</summary>
     public required string Data { get; init; }
 
-    /// <summary>Container image of the server, for publishing.</summary>
+    /// <summary>The server's container image, which is used for publishing.</summary>
     public required string Image { get; init; }
 
-    /// <summary>Whether the processes are containers, which found their cluster from a secret.</summary>
+    /// <summary>Whether the processes run as containers that derive their cluster from a secret.</summary>
     public bool IsPublished { get; init; }
 
-    /// <summary>Whether a published gateway stores without a token.</summary>
+    /// <summary>Whether a published gateway accepts stores without a token.</summary>
     public bool HasOpenGateway { get; init; }
 
     public string GenesisFile => In("genesis.bin");
 
     public string KeysFolder => In("keys");
 
-    // The folder of a container is named on any system.
+    // Always use a forward slash, because any operating system may publish a path for a container.
     public string In(string name) => $"{Data}/{name}";
 
-    /// <summary>Each independent operator has a gateway; a cluster has one.</summary>
+    /// <summary>The number of gateways: one for each independent operator, or one for a cluster.</summary>
     public int Gateways => Topology == Topology.Operators ? Nodes : 1;
 
     public int NodePort(int index) => NodeBasePort + index;
@@ -85,8 +86,8 @@ internal sealed record NetworkSettings
     public (int Gateway, int Dashboard) PortsOfGateway(int index) =>
         (GatewayPort + PortsPerOperator * index, DashboardPort + PortsPerOperator * index);
 
-    /// <summary>Reads the settings. A published deployment runs on many machines, in folders of their own.</summary>
-    /// <exception cref="SettingException">A value cannot be used.</exception>
+    /// <summary>Reads the settings. A published deployment runs on many machines, and each process has its own folder.</summary>
+    /// <exception cref="SettingException">A value is invalid.</exception>
     public static NetworkSettings Read(IDistributedApplicationBuilder builder)
     {
         IConfigurationSection section = builder.Configuration.GetSection("Walrus");
@@ -109,14 +110,14 @@ internal sealed record NetworkSettings
             Epoch = EpochOf(section),
             GatewayPort = Number(section, "GatewayPort", 31415, 1, lastPort),
             DashboardPort = Number(section, "DashboardPort", 31416, 1, lastPort),
-            // A network with another gateway port may run beside one that has the usual ports.
+            // A network with a custom gateway port may run alongside one that uses the default ports.
             S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null
                 ? null
                 : Number(section, "S3Port", 31417, 1, 65535),
             S3Database = topology == Topology.Operators ? null : hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),
-            // The user of the image owns this folder, and so a new volume that is mounted there.
+            // The image's user owns this folder, and therefore also owns a new volume that is mounted there.
             Data = isPublished ? "/home/app" : Path.GetFullPath(section["Data"] ?? Path.Combine(builder.AppHostDirectory, "data")),
             Image = section["Image"] ?? $"walrus-server:{typeof(NetworkSettings).Assembly.GetName().Version!.ToString(3)}",
         };

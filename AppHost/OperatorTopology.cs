@@ -31,7 +31,7 @@ internal static class OperatorTopology
             string[] owners = [NetworkFounder.NodeName(index), NetworkFounder.GatewayName(index)];
             foreach (string file in owners.SelectMany(owner => Directory.GetFiles(network.KeysFolder, $"{owner}.*")))
                 File.Move(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
-            // Every faucet pays from this account.
+            // Each operator's faucet pays from this account.
             File.Copy(development, Path.Combine(folder, Path.GetFileName(development)), overwrite: true);
         }
     }

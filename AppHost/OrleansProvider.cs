@@ -3,16 +3,17 @@ using Aspire.Hosting.Orleans;
 namespace Walrus.AppHost;
 
 /// <summary>
-/// A provider of Orleans by the settings that its package reads. Aspire knows by itself only those that take a service key.
+/// Configures an Orleans provider through the settings that its package reads. Aspire has built-in support only for providers that take a
+/// service key.
 /// </summary>
-/// <param name="type">Name of the provider.</param>
-/// <param name="database">The connection string that the settings name.</param>
+/// <param name="type">The name of the provider.</param>
+/// <param name="database">The connection string that the settings refer to.</param>
 internal sealed class OrleansProvider(string type, IResourceBuilder<IResourceWithConnectionString>? database = null)
     : IProviderConfiguration
 {
     private readonly Dictionary<string, string> _settings = new() { ["ProviderType"] = type };
 
-    /// <summary>Sets a value of the provider's section.</summary>
+    /// <summary>Sets a value in the provider's configuration section.</summary>
     public string this[string name]
     {
         set => _settings[name] = value;

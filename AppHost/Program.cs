@@ -3,8 +3,8 @@ using Aspire.Hosting.Orleans;
 using Walrus.AppHost;
 using Walrus.AppHost.Deploying;
 
-// The storage network as processes of its own: each storage node and the gateway are a resource, all in one Orleans cluster on one ledger.
-// "dotnet run --project AppHost" needs nothing but the .NET SDK; docs/reference/apphost.md has the settings.
+// Runs the storage network as separate processes. Each storage node and the gateway is a resource in one Orleans cluster with one ledger.
+// "dotnet run --project AppHost" needs only the .NET SDK. See docs/reference/apphost.md for the settings.
 IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions
 {
     Args = args,
@@ -45,8 +45,8 @@ if (network.Topology == Topology.Operators)
 SharedPlace shared = SharedPlace.Add(builder, network);
 OrleansService cluster = builder.AddOrleans("walrus").WithClusterId("walrus").WithServiceId("walrus").WithClustering(shared.Members);
 
-// On this machine the AppHost writes a genesis and key files. Published processes found their cluster from one secret.
-// It has no generated default: a pipeline without state would generate another at each run, and overwrite the only copy.
+// For a local run, the AppHost writes a genesis and key files. Published processes derive their cluster from one secret instead. The secret
+// has no generated default, because a stateless pipeline would generate a new one on each run and overwrite the only copy.
 IResourceBuilder<ParameterResource>? secret = network.IsPublished ? builder.AddParameter("cluster-secret", secret: true) : null;
 
 List<IResourceBuilder<ProjectResource>> nodes = [];
@@ -55,7 +55,7 @@ for (int index = 0; index < network.Nodes; index++)
     int port = network.NodePort(index);
     IResourceBuilder<ProjectResource> node = AddServer(
         $"node-{index}", "--roles", "node", "--node-index", Text(index), "--node-base-port", Text(network.NodeBasePort));
-    // A published node speaks TLS with its own key, which no proxy may terminate.
+    // A published node serves TLS with its own key, so no proxy may terminate the connection.
     nodes.Add(network.IsPublished
         ? node.WithEndpoint(port, port, scheme: "tcp", name: "node", isProxied: false)
         : ServeHttp(node, port).WithUrlForEndpoint(
@@ -68,7 +68,7 @@ IResourceBuilder<ProjectResource> gateway = AddServer(
 ServeHttp(gateway, network.GatewayPort)
     .WithExternalHttpEndpoints()
     .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))
-    // Added after the line that opens endpoints to the world: the dashboard has no login.
+    // The dashboard has no login, so add its endpoint after the call that makes the existing endpoints external.
     .WithHttpEndpoint(port: network.DashboardPort, targetPort: network.DashboardPort, name: "dashboard", isProxied: false)
     .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Dashboard of the network");
 foreach (IResourceBuilder<ProjectResource> node in nodes)
@@ -84,7 +84,7 @@ if (network.S3Database is { } names)
         .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
     if (!shared.Connections.Any(connection => connection.Resource.Name == names))
     {
-        // Published nodes announce themselves in this database, since there is no other.
+        // Published nodes register themselves in this database, because it is the only one available.
         IResourceBuilder<IResourceWithConnectionString> database = builder.AddConnectionString(names);
         foreach (IResourceBuilder<ProjectResource> server in network.IsPublished ? nodes.Append(gateway) : [gateway])
             server.WithReference(database);
@@ -132,7 +132,7 @@ string[] FoundingOptions()
 static IResourceBuilder<ProjectResource> ServeHttp(IResourceBuilder<ProjectResource> server, int port) =>
     server.WithHttpEndpoint(port: port, targetPort: port, isProxied: false).WithHttpHealthCheck("/health");
 
-// A manifest has volumes only for containers. The SDK makes the image, without a Dockerfile.
+// A manifest supports volumes only for containers. The SDK builds the image, so no Dockerfile is needed.
 void UseImage(IResourceBuilder<ContainerResource> container, string name)
 {
     container.Resource.Annotations.Remove(container.Resource.Annotations.OfType<DockerfileBuildAnnotation>().Single());

@@ -3,17 +3,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.AppHost;
 
-/// <summary>Keeps the address of the dashboard on the screen: nothing but the end of the start follows it.</summary>
+/// <summary>Keeps the dashboard's URL on the screen by printing nothing after it except the final startup messages.</summary>
 internal static class QuietConsole
 {
-    /// <summary>Leaves out what is repeated while processes start and run, and says when the network is ready.</summary>
+    /// <summary>
+    /// Suppresses the log messages that repeat while processes start and run, and prints a message when the network is ready.
+    /// </summary>
     public static void Prepare(IDistributedApplicationBuilder builder, IResourceBuilder<ProjectResource> gateway, string whyNoS3)
     {
         builder.Services.AddLogging(static logging => logging
-            // The questions whether processes are healthy; the dashboard shows the answers.
+            // Suppress the health check requests, whose results the dashboard already shows.
             .AddFilter("System.Net.Http.HttpClient", LogLevel.Warning)
             .AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None)
-            // The network needs neither the certificates nor the containers that it misses.
+            // Suppress the warnings about missing certificates and containers, because the network needs neither.
             .AddFilter("Aspire.Hosting.Dcp.DcpHost", LogLevel.Error));
         gateway.OnResourceReady((resource, _, _) =>
         {

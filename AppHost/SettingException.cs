@@ -1,4 +1,4 @@
 namespace Walrus.AppHost;
 
-/// <summary>A setting cannot be used; the message names it, and is all that the user needs.</summary>
+/// <summary>A setting is invalid. The message names the setting and is shown to the user without further details.</summary>
 internal sealed class SettingException(string message) : Exception(message);

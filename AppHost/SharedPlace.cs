@@ -4,9 +4,9 @@ using Connection = Aspire.Hosting.ApplicationModel.IResourceBuilder<Aspire.Hosti
 namespace Walrus.AppHost;
 
 /// <summary>The storage that the processes of the network share.</summary>
-/// <param name="Members">Where they find each other.</param>
-/// <param name="Journal">Options of the server that say where the ledger's journal is.</param>
-/// <param name="Connections">Connection strings that the journal needs.</param>
+/// <param name="Members">The provider that stores cluster membership.</param>
+/// <param name="Journal">The server options that specify the location of the ledger's journal.</param>
+/// <param name="Connections">The connection strings that the journal needs.</param>
 internal sealed record SharedPlace(IProviderConfiguration Members, IReadOnlyList<string> Journal, IReadOnlyList<Connection> Connections)
 {
     /// <summary>Adds the connection strings of the topology.</summary>

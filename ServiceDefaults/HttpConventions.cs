@@ -8,8 +8,8 @@ using Microsoft.Net.Http.Headers;
 namespace Walrus.ServiceDefaults;
 
 /// <summary>
-/// Conventions for every path of the Walrus HTTP interfaces: they are open to scripts of every origin, and every <c>OPTIONS</c>
-/// request succeeds. The stock CORS middleware does neither without an <c>Origin</c> header.
+/// Conventions for all paths of the Walrus HTTP APIs: cross-origin requests are allowed from any origin, and every <c>OPTIONS</c> request
+/// succeeds. The built-in CORS middleware does neither unless the request has an <c>Origin</c> header.
 /// </summary>
 public static class HttpConventions
 {
@@ -19,19 +19,19 @@ public static class HttpConventions
         "ETag, Content-Range, Accept-Ranges, Location, Retry-After, X-Quilt-Patch-Identifier, "
         + "X-Walrus-Height, Upload-Offset, Upload-Complete, Upload-Length, Upload-Limit";
 
-    /// <summary>Controls for developers and operators never answer a web page.</summary>
+    /// <summary>The paths of the development and admin controls, which never allow cross-origin requests.</summary>
     private static readonly PathString[] Controls = ["/dev", "/admin"];
 
-    /// <summary>Characters of a list of header names (RFC 9110): anything else is not worth echoing.</summary>
+    /// <summary>The valid characters in a list of header names (RFC 9110). A list with other characters is not echoed.</summary>
     private static readonly SearchValues<char> HeaderListCharacters = SearchValues.Create(
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789!#$%&'*+-.^_`|~, ");
 
     /// <summary>
-    /// Adds the access headers to every response, answers every <c>OPTIONS</c> request with 200, and serves
-    /// <c>GET /status</c>. Call it before anything else that answers requests.
+    /// Adds the CORS headers to every response, responds to every <c>OPTIONS</c> request with 200, and serves <c>GET /status</c>. Call this
+    /// before adding any other middleware that writes responses.
     /// </summary>
     /// <param name="app">The listener.</param>
-    /// <param name="surface">What the listener serves.</param>
+    /// <param name="surface">The kind of API that the listener serves.</param>
     public static WebApplication UseWalrusHttpConventions(this WebApplication app, HttpSurface surface = HttpSurface.Daemon)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -39,12 +39,12 @@ public static class HttpConventions
         {
             if (Array.Exists(Controls, path => context.Request.Path.StartsWithSegments(path)))
                 return next(context);
-            // Set as late as possible: an exception handler clears the headers that were there before it.
+            // Set the headers as late as possible, because the exception handler clears any headers that are already set.
             context.Response.OnStarting(OpenToEveryOrigin, context.Response);
             if (!HttpMethods.IsOptions(context.Request.Method))
                 return next(context);
             SetPreflight(context, surface);
-            // A route may have more to say.
+            // A route that handles OPTIONS itself may add to the response.
             return context.GetEndpoint()?.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Options) == true
                 ? next(context)
                 : Task.CompletedTask;
@@ -54,7 +54,7 @@ public static class HttpConventions
         return app;
     }
 
-    /// <summary>The same for every path of a site, which may replace the access headers with its own.</summary>
+    /// <summary>Applies the same CORS rules to every path of a site. The site may replace the CORS headers with its own.</summary>
     internal static IApplicationBuilder UseSiteCors(this IApplicationBuilder app) => app.Use((context, next) =>
     {
         context.Response.OnStarting(OpenByDefault, context.Response);
@@ -90,7 +90,7 @@ public static class HttpConventions
         headers.ContentLength = 0;
     }
 
-    /// <summary><c>*</c> does not cover <c>Authorization</c> in browsers, so the names asked for are repeated.</summary>
+    /// <summary>Echoes the requested header names, because browsers do not treat <c>*</c> as including <c>Authorization</c>.</summary>
     private static string AllowedHeaders(StringValues requested)
     {
         string names = requested.ToString();

@@ -1,11 +1,13 @@
 namespace Walrus.ServiceDefaults;
 
-/// <summary>The two kinds of public HTTP surface, which differ in details of the same conventions.</summary>
+/// <summary>The two kinds of public HTTP API, which follow slightly different conventions.</summary>
 public enum HttpSurface
 {
-    /// <summary>Aggregator, publisher, upload relay: preflights may be kept for a day, and <c>GET /status</c> answers.</summary>
+    /// <summary>
+    /// An aggregator, publisher or upload relay. Preflight responses may be cached for a day, and <c>GET /status</c> is served.
+    /// </summary>
     Daemon,
 
-    /// <summary>Storage node: preflights are not kept.</summary>
+    /// <summary>A storage node. Preflight responses do not specify a cache duration.</summary>
     StorageNode,
 }

@@ -15,10 +15,10 @@ namespace Walrus.ServiceDefaults;
 public static class ServiceDefaultsExtensions
 {
     /// <summary>
-    /// Adds telemetry, health checks and service discovery to a host. Clients take resilience one by one
-    /// (<see cref="AddServiceClientDefaults"/>), because storage nodes have their own deadlines and hedging.
+    /// Adds telemetry, health checks and service discovery to a host. Each client opts in to resilience separately
+    /// (<see cref="AddServiceClientDefaults"/>), because requests to storage nodes have their own timeouts and hedging.
     /// </summary>
-    /// <param name="builder">The host; one for a process.</param>
+    /// <param name="builder">The host builder. A process has one host.</param>
     public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder) where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -28,10 +28,10 @@ public static class ServiceDefaultsExtensions
         return builder;
     }
 
-    /// <summary>As the other overload, for a process that has a name among the others in traces and metrics.</summary>
-    /// <param name="builder">The host; one for a process.</param>
-    /// <param name="service">What the process does. <c>OTEL_SERVICE_NAME</c> and <c>OTEL_RESOURCE_ATTRIBUTES</c> come before it.</param>
-    /// <param name="instance">Which of those that do the same it is. <c>OTEL_RESOURCE_ATTRIBUTES</c> come before it.</param>
+    /// <summary>Adds the service defaults, and sets the names that identify the process in traces and metrics.</summary>
+    /// <param name="builder">The host builder. A process has one host.</param>
+    /// <param name="service">The service name. <c>OTEL_SERVICE_NAME</c> and <c>OTEL_RESOURCE_ATTRIBUTES</c> take precedence.</param>
+    /// <param name="instance">The service instance id. <c>OTEL_RESOURCE_ATTRIBUTES</c> takes precedence.</param>
     public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder, string service, string instance)
         where TBuilder : IHostApplicationBuilder
     {
@@ -43,17 +43,17 @@ public static class ServiceDefaultsExtensions
     }
 
     /// <summary>
-    /// Makes a web application that is one listener of a larger process (a storage node, a gateway) report through that
-    /// process: its instruments, logs and <c>/metrics</c> are the host's.
+    /// Configures a web application that is one of several listeners in a process, such as a storage node or a gateway, to use the host's
+    /// instruments, logs and <c>/metrics</c>.
     /// </summary>
     /// <param name="listener">The web application to be built.</param>
-    /// <param name="host">Services of the host on which <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> was called.</param>
+    /// <param name="host">The services of the host on which <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> was called.</param>
     public static WebApplicationBuilder AddListenerDefaults(this WebApplicationBuilder listener, IServiceProvider host)
     {
         ArgumentNullException.ThrowIfNull(listener);
         ArgumentNullException.ThrowIfNull(host);
-        // Instances, so that a listener which stops does not dispose what the others use. The meter factory must be among
-        // them: with one of its own, a stopping listener would end the streams of the same name of all the others.
+        // Register instances, so that a stopping listener does not dispose services that other listeners use. This includes the meter
+        // factory: if a listener had its own, stopping it would end the other listeners' metric streams of the same name.
         listener.Services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         listener.Services.AddSingleton(host.GetRequiredService<MeterProvider>());
         listener.Services.AddSingleton(host.GetRequiredService<ILoggerFactory>());
@@ -61,8 +61,9 @@ public static class ServiceDefaultsExtensions
         return listener;
     }
 
-    /// <summary>Whether traces are sent to a collector; without one, nothing need be done for them.</summary>
-    /// <param name="configuration">Configuration of the host.</param>
+    /// <summary>
+    /// Returns whether the host is configured to send traces to a collector. Without a collector, tracing can be skipped.
+    /// </summary>
     public static bool HasCollector(this IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -79,11 +80,13 @@ public static class ServiceDefaultsExtensions
     }
 
     /// <summary>
-    /// Serves <c>/health</c> (all checks: ready for requests), <c>/alive</c> (checks tagged <c>live</c>: need not be
-    /// restarted) and <c>/metrics</c> (Prometheus text of the whole process).
+    /// Serves <c>/health</c> (readiness, which runs all checks), <c>/alive</c> (liveness, which runs the checks tagged <c>live</c>) and
+    /// <c>/metrics</c> (the whole process's metrics in the Prometheus text format).
     /// </summary>
-    /// <param name="app">A web application made by <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> or
-    /// <see cref="AddListenerDefaults"/>.</param>
+    /// <param name="app">
+    /// A web application that was configured with <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> or
+    /// <see cref="AddListenerDefaults"/>.
+    /// </param>
     public static WebApplication MapDefaultEndpoints(this WebApplication app)
     {
         ArgumentNullException.ThrowIfNull(app);

@@ -5,7 +5,9 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.ServiceDefaults;
 
-/// <summary>Whose a socket of this machine is. Linux says it in <c>/proc/net/tcp</c>; other systems, and some containers, do not.</summary>
+/// <summary>
+/// Finds the user who owns a local socket. Linux reports this in <c>/proc/net/tcp</c>, but other systems and some containers do not.
+/// </summary>
 internal static class SocketOwners
 {
     private const uint Root = 0;
@@ -14,28 +16,31 @@ internal static class SocketOwners
 
     private static readonly Lazy<uint?> Self = new(FindSelf, LazyThreadSafetyMode.PublicationOnly);
 
-    /// <summary>Whether the system says it.</summary>
+    /// <summary>Whether the operating system reports the owners of sockets.</summary>
     public static bool AreKnown => Self.Value is not null;
 
     /// <summary>Whether the peer's socket belongs to this process's user or to root. True if the system does not report owners.</summary>
-    /// <param name="other">Address and port of the other end.</param>
-    /// <param name="here">Address and port of this end.</param>
+    /// <param name="other">The peer's endpoint.</param>
+    /// <param name="here">The local endpoint.</param>
     public static bool IsOwn(IPEndPoint other, IPEndPoint here) =>
         Self.Value is not { } self || (Find(other, here) is { } owner && (owner == self || owner == Root));
 
     /// <summary>
-    /// The user that a line of the list names for a connection; null for another connection, or for one that has no owner left.
+    /// Reads a connection's owner from a line of the socket table. Returns null if the line describes another connection, or if the socket
+    /// no longer has an owner.
     /// </summary>
     public static uint? Read(string line, string ends)
     {
         if (!line.Contains(ends, StringComparison.Ordinal))
             return null;
         string[] columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        // A closed socket that the system has yet to forget is listed with inode 0, as if it were root's.
+        // A closed socket that is still in the table has inode 0, and appears to be owned by root.
         return columns[InodeColumn] == "0" ? null : uint.Parse(columns[UserColumn], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Both ends as the list has them: bytes of the address in words of the machine, then the port.</summary>
+    /// <summary>
+    /// Formats both endpoints as they appear in the socket table: the address as 32-bit words in host byte order, then the port.
+    /// </summary>
     public static string Write(IPEndPoint local, IPEndPoint remote, bool isLong) => $" {Write(local, isLong)} {Write(remote, isLong)} ";
 
     private static string Write(IPEndPoint end, bool isLong)
@@ -44,17 +49,17 @@ internal static class SocketOwners
         return $"{string.Concat(MemoryMarshal.Cast<byte, uint>(address).ToArray().Select(static word => $"{word:X8}"))}:{end.Port:X4}";
     }
 
-    // The system returns the lists in pieces, so a line can be missed while other sockets open and close. A second read finds it.
+    // The kernel returns the tables in chunks, so a line can be missed while other sockets open and close. A second read finds it.
     private static uint? Find(IPEndPoint local, IPEndPoint remote) => FindOnce(local, remote) ?? FindOnce(local, remote);
 
-    // A client may reach an IPv4 address through a socket of IPv6, as Java does.
+    // A client may connect to an IPv4 address through an IPv6 socket, as Java does.
     private static uint? FindOnce(IPEndPoint local, IPEndPoint remote) =>
         Find("/proc/net/tcp", Write(local, remote, isLong: false)) ?? Find("/proc/net/tcp6", Write(local, remote, isLong: true));
 
     private static uint? Find(string list, string ends) =>
         File.Exists(list) ? File.ReadLines(list).Select(line => Read(line, ends)).FirstOrDefault(static owner => owner is not null) : null;
 
-    /// <summary>The user of this process, as the list names it for a connection of its own.</summary>
+    /// <summary>Finds this process's user id by opening a connection and looking it up in the socket table.</summary>
     private static uint? FindSelf()
     {
         using TcpListener listener = new(IPAddress.Loopback, port: 0);

@@ -8,18 +8,20 @@ using OpenTelemetry.Trace;
 
 namespace Walrus.ServiceDefaults;
 
-/// <summary>OpenTelemetry: what is observed and where it goes.</summary>
+/// <summary>Configures OpenTelemetry instrumentation and exporters.</summary>
 internal static class Telemetry
 {
-    /// <summary>The meter and the activity source of this project, <c>Walrus</c>, and those of what is built on it.</summary>
+    /// <summary>Matches this project's meter and activity source, <c>Walrus</c>, and any others whose names have that prefix.</summary>
     private const string OwnInstruments = "Walrus*";
 
-    /// <summary>Address of the collector; without it nothing leaves the process but <c>/metrics</c>.</summary>
+    /// <summary>
+    /// The setting that holds the collector's URL. If it is not set, telemetry is available only through <c>/metrics</c>.
+    /// </summary>
     public const string CollectorKey = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
     private const string SamplerKey = "OTEL_TRACES_SAMPLER";
 
-    /// <summary>Where gateways ask storage nodes whether they live.</summary>
+    /// <summary>The path that gateways use to probe storage nodes.</summary>
     private const string NodeHealth = "/v1/health";
 
     public static void AddTelemetry(this IHostApplicationBuilder builder)
@@ -38,7 +40,7 @@ internal static class Telemetry
                 .AddPrometheusExporter());
         if (string.IsNullOrWhiteSpace(builder.Configuration[CollectorKey]))
             return;
-        // The first service to be added is the last to stop: it sends what the others say.
+        // The first service to be added is the last to stop, so it can flush the telemetry of the other services.
         builder.Services.AddHostedService<TelemetryEnd>();
         telemetry.WithTracing(AddTraces).UseOtlpExporter();
         if (string.IsNullOrWhiteSpace(builder.Configuration[SamplerKey]))
@@ -46,7 +48,8 @@ internal static class Telemetry
     }
 
     /// <summary>
-    /// Only for a collector: a blob is sent in hundreds of requests, and recording each of them takes time even if nothing is exported.
+    /// Enables tracing. This is done only if there is a collector, because storing a blob takes hundreds of requests, and recording them is
+    /// costly even if nothing is exported.
     /// </summary>
     private static void AddTraces(TracerProviderBuilder traces) => traces
         .AddSource("Microsoft.Orleans.*", OwnInstruments)
@@ -54,14 +57,16 @@ internal static class Telemetry
         .AddHttpClientInstrumentation(
             static requests => requests.FilterHttpRequestMessage = static request => request.RequestUri?.AbsolutePath != NodeHealth);
 
-    /// <summary>Probes and scrapes come every few seconds and say nothing.</summary>
+    /// <summary>Filters out health probes and metric scrapes, which arrive every few seconds and are not useful in traces.</summary>
     private static bool IsWorthATrace(HttpContext context) =>
         !context.Request.Path.StartsWithSegments(DefaultEndpoints.Health)
         && !context.Request.Path.StartsWithSegments(DefaultEndpoints.Alive)
         && !context.Request.Path.StartsWithSegments(NodeHealth)
         && !context.Request.Path.StartsWithSegments(DefaultEndpoints.Metrics);
 
-    /// <summary>Starts traces for requests only: timers, reminders and the pings of the cluster would bury the interesting ones.</summary>
+    /// <summary>
+    /// Starts traces only for HTTP requests. Traces of timers, reminders and cluster pings would drown out the useful traces.
+    /// </summary>
     private sealed class RequestSampler : Sampler
     {
         private const string Request = "Microsoft.AspNetCore.Hosting.HttpRequestIn";

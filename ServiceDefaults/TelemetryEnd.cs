@@ -7,8 +7,8 @@ using OpenTelemetry.Trace;
 namespace Walrus.ServiceDefaults;
 
 /// <summary>
-/// Sends the last telemetry within a second when the process stops. Otherwise a collector that does not answer would keep the process for
-/// ten seconds and more.
+/// Flushes the remaining telemetry when the process stops, with a limit of one second. Otherwise an unresponsive collector would delay the
+/// shutdown by ten seconds or more.
 /// </summary>
 internal sealed class TelemetryEnd(IServiceProvider services) : IHostedService
 {

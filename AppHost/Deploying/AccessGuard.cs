@@ -3,10 +3,12 @@ using YamlDotNet.Serialization;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>Refuses to override who may reach the cluster without the operator's knowledge.</summary>
+/// <summary>Prevents a deployment from changing who can access the cluster without the operator's knowledge.</summary>
 internal static class AccessGuard
 {
-    /// <summary>For a deployment without a values file. A forgotten one would turn off TLS, or make a load balancer public.</summary>
+    /// <summary>
+    /// Checks a deployment that has no values file. Forgetting the file could disable TLS or make a load balancer public.
+    /// </summary>
     public static void CheckNothingIsDropped(string deployedValues, string nextValues)
     {
         if (ListKeys(deployedValues).Except(ListKeys(nextValues)).ToArray() is [_, ..] dropped)
@@ -16,7 +18,9 @@ internal static class AccessGuard
         }
     }
 
-    /// <summary>A generated token would hide the operator's own, or keep a gateway with OpenID Connect from starting.</summary>
+    /// <summary>
+    /// Rejects a generated token that would override the operator's own token, or prevent a gateway with OpenID Connect from starting.
+    /// </summary>
     public static void CheckTokens(V1StatefulSet gateways)
     {
         Check("gateways", "Walrus__JwtDecodeSecret");
@@ -32,7 +36,7 @@ internal static class AccessGuard
         }
     }
 
-    /// <summary>The keys of the first two levels, such as <c>tls.secretName</c>.</summary>
+    /// <summary>Lists the keys in the first two levels of the values, such as <c>tls.secretName</c>.</summary>
     private static IEnumerable<string> ListKeys(string values) =>
         from section in new Deserializer().Deserialize<Dictionary<string, object>?>(values) ?? []
         from key in section.Value is Dictionary<object, object> map ? map.Keys.Select(static key => $".{key}") : [""]

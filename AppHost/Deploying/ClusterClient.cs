@@ -4,10 +4,12 @@ using k8s.Models;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>The storage nodes that hold shards, will get some, or are still handing them over.</summary>
+/// <summary>The storage nodes that hold shards, are about to receive shards, or are still handing shards over.</summary>
 internal sealed record NodesInUse(string[] Names, bool IsComplete);
 
-/// <summary>One namespace of one context. It calls kubectl, so every kind of login works as it does in the operator's shell.</summary>
+/// <summary>
+/// A client for one namespace in one context. It runs kubectl, so every kind of login works as it does in the operator's shell.
+/// </summary>
 internal sealed class ClusterClient(string context, string @namespace, CancellationToken cancellationToken)
 {
     /// <summary>The Helm release, and the names that the chart derives from it.</summary>
@@ -16,7 +18,7 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
     private readonly ExternalTool _kubectl =
         new("kubectl", [$"--context={context}", $"--namespace={@namespace}", "--request-timeout=30s"], cancellationToken);
 
-    /// <summary>The start of a command for the operator.</summary>
+    /// <summary>The prefix for kubectl commands that are shown to the operator.</summary>
     public string Command => $"kubectl --context {context} -n {@namespace}";
 
     public static bool IsReady(V1Pod pod) =>
@@ -33,7 +35,7 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
         return KubernetesJson.Deserialize<T[]>(JsonNode.Parse(list)!["items"]!.ToJsonString());
     }
 
-    /// <summary>Returns null only if the cluster says that there is no such object.</summary>
+    /// <summary>Gets an object. Returns null only if the cluster reports that the object does not exist.</summary>
     public async Task<T?> FindAsync<T>(string kind, string name) where T : class
     {
         string found = await _kubectl.RunAsync(
@@ -41,7 +43,7 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
         return string.IsNullOrWhiteSpace(found) ? null : KubernetesJson.Deserialize<T>(found);
     }
 
-    /// <summary>Adds a variable for each key of the Secrets that a container takes as a whole.</summary>
+    /// <summary>Adds a variable for each key of the Secrets that a container imports with <c>envFrom</c>.</summary>
     public async Task ExpandVariablesAsync(V1Container container)
     {
         foreach (string name in container.EnvFrom?.Select(static source => source.SecretRef?.Name).OfType<string>() ?? [])
@@ -58,11 +60,11 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
             await _kubectl.RunAsync($"Cannot create the namespace '{@namespace}'.", ["create", "namespace", @namespace]);
     }
 
-    /// <summary>Fails if the Secret exists, so even two deployments at once cannot replace one.</summary>
+    /// <summary>Creates a Secret. This fails if the Secret exists, so even concurrent deployments cannot overwrite it.</summary>
     public Task CreateAsync(V1Secret secret) =>
         _kubectl.RunAsync($"Cannot create the Secret '{secret.Name()}'.", ["create", "--filename=-"], KubernetesJson.Serialize(secret));
 
-    /// <summary>Asks a gateway, through the API server.</summary>
+    /// <summary>Queries a gateway, through the API server, for the nodes that are in use.</summary>
     public async Task<NodesInUse> FindNodesInUseAsync()
     {
         V1Pod[] pods = await ListAsync<V1Pod>("pods");
@@ -75,7 +77,7 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
         JsonNode status = JsonNode.Parse(response)!, ledger = status["ledger"]!;
         bool isOutdated = (bool)ledger["isStalled"]! || ledger["catchingUpTo"] is not null;
         JsonArray nodes = status["nodes"]!.AsArray();
-        // A node that is still fetching shards may need a former owner, which is not listed while it is down.
+        // A node that is still fetching shards may need their previous owner, which is not listed while it is down.
         bool isSettled = nodes.All(static node => (string?)node!["state"] == "up");
         return new NodesInUse([.. nodes.Select(static node => (string)node!["name"]!)], IsComplete: isSettled && !isOutdated);
     }

@@ -6,10 +6,10 @@ using static Walrus.AppHost.Deploying.ClusterClient;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>Compares the rendered chart with the cluster, and refuses changes that would cut the servers off from their data.</summary>
+/// <summary>Compares the rendered chart with the cluster, and rejects changes that would disconnect the servers from their data.</summary>
 /// <param name="wanted">The workloads that the chart would install.</param>
-/// <param name="deployed">Those in the cluster.</param>
-/// <param name="claims">The names of their volume claims, which outlive both scaling down and <c>helm uninstall</c>.</param>
+/// <param name="deployed">The workloads that are in the cluster.</param>
+/// <param name="claims">The names of the volume claims, which survive both scaling down and <c>helm uninstall</c>.</param>
 internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] deployed, string[] claims)
 {
     private const string Remedy = "Deploy with the settings and the values file that you used before.";
@@ -46,7 +46,7 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
         foreach (string name in old.Keys.Union(next.Keys))
         {
             (string from, string to) = (old.GetValueOrDefault(name, "none"), next.GetValueOrDefault(name, "none"));
-            // A new node may bring its own storage account, and a removed one may take it along.
+            // A node's own storage account may be added or removed together with the node.
             bool isOfOtherNode = OrdinalOf(name) >= Math.Min(CountNodes(deployed), CountNodes(wanted));
             if (from == to || isOfOtherNode)
                 continue;
@@ -77,7 +77,7 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
         }
     }
 
-    /// <summary>The volumes and variables that say where a workload's data is, and how to read it.</summary>
+    /// <summary>Lists the volumes and variables that determine where a workload's data is and how to read it.</summary>
     private static Dictionary<string, string> DescribeStorage(V1StatefulSet set)
     {
         V1Container container = set.Spec.Template.Spec.Containers[0];
@@ -100,7 +100,7 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
 
     private static V1StatefulSet? Find(V1StatefulSet[] sets, string name) => sets.FirstOrDefault(set => set.Name() == name);
 
-    /// <summary>The number of the storage node that a name ends with.</summary>
+    /// <summary>Returns the storage node number at the end of a name, or null if there is none.</summary>
     private static int? OrdinalOf(string name) =>
         NodeSuffix().Match(name) is { Success: true } match ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) : null;
 

@@ -3,14 +3,14 @@ using System.Diagnostics;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>A program on the PATH, with the arguments that every call gets.</summary>
+/// <summary>A program on the PATH, with the arguments that are passed to every call.</summary>
 internal sealed class ExternalTool(string program, string[] common, CancellationToken cancellationToken)
 {
     /// <summary>Runs the program, and returns its output.</summary>
-    /// <param name="failure">What it means to the user if this call fails. The program's error is appended.</param>
-    /// <param name="arguments">The arguments. Other users can see them, so they hold no secrets.</param>
-    /// <param name="input">Standard input.</param>
-    /// <exception cref="DistributedApplicationException">The program is missing, or has failed.</exception>
+    /// <param name="failure">The message to show if the call fails. The program's error output is appended.</param>
+    /// <param name="arguments">The arguments. They must not contain secrets, because other users can see them.</param>
+    /// <param name="input">The text to write to standard input.</param>
+    /// <exception cref="DistributedApplicationException">The program is missing or failed.</exception>
     public async Task<string> RunAsync(string failure, string[] arguments, string input = "")
     {
         using Process process = Start(arguments);
@@ -53,12 +53,12 @@ internal sealed class ExternalTool(string program, string[] common, Cancellation
         }
         catch (IOException)
         {
-            // The program has exited early, and its own error says why.
+            // The program exited early, and its own error output explains why.
             return false;
         }
     }
 
-    /// <summary>Joins the first lines, without MSBuild's file names and stack traces.</summary>
+    /// <summary>Joins the first lines of the output, without MSBuild's file names and stack traces.</summary>
     private static string Summarize(string report)
     {
         IEnumerable<string> lines =

@@ -9,8 +9,8 @@ using static Walrus.AppHost.Deploying.ClusterClient;
 namespace Walrus.AppHost.Deploying;
 
 /// <summary>
-/// Publishes the network as the Helm chart with its values, and deploys that. A deployment keeps no state on this machine, and writes
-/// to the cluster only after every check has passed and the image is pushed.
+/// Publishes the network as a Helm chart with values, and deploys the chart. A deployment keeps no state on this machine, and writes to the
+/// cluster only after every check has passed and the image has been pushed.
 /// </summary>
 internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesSettings settings)
     : Resource("kubernetes"), IComputeEnvironmentResource
@@ -31,7 +31,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
     {
         string folder = step.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory();
         string chart = Path.Combine(folder, "walrus-chart"), values = Path.Combine(folder, "apphost-values.yaml");
-        // Helm would also render the templates that an earlier release left there.
+        // Delete the old chart, or Helm would also render templates that an earlier release left behind.
         if (Directory.Exists(chart))
             Directory.Delete(chart, recursive: true);
         foreach (string file in Directory.GetFiles(settings.ChartFolder, "*", SearchOption.AllDirectories))
@@ -51,7 +51,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         if (settings is { Registry: null, Image: null })
             throw new DistributedApplicationException("Set Walrus:Registry to build an image, or Walrus:Image to use an existing one.");
         CancellationToken cancellation = step.CancellationToken;
-        // Every later call names this context, even if the operator switches to another meanwhile.
+        // All later calls specify this context, in case the operator switches contexts during the deployment.
         string context = settings.Context ?? await FindCurrentContextAsync(cancellation);
         Report($"Deploying to context '{context}', namespace '{settings.Namespace}'.");
         ClusterClient cluster = new(context, settings.Namespace, cancellation);
@@ -101,7 +101,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         return (await kubectl.RunAsync("No cluster is selected. Set Walrus:Context.", ["config", "current-context"])).Trim();
     }
 
-    /// <summary>Refuses unsafe changes, and returns the Secrets to create.</summary>
+    /// <summary>Rejects unsafe changes, and returns the Secrets to create.</summary>
     private async Task<List<V1Secret>> CheckAsync(ClusterClient cluster, V1StatefulSet[] workloads)
     {
         V1StatefulSet[] deployed = await cluster.ListAsync<V1StatefulSet>("statefulsets");
@@ -114,7 +114,7 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         return await new SecretPlanner(cluster, settings.Database, guard.HasData).PlanAsync(workloads);
     }
 
-    /// <summary>S3 gets a load balancer, unless its Service exists with another type.</summary>
+    /// <summary>Returns the chart values as YAML. S3 uses a load balancer, unless its Service already exists with another type.</summary>
     private string WriteValues(string? s3Type)
     {
         (string repository, string tag) = Split(settings.Registry is null ? network.Image : $"{settings.Registry}/{network.Image}");

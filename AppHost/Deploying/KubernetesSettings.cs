@@ -9,7 +9,7 @@ internal sealed partial record KubernetesSettings
 {
     public required string ChartFolder { get; init; }
 
-    /// <summary>The context of kubectl; null: the current one.</summary>
+    /// <summary>The kubectl context, or null to use the current context.</summary>
     public required string? Context { get; init; }
 
     public required string Namespace { get; init; }
@@ -20,7 +20,7 @@ internal sealed partial record KubernetesSettings
     /// <summary>An image to deploy instead of building one.</summary>
     public required string? Image { get; init; }
 
-    /// <summary>Null: the SDK's choice.</summary>
+    /// <summary>The base image, or null to let the SDK choose it.</summary>
     public required string? BaseImage { get; init; }
 
     public required string Architecture { get; init; }
@@ -28,14 +28,14 @@ internal sealed partial record KubernetesSettings
     /// <summary>The operator's chart values, which override the AppHost's.</summary>
     public required string? ValuesFile { get; init; }
 
-    /// <summary>The connection string of an external PostgreSQL.</summary>
+    /// <summary>The connection string of an external PostgreSQL database.</summary>
     public required string? Database { get; init; }
 
     /// <summary>How long to wait for the pods.</summary>
     public required TimeSpan Timeout { get; init; }
 
-    /// <summary>Returns null if the target is Compose.</summary>
-    /// <exception cref="SettingException">A value cannot be used.</exception>
+    /// <summary>Reads the settings, or returns null if the target is Compose.</summary>
+    /// <exception cref="SettingException">A value is invalid.</exception>
     public static KubernetesSettings? Read(IDistributedApplicationBuilder builder, NetworkSettings network)
     {
         IConfigurationSection section = builder.Configuration.GetSection("Walrus");

@@ -3,7 +3,7 @@ using k8s.Models;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>Waits until every pod is up to date and ready. Helm's own wait would not say why one is not.</summary>
+/// <summary>Waits until every pod is up to date and ready. Helm's own wait does not report why a pod is not ready.</summary>
 internal static class Rollout
 {
     public static async Task WaitAsync(ClusterClient cluster, TimeSpan timeout, CancellationToken cancellationToken)
@@ -36,7 +36,7 @@ internal static class Rollout
         }
         catch (DistributedApplicationException unreachable)
         {
-            // The rollout continues while the API server is away.
+            // The rollout continues while the API server is unreachable.
             return [unreachable.Message];
         }
     }

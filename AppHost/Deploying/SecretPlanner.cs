@@ -4,7 +4,9 @@ using k8s.Models;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>Decides which Secrets to create. The cluster has the only copy of each, and an existing one is never written.</summary>
+/// <summary>
+/// Decides which Secrets to create. The cluster holds the only copy of each Secret, so an existing Secret is never overwritten.
+/// </summary>
 internal sealed class SecretPlanner(ClusterClient cluster, string? database, bool hasData)
 {
     public const string ClusterKey = "cluster-secret", DatabaseKey = "database-connection";

@@ -3,10 +3,14 @@ using System.Reflection;
 
 namespace Walrus.AppHost.Deploying;
 
-/// <summary>Has the SDK pack and push the server that was built with this AppHost. It needs no container engine.</summary>
+/// <summary>
+/// Uses the .NET SDK to build and push an image of the server that was built with this AppHost. No container engine is needed.
+/// </summary>
 internal static class ServerImage
 {
-    /// <summary>Returns the image's name. Its tag is new, because Kubernetes does not pull a tag again.</summary>
+    /// <summary>
+    /// Pushes the image and returns its name. Each push uses a new tag, because Kubernetes does not pull the same tag again.
+    /// </summary>
     public static async Task<string> PushAsync(KubernetesSettings settings, CancellationToken cancellationToken)
     {
         Assembly appHost = typeof(ServerImage).Assembly;

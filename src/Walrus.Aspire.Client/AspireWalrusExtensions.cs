@@ -6,14 +6,14 @@ using Walrus;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Connects a service to a Walrus network of its Aspire application.</summary>
+/// <summary>Extension methods that connect a service to a Walrus network in its Aspire application.</summary>
 public static class AspireWalrusExtensions
 {
     private const string Section = "Aspire:Walrus:Client";
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Registers a singleton <see cref="WalrusClient"/> for a connection string, with a health check and tracing.</summary>
-    /// <exception cref="InvalidOperationException">The configuration names no valid gateway.</exception>
+    /// <exception cref="InvalidOperationException">The configuration does not specify a valid gateway.</exception>
     public static void AddWalrusClient(
         this IHostApplicationBuilder builder, string connectionName, Action<WalrusClientSettings>? configureSettings = null)
     {
@@ -31,7 +31,7 @@ public static class AspireWalrusExtensions
     }
 
     /// <summary>Reads the connection string of a bucket, and registers its settings as a singleton.</summary>
-    /// <returns>The settings, from which to create the client of any S3 SDK.</returns>
+    /// <returns>The settings, which can be used to create a client with any S3 SDK.</returns>
     /// <exception cref="InvalidOperationException">The connection string is missing or invalid.</exception>
     public static WalrusBucketSettings AddWalrusBucket(this IHostApplicationBuilder builder, string connectionName)
     {
@@ -42,7 +42,10 @@ public static class AspireWalrusExtensions
         return bucket;
     }
 
-    /// <summary>Registers the settings of a further bucket; <paramref name="name"/> is their key and names the connection string.</summary>
+    /// <summary>
+    /// Registers the settings of an additional bucket. <paramref name="name"/> is both the service key and the name of the connection
+    /// string.
+    /// </summary>
     /// <inheritdoc cref="AddWalrusBucket"/>
     public static WalrusBucketSettings AddKeyedWalrusBucket(this IHostApplicationBuilder builder, string name)
     {
@@ -80,7 +83,10 @@ public static class AspireWalrusExtensions
         }
     }
 
-    /// <summary>The binder skips these without an error, which would leave data unencrypted or unverified.</summary>
+    /// <summary>
+    /// Throws if the configuration sets an option that cannot be bound. The binder would skip it silently, leaving data unencrypted or
+    /// unverified.
+    /// </summary>
     private static void RequireNothingIgnored(IConfigurationSection section, WalrusClientOptions options)
     {
         Require(nameof(options.Account), options.Account is not null);

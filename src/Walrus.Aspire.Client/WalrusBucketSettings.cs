@@ -3,25 +3,25 @@ using Microsoft.Extensions.Configuration;
 
 namespace Walrus;
 
-/// <summary>All that an S3 SDK needs to use a bucket. Turn on the SDK's path-style addressing; any region works.</summary>
+/// <summary>The settings that an S3 SDK needs to use a bucket. Enable path-style addressing in the SDK. Any region works.</summary>
 /// <example><code>
 /// new AmazonS3Client(bucket.AccessKey, bucket.SecretKey, new AmazonS3Config { ServiceURL = bucket.ServiceUrl, ForcePathStyle = true })
 /// </code></example>
 public sealed class WalrusBucketSettings
 {
-    /// <summary>The address of S3, such as <c>http://localhost:31417</c>.</summary>
+    /// <summary>The URL of the S3 endpoint, such as <c>http://localhost:31417</c>.</summary>
     public required string ServiceUrl { get; init; }
 
     /// <summary>The bucket's name in S3.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The id of the key.</summary>
+    /// <summary>The access key id.</summary>
     public required string AccessKey { get; init; }
 
-    /// <summary>The secret of the key.</summary>
+    /// <summary>The secret access key.</summary>
     public required string SecretKey { get; init; }
 
-    /// <summary>The address of an object. It needs no signature if the bucket has public reads.</summary>
+    /// <summary>Returns the URL of an object. The URL works without a signature if the bucket allows public reads.</summary>
     public Uri GetObjectUrl(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
@@ -32,7 +32,7 @@ public sealed class WalrusBucketSettings
         return new Uri($"{ServiceUrl.TrimEnd('/')}/{Name}/{string.Join(slash, segments.Select(Uri.EscapeDataString))}");
     }
 
-    /// <summary>No error quotes the connection string, because it holds a secret.</summary>
+    /// <summary>Parses a bucket's connection string. Error messages never include the string, because it contains a secret.</summary>
     internal static WalrusBucketSettings Read(IConfiguration configuration, string name)
     {
         string text = configuration.GetConnectionString(name) ?? throw new InvalidOperationException(

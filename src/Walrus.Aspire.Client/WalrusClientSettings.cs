@@ -1,17 +1,19 @@
 namespace Walrus;
 
-/// <summary>The configuration section <c>Aspire:Walrus:Client</c>; a subsection with the name of a connection overrides it.</summary>
+/// <summary>
+/// The settings in the configuration section <c>Aspire:Walrus:Client</c>. A subsection named after a connection overrides them.
+/// </summary>
 public sealed class WalrusClientSettings
 {
-    /// <summary>The gateway. A connection string takes precedence over the section.</summary>
+    /// <summary>The URL of the gateway. A connection string takes precedence over the configuration section.</summary>
     public Uri? Endpoint { get; set; }
 
-    /// <summary>Leaves out the health check of the gateway.</summary>
+    /// <summary>Whether the gateway health check is disabled.</summary>
     public bool DisableHealthChecks { get; set; }
 
-    /// <summary>Leaves the client's activities out of OpenTelemetry.</summary>
+    /// <summary>Whether OpenTelemetry tracing of the client is disabled.</summary>
     public bool DisableTracing { get; set; }
 
-    /// <summary>Options of the client: account, verification, encryption and retries.</summary>
+    /// <summary>The client's options for the account, verification, encryption and retries.</summary>
     public WalrusClientOptions Options { get; } = new();
 }

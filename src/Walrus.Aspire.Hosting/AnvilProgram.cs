@@ -22,7 +22,7 @@ internal static class AnvilProgram
                     + $"'{appHostFolder}': npm install --ignore-scripts @foundry-rs/anvil@1.7.1");
     }
 
-    // The program itself, not the package's script around it, which would need Node.
+    // Look for the native executable, because the package's wrapper script would require Node.js.
     private static IEnumerable<string> NpmFolders(string start)
     {
         string system = OperatingSystem.IsWindows() ? "win32" : OperatingSystem.IsMacOS() ? "darwin" : "linux";

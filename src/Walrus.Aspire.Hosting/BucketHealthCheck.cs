@@ -5,7 +5,9 @@ using Walrus.Client.S3;
 
 namespace Aspire.Hosting;
 
-/// <summary>Healthy once the bucket exists. The server creates it when it starts; this creates it again if it was deleted.</summary>
+/// <summary>
+/// Reports healthy once the bucket exists. The server creates the bucket at startup, and this check recreates it if it was deleted.
+/// </summary>
 internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

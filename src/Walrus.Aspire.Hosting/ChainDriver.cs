@@ -7,7 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Aspire.Hosting;
 
-/// <summary>Keeps a chain in step with its network: the same time, and contracts that follow it. Either may restart.</summary>
+/// <summary>
+/// Synchronizes a chain's clock with its network's, and keeps contracts for that network deployed. The chain and the network may each
+/// restart.
+/// </summary>
 internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, string server) : IHealthCheck
 {
     // Calls see the time of the latest block, and a proof may be at most 60 seconds ahead of that.
@@ -19,7 +22,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     private volatile bool _hasOwnTime = true;
     private volatile bool _hasSeenNetwork, _needsReset;
 
-    /// <summary>How many seconds the network's clock is ahead of this machine's.</summary>
+    /// <summary>The number of seconds by which the network's clock is ahead of this machine's clock.</summary>
     private long _lead;
 
     private string ChainUrl => $"http://127.0.0.1:{chain.Endpoint.Port}";
@@ -29,14 +32,16 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(_problem is { } problem ? HealthCheckResult.Unhealthy(problem) : HealthCheckResult.Healthy());
 
-    /// <summary>anvil loads its blocks, but goes back to the machine's time.</summary>
+    /// <summary>Called when the chain starts. anvil reloads its blocks, but resets its clock to the machine's time.</summary>
     public Task ChainStartsAsync()
     {
         (_problem, _hasOwnTime) = ("The chain is starting.", true);
         return Task.CompletedTask;
     }
 
-    /// <summary>A network in memory is a new one at each start, and the old light client would refuse its proofs.</summary>
+    /// <summary>
+    /// Called when the network starts. An in-memory network is recreated at each start, and the old light client would reject its proofs.
+    /// </summary>
     public Task NetworkStartsAsync()
     {
         if (_hasSeenNetwork && !files.AreKept)
@@ -89,7 +94,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     {
         JsonNode info = await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/ledger/info", null, cancellationToken);
         long machine = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        // The ledger's newest block may be old, but the lead only grows.
+        // The ledger's newest block may be old, but the network's lead never decreases.
         long lead = Math.Max(Volatile.Read(ref _lead), ((DateTimeOffset)info["head"]!["time"]!).ToUnixTimeSeconds() - machine);
         Volatile.Write(ref _lead, lead);
 
@@ -100,7 +105,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
         _hasOwnTime = false;
     }
 
-    /// <summary>Returns what the chain waits for next.</summary>
+    /// <summary>Deploys the contracts, and returns the status message for the health check.</summary>
     private async Task<string> DeployAsync(ILogger log, CancellationToken cancellationToken)
     {
         if ((string?)await CallAsync("eth_getTransactionCount", [WalrusChainResource.Deployer, "latest"], cancellationToken) != "0x0")

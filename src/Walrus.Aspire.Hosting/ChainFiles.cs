@@ -2,7 +2,10 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Aspire.Hosting;
 
-/// <summary>A chain's state and keys. The state lasts as long as the network's: in its data folder, or else for one run.</summary>
+/// <summary>
+/// The files that hold a chain's state and keys. The state is kept in the network's data folder if it has one, and otherwise lasts for one
+/// run.
+/// </summary>
 internal sealed class ChainFiles(WalrusResource network)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -11,7 +14,7 @@ internal sealed class ChainFiles(WalrusResource network)
 
     public bool AreKept => network.Data != "memory";
 
-    /// <summary>Creates the folder of anvil's state, and returns the file's path.</summary>
+    /// <summary>Creates the folder for anvil's state, and returns the path of the state file.</summary>
     public string PrepareState()
     {
         string folder = AreKept ? network.Data : _temporary.Value;

@@ -18,7 +18,7 @@ internal static class PublishedNetwork
         walrus.PublishAsDockerFile(published => container = published.WithVolume($"{name}-data", DataFolder).Resource);
         walrus.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
-            // The user's own volume replaces ours.
+            // A volume that the user added replaces the default volume.
             foreach (ContainerMountAnnotation replaced in ListDataMounts(container).SkipLast(1))
                 container.Annotations.Remove(replaced);
             return Task.CompletedTask;
@@ -38,7 +38,7 @@ internal static class PublishedNetwork
     public static ReferenceExpression AsConnectionString(IDistributedApplicationBuilder application, IResource resource)
     {
         application.Resources.Remove(application.Resources.Single(other => other.Name == resource.Name));
-        // A service may still wait for the resource. By these annotations, a publisher would take it for a container.
+        // A service may still wait for the resource. Remove these annotations, or a publisher would treat it as a container.
         IResourceAnnotation[] image =
             [.. resource.Annotations.Where(item => item is ContainerImageAnnotation or DockerfileBuildAnnotation)];
         foreach (IResourceAnnotation annotation in image)
@@ -72,7 +72,10 @@ internal static class PublishedNetwork
         }
     }
 
-    /// <summary>Compose keeps every named volume. On Kubernetes, a persistent one is a resource that is bound by its name.</summary>
+    /// <summary>
+    /// Returns whether a volume is persistent. Compose keeps every named volume. On Kubernetes, the volume must be bound by name to a
+    /// persistent volume resource.
+    /// </summary>
     private static bool IsPersistent(ContainerResource container, ContainerMountAnnotation volume, DistributedApplicationModel model)
     {
         IResource? target = container.GetComputeEnvironment() ?? model.Resources.OfType<IComputeEnvironmentResource>().FirstOrDefault();

@@ -10,7 +10,7 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
             ?? throw new InvalidOperationException($"The network '{parent.Name}' has no S3 key. Add it with AddWalrus.");
     }
 
-    /// <summary>The network.</summary>
+    /// <summary>The network that contains the bucket.</summary>
     public WalrusResource Parent { get; }
 
     /// <summary>The bucket's name in S3.</summary>
@@ -20,13 +20,13 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     public ReferenceExpression ConnectionStringExpression => Existing ?? ReferenceExpression.Create(
         $"Endpoint={Parent.S3Endpoint.Property(EndpointProperty.Url)};AccessKey={AccessKey};SecretKey={SecretKey};Bucket={BucketName}");
 
-    /// <summary>The connection string of an existing bucket, which a deployment uses instead.</summary>
+    /// <summary>The connection string of an existing bucket that a deployment uses instead of this resource.</summary>
     internal ReferenceExpression? Existing { get; set; }
 
     internal ParameterResource AccessKey { get; }
 
     internal ParameterResource SecretKey { get; }
 
-    /// <summary>Its settings as the server's option <c>--s3-buckets</c> takes them, such as <c>+public</c>.</summary>
+    /// <summary>The bucket's settings in the format of the server's <c>--s3-buckets</c> option, such as <c>+public</c>.</summary>
     internal List<ReferenceExpression> Settings { get; } = [];
 }

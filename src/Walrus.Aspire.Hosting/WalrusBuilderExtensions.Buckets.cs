@@ -4,13 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Aspire.Hosting;
 
-// The buckets of a network, and their settings.
+// Methods that add and configure a network's buckets.
 public static partial class WalrusBuilderExtensions
 {
-    /// <summary>Adds a private S3 bucket. It is created whenever it is missing, and <c>WaitFor</c> waits for that.</summary>
+    /// <summary>Adds a private S3 bucket. The bucket is created whenever it is missing, and <c>WaitFor</c> waits until it exists.</summary>
     /// <param name="builder">The network.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="bucketName">The name in S3; null: that of the resource, in lower case.</param>
+    /// <param name="bucketName">The bucket's name in S3, or null to use the resource name in lower case.</param>
     /// <example><code>
     /// var photos = builder.AddWalrus("storage").AddBucket("photos");
     /// builder.AddProject&lt;Projects.Gallery&gt;("gallery").WithReference(photos).WaitFor(photos);
@@ -45,7 +45,9 @@ public static partial class WalrusBuilderExtensions
     public static IResourceBuilder<WalrusBucketResource> WithVersioning(this IResourceBuilder<WalrusBucketResource> builder) =>
         WithSetting(builder, ReferenceExpression.Create($"+versioning"));
 
-    /// <summary>Lets the pages of an origin call the bucket. Call it once for each origin; all others are then refused.</summary>
+    /// <summary>
+    /// Allows cross-origin requests to the bucket from an origin. Call this once for each origin. All other origins are then rejected.
+    /// </summary>
     /// <param name="builder">The bucket.</param>
     /// <param name="origin">An origin such as <c>https://app.example</c> or <c>https://*.example</c>, or <c>*</c> for all.</param>
     public static IResourceBuilder<WalrusBucketResource> WithCors(this IResourceBuilder<WalrusBucketResource> builder, string origin)
@@ -56,7 +58,7 @@ public static partial class WalrusBuilderExtensions
             : throw new ArgumentException($"Invalid origin '{origin}': expected one such as https://app.example.", nameof(origin));
     }
 
-    /// <summary>Lets the pages of another resource call the bucket.</summary>
+    /// <summary>Allows cross-origin requests to the bucket from another resource's endpoint.</summary>
     /// <example><code>photos.WithCors(web.GetEndpoint("http"));</code></example>
     public static IResourceBuilder<WalrusBucketResource> WithCors(
         this IResourceBuilder<WalrusBucketResource> builder, EndpointReference endpoint)
@@ -73,7 +75,7 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
-    /// <summary>The value of <c>--s3-buckets</c>. Several resources may name the same bucket.</summary>
+    /// <summary>Builds the value of <c>--s3-buckets</c>. Several resources may refer to the same bucket.</summary>
     private static ReferenceExpression DeclareBuckets(List<WalrusBucketResource> buckets)
     {
         ReferenceExpressionBuilder text = new();
@@ -87,7 +89,7 @@ public static partial class WalrusBuilderExtensions
         return text.Build();
     }
 
-    // Aspire passes a container's state on to its children, but not an executable's. Health checks run only in the state Running.
+    // Aspire propagates state to the children of a container, but not of an executable. Health checks run only in the Running state.
     private static async Task FollowNetworkAsync(
         WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
@@ -98,7 +100,7 @@ public static partial class WalrusBuilderExtensions
         }
     }
 
-    // The labels of a host name, but not an IP address.
+    // Matches a host name, but not an IP address.
     [GeneratedRegex(@"^(?!([0-9]+\.){3}[0-9]+\z)[a-z0-9]+((-+|\.)[a-z0-9]+)*\z")]
     private static partial Regex BucketName();
 

@@ -3,19 +3,19 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Aspire.Hosting;
 
-// A local chain beside a network.
+// Methods that add a local Ethereum chain to a network.
 public static partial class WalrusBuilderExtensions
 {
-    /// <summary>The keeper asks 0.001 ETH for one WAL.</summary>
+    /// <summary>The keeper charges 0.001 ETH for one WAL.</summary>
     private const string KeeperPrices = "native=1000000000000000";
 
     /// <summary>
-    /// Adds a local Ethereum chain, deploys the light client and the escrow on it, and turns on the network's keeper. <c>WaitFor</c> waits
-    /// for all three. The chain's clock follows the network's. A deployment asks for a connection string instead.
+    /// Adds a local Ethereum chain, deploys the light client and the escrow on it, and enables the network's keeper. <c>WaitFor</c> waits
+    /// for all three steps. The chain's clock follows the network's clock. A published application requires a connection string instead.
     /// </summary>
     /// <param name="builder">The network.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="port">The chain's port; null: a free one.</param>
+    /// <param name="port">The chain's port, or null to use a free port.</param>
     /// <exception cref="DistributedApplicationException">Foundry's anvil is not installed.</exception>
     /// <example><code>
     /// var chain = builder.AddWalrus("storage").AddAnvil("chain");
@@ -51,9 +51,9 @@ public static partial class WalrusBuilderExtensions
         network.ApplicationBuilder.Services.AddHealthChecks().AddCheck(check, driver);
         chain.WithArgs("--host", "127.0.0.1", "--port", chain.Resource.Endpoint.Property(EndpointProperty.Port))
             .WithArgs("--chain-id", WalrusChainResource.ChainId, "--hardfork", "osaka", "--enable-tx-gas-limit")
-            // Every block is final at once.
+            // Make every block final immediately.
             .WithArgs("--slots-in-an-epoch", "0")
-            // It would log each of the keeper's polls.
+            // Otherwise anvil would log each of the keeper's polling requests.
             .WithArgs("--quiet")
             .WithArgs("--state-interval", "10", "--state")
             .WithArgs(context => context.Args.Add(files.PrepareState()))

@@ -11,19 +11,19 @@ public static partial class WalrusBuilderExtensions
 {
     private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, ContainerS3Port = 31417, MaxNodes = 150;
 
-    // Nodes need consecutive ports, which Aspire does not allocate. These are below its range, and that of outgoing connections.
+    // Nodes need consecutive ports, which Aspire cannot allocate. This range is below Aspire's range and the ephemeral ports.
     private const int FirstNodePort = 6_700, NodePortCount = 1_100;
     private static int _nodePortOffset = Random.Shared.Next(NodePortCount);
 
     /// <summary>
-    /// Adds a network of ten storage nodes that keeps its data in memory. It runs as one process and needs no container engine.
-    /// Published, it is a container with a volume.
+    /// Adds a network of ten storage nodes that keeps its data in memory. It runs as one process and needs no container engine. When
+    /// published, it becomes a container with a volume.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="accessKey">The id of S3's root key; null: a generated one.</param>
-    /// <param name="secretKey">Its secret, at least 8 characters; null: a generated one.</param>
-    /// <param name="port">The gateway's port; null: a free one.</param>
+    /// <param name="accessKey">The id of the S3 root key, or null to generate one.</param>
+    /// <param name="secretKey">The root key's secret of at least 8 characters, or null to generate one.</param>
+    /// <param name="port">The gateway's port, or null to use a free port.</param>
     /// <example><code>
     /// var storage = builder.AddWalrus("storage").WithDataFolder("../data");
     /// builder.AddProject&lt;Projects.Api&gt;("api").WithReference(storage).WaitFor(storage);
@@ -40,7 +40,7 @@ public static partial class WalrusBuilderExtensions
         {
             RootKey = (accessKey?.Resource ?? Generate("access-key"), secretKey?.Resource ?? Generate("secret-key")),
         };
-        // Without a proxy: the server opens its development controls by the user at the other end of a connection.
+        // The endpoints are not proxied, because the server grants access to its development controls based on the connecting user.
         IResourceBuilder<WalrusResource> walrus = builder.AddResource(resource)
             .WithHttpEndpoint(port, isPublished ? ContainerGatewayPort : port, env: "Walrus__GatewayPort", isProxied: false)
             .WithHttpEndpoint(null, isPublished ? ContainerDashboardPort : null, "dashboard", "Walrus__DashboardPort", isProxied: false)
@@ -61,7 +61,7 @@ public static partial class WalrusBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
         builder.AddWalrus(name, accessKey: null, secretKey: null, port);
 
-    /// <summary>Keeps the network between runs in a folder, relative to the AppHost's.</summary>
+    /// <summary>Persists the network between runs in a folder. A relative path is resolved against the AppHost's directory.</summary>
     public static IResourceBuilder<WalrusResource> WithDataFolder(this IResourceBuilder<WalrusResource> builder, string path)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -70,7 +70,9 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
-    /// <summary>Sets the number of storage nodes (1 to 150) and shards (4 to 1000). A data folder fixes both at its first start.</summary>
+    /// <summary>
+    /// Sets the number of storage nodes (1 to 150) and shards (4 to 1000). With a data folder, neither can change after the first start.
+    /// </summary>
     public static IResourceBuilder<WalrusResource> WithNodes(this IResourceBuilder<WalrusResource> builder, int nodes, int shards = 100)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -108,7 +110,7 @@ public static partial class WalrusBuilderExtensions
             : throw new DistributedApplicationException($"The Walrus server '{path}' does not exist. Restore and build the AppHost again.");
     }
 
-    // Variables instead of arguments, so that a later WithEnvironment overrides them.
+    // Use environment variables instead of arguments, so that a later WithEnvironment call can override them.
     private static void Configure(EnvironmentCallbackContext context, WalrusResource resource)
     {
         Dictionary<string, object> variables = context.EnvironmentVariables;

@@ -8,7 +8,7 @@ public sealed class WalrusChainResource : ExecutableResource, IResourceWithConne
     internal const string DeployerKey = "0x2a871d0798f97d79848a013d4936a73bf4cc922c825d33c1cf7073dff6d409c6";
     internal const string Deployer = "0xa0Ee7A142d267C1f36714E4a8F75612F20a79720";
 
-    // What the deployer's first two transactions create. So the keeper knows its escrow before that exists.
+    // The addresses that the deployer's first two transactions create. This lets the keeper be configured before the escrow exists.
     internal const string LightClient = "0x700b6A60ce7EaaEA56F065753d8dcB9653dbAD35";
     internal const string Escrow = "0xA15BB66138824a1c7167f5E85b957d04Dd34E468";
 
@@ -21,7 +21,7 @@ public sealed class WalrusChainResource : ExecutableResource, IResourceWithConne
     public ReferenceExpression ConnectionStringExpression =>
         Existing ?? ReferenceExpression.Create($"Endpoint={Url};ChainId={ChainId};LightClient={LightClient};Escrow={Escrow}");
 
-    /// <summary>The connection string of an existing chain, which a deployment uses instead.</summary>
+    /// <summary>The connection string of an existing chain that a deployment uses instead of this resource.</summary>
     internal ReferenceExpression? Existing { get; set; }
 
     internal WalrusResource Network { get; }

@@ -2,14 +2,14 @@ namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>A Walrus network in one process: storage nodes, ledger, gateway, S3 and dashboard.</summary>
 /// <param name="name">The name of the resource.</param>
-/// <param name="workingDirectory">The folder of the server.</param>
+/// <param name="workingDirectory">The directory that contains the server.</param>
 public sealed class WalrusResource([ResourceName] string name, string workingDirectory)
     : ExecutableResource(name, "dotnet", workingDirectory), IResourceWithConnectionString
 {
-    /// <summary>The gateway.</summary>
+    /// <summary>The gateway's endpoint.</summary>
     public EndpointReference PrimaryEndpoint => field ??= new EndpointReference(this, "http");
 
-    /// <summary>The S3 interface.</summary>
+    /// <summary>The S3 endpoint.</summary>
     public EndpointReference S3Endpoint => field ??= new EndpointReference(this, "s3");
 
     /// <summary>The connection string: <c>Endpoint=http://host:port</c>.</summary>
@@ -18,7 +18,7 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
 
     internal (ParameterResource AccessKey, ParameterResource SecretKey)? RootKey { get; init; }
 
-    /// <summary>The connection string of an existing network, which a deployment uses instead.</summary>
+    /// <summary>The connection string of an existing network that a deployment uses instead of this resource.</summary>
     internal ReferenceExpression? Existing { get; set; }
 
     internal WalrusChainResource? Chain { get; set; }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>The chain beside a network. The test of the NFT sample uses it for orders and proofs.</summary>
+/// <summary>Tests adding a local chain to a network. The NFT sample's test covers orders and proofs on that chain.</summary>
 public sealed class AddAnvilTests : IDisposable
 {
     private const string NetworkSelector = "0x6739afca";
@@ -105,7 +105,7 @@ public sealed class AddAnvilTests : IDisposable
         await Until("the chain is healthy", () => Health()?.Status == HealthStatus.Healthy, () => $"{Health()?.Description}");
         string connection = (await chain.ConnectionStringExpression.GetValueAsync(default))!;
         await use(app, connection.Split(';').Select(static part => part.Split('=')).ToDictionary(part => part[0], part => part[1]));
-        // The processes would outlive the application for a moment, and keep the data folder from the next run.
+        // Stop the processes explicitly, or they would briefly outlive the application and lock the next run out of the data folder.
         foreach (string name in new[] { "storage", "chain" })
         {
             Assert.True((await app.ResourceCommands.ExecuteCommandAsync(name, KnownResourceCommands.StopCommand)).Success);

@@ -7,7 +7,7 @@ using Aspire.Hosting.Pipelines;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>The resource for other applications. The tests of the packages run it.</summary>
+/// <summary>Tests the model of the Walrus resource for other applications. The package tests cover running it.</summary>
 public sealed class AddWalrusTests : IDisposable
 {
     private readonly DataFolder _folder = new();
@@ -84,7 +84,7 @@ public sealed class AddWalrusTests : IDisposable
             WalrusBucketResource bucket = storage.AddBucket("before").Resource;
             storage.PublishAsConnectionString().PublishAsConnectionString().AddBucket("after");
 
-            // Other publishers than the manifest's read the model.
+            // Publishers other than the manifest publisher read the application model.
             Assert.All(storage.ApplicationBuilder.Resources, resource => Assert.IsAssignableFrom<ParameterResource>(resource));
             Assert.False(storage.Resource.IsContainer());
             Assert.Equal<object>(
@@ -128,7 +128,7 @@ public sealed class AddWalrusTests : IDisposable
         Assert.Empty(Warnings);
         Assert.Equal("own", (string?)Assert.Single(resources["storage"]!["volumes"]!.AsArray())!["name"]);
 
-        // What AddPersistentVolume and WithPersistentVolume of Aspire.Hosting.Kubernetes add to the model.
+        // Mimics the changes that AddPersistentVolume and WithPersistentVolume of Aspire.Hosting.Kubernetes make to the model.
         static void Bind(IResourceBuilder<IComputeResource> storage, string volume) => storage
             .WithAnnotation(new VolumeMountBindingAnnotation(volume))
             .ApplicationBuilder.AddResource(new PersistentVolume(volume)).ExcludeFromManifest();
@@ -164,7 +164,7 @@ public sealed class AddWalrusTests : IDisposable
         async Task<Dictionary<string, object>> VariablesAsync(IResourceBuilder<WalrusResource> walrus)
         {
             EnvironmentCallbackContext context = new(builder.ExecutionContext, walrus.Resource);
-            // The callbacks after ours, of telemetry, need a running application.
+            // Skip the later telemetry callbacks, which need a running application.
             foreach (EnvironmentCallbackAnnotation annotation in walrus.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>()
                 .TakeWhile(_ => !context.EnvironmentVariables.ContainsKey("Walrus__Data")))
                 await annotation.Callback(context);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>Everything that AppHost starts, on ports and in a folder of the test.</summary>
+/// <summary>Runs the whole AppHost application with the test's own ports and folder.</summary>
 internal sealed class AspireNetwork : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
@@ -15,11 +15,11 @@ internal sealed class AspireNetwork : IAsyncDisposable
     private readonly CancellationTokenSource _limit = new(Limit);
     private DistributedApplication? _application;
 
-    /// <summary>The gateway, through the endpoint that Aspire shows.</summary>
+    /// <summary>A client for the gateway endpoint that Aspire exposes.</summary>
     public HttpClient Gateway { get; private set; } = null!;
 
     /// <summary>
-    /// Starts the application with the settings that it has by itself, but for places, and waits until the gateway is healthy.
+    /// Starts the application with its default settings, except for ports and folders, and waits until the gateway is healthy.
     /// </summary>
     public static async Task<AspireNetwork> StartAsync(Topology topology = Topology.Local)
     {
@@ -36,7 +36,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Carries out a command of the dashboard.</summary>
+    /// <summary>Executes a dashboard command.</summary>
     public async Task CommandAsync(string resource, string command)
     {
         ResourceCommandService commands = _application!.Services.GetRequiredService<ResourceCommandService>();
@@ -69,7 +69,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
     private async Task OpenAsync(Topology topology)
     {
         ServerPorts ports = ServerPorts.Find();
-        // The ports of four operators lie ten apart.
+        // The ports of the four operators are ten apart.
         int gateway = FreePorts.Take(topology == Topology.Operators ? 32 : 2);
         string[] settings =
         [
@@ -78,7 +78,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
         ];
         IDistributedApplicationTestingBuilder builder =
             await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(settings, _limit.Token);
-        // Every look at a process that has not started yet would be a page of text.
+        // Otherwise each health check of a process that has not started yet would log a long error.
         builder.Services.AddLogging(static logging => logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None));
         _application = await builder.BuildAsync(_limit.Token);
         await _application.StartAsync(_limit.Token);

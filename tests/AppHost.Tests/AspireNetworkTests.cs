@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>What a person does after <c>dotnet run --project AppHost</c>.</summary>
+/// <summary>Tests the typical actions of a user after <c>dotnet run --project AppHost</c>.</summary>
 [Suite(Suite.Deployments)]
 public sealed class AspireNetworkTests
 {

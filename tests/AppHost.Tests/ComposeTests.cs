@@ -6,7 +6,7 @@ using YamlDotNet.Serialization;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>The published Compose deployment, without a container engine.</summary>
+/// <summary>Tests the published Compose deployment without a container engine.</summary>
 [Needs(Tool.Compose)]
 public sealed class ComposeTests : IAsyncDisposable
 {
@@ -97,7 +97,7 @@ public sealed class ComposeTests : IAsyncDisposable
         Assert.Empty(Directory.GetFiles(_folder.Path, "*.key", SearchOption.AllDirectories));
     }
 
-    /// <summary>Publishes, has Compose check the file against its schema, and returns the file.</summary>
+    /// <summary>Publishes the Compose file, validates it with Compose, and returns its contents.</summary>
     private async Task<JsonNode> PublishAsync(params string[] settings)
     {
         await RequireAsync(["dotnet", typeof(Projects.AppHost).Assembly.Location, "--operation",
@@ -106,7 +106,7 @@ public sealed class ComposeTests : IAsyncDisposable
         return JsonSerializer.SerializeToNode(new Deserializer().Deserialize(await File.ReadAllTextAsync(In("docker-compose.yaml"))))!;
     }
 
-    /// <summary>Starts a service in a folder that has only what its container would have.</summary>
+    /// <summary>Starts a service in a folder that contains only the files that its container would have.</summary>
     private async Task StartAsync(JsonNode compose, string name)
     {
         JsonNode service = compose["services"]![name]!;

@@ -5,14 +5,14 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>The program as a process that ends by itself.</summary>
+/// <summary>Tests the cases in which the AppHost process exits by itself.</summary>
 public sealed class ProgramTests
 {
     [Fact]
     public async Task The_manifest_in_the_repository_is_what_publishing_prints()
     {
         string committed = Path.Combine(Projects.AppHost.ProjectPath, "..", "aspire-manifest.json");
-        // Beside the other, because it names the projects by their path from there.
+        // Write the new manifest next to the committed one, because a manifest refers to projects by relative paths.
         string printed = Path.ChangeExtension(committed, $"{Guid.NewGuid():N}.json");
         try
         {

@@ -1,2 +1,2 @@
-// Instruments of the same name are one stream in a process: a web application of another test that stops would end it.
+// Instruments with the same name share one stream per process, so stopping another test's web application would end the stream.
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]

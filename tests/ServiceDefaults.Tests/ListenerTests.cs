@@ -50,7 +50,7 @@ public sealed class ListenerTests : IAsyncLifetime
 
         await _listeners[0].DisposeAsync();
         _listeners.RemoveAt(0);
-        await ScrapeAsync(_listeners[0]); // An ended stream would be exported this once more.
+        await ScrapeAsync(_listeners[0]); // If the stream had ended, this scrape would be the last to export it.
         await _listeners[0].GetTestClient().GetStringAsync("/alive", Cancel);
         Assert.Equal(2, Routed("/alive", await ScrapeAsync(_listeners[0])));
     }
@@ -99,7 +99,9 @@ public sealed class ListenerTests : IAsyncLifetime
         return listener;
     }
 
-    /// <summary>Counted when a request is routed, so before the client has its answer (durations come after it).</summary>
+    /// <summary>
+    /// Reads the count of routed requests. Unlike the duration metric, it is updated before the client receives the response.
+    /// </summary>
     private static int Routed(string route, string metrics)
     {
         Match line = Regex.Match(metrics, $$"""(?m)^aspnetcore_routing_match_attempts_total\{.*http_route="{{route}}"\} (\d+)$""");

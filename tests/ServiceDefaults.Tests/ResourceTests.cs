@@ -6,7 +6,7 @@ using OpenTelemetry.Metrics;
 
 namespace Walrus.ServiceDefaults.Tests;
 
-/// <summary>Under which name a collector sees a process.</summary>
+/// <summary>Tests the names that identify a process to a collector.</summary>
 public sealed class ResourceTests
 {
     [Fact]

@@ -56,7 +56,7 @@ public sealed class ServerOwnerTests
         Assert.True(ServerOwner.Sent(Request(connection)));
     }
 
-    /// <summary>The system lists closed sockets with the user 0, which is root's number.</summary>
+    /// <summary>The operating system lists closed sockets with user id 0, which is also root's id.</summary>
     [Fact]
     public void A_connection_that_its_client_has_closed_is_nobodys()
     {

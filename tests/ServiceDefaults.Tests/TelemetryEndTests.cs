@@ -16,7 +16,7 @@ public sealed class TelemetryEndTests
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePorts.Take()}",
-            // As Aspire sets it: what was not taken is sent again and again.
+            // Aspire sets this too. It makes the exporter keep retrying failed exports.
             ["OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY"] = "in_memory",
         });
         builder.AddServiceDefaults();

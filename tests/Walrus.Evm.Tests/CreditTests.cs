@@ -8,7 +8,7 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>What the keeper advances while a claim does not pay for its gas.</summary>
+/// <summary>Tests how the keeper renews blobs on credit while a claim would not cover its gas.</summary>
 public sealed class CreditTests
 {
     private const ulong Day = Endowment.Day;
@@ -69,12 +69,12 @@ public sealed class CreditTests
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
     public async Task A_claim_that_covers_only_its_gas_keeps_the_date_and_a_rate_below_that_shows_in_health()
     {
-        // At this price, one byte costs as much as a large blob, and the chain's tip hardly counts.
+        // At this price, one byte costs as much as a large blob, and the chain's tip is negligible.
         const long WeiPerFrost = 1_000_000_000_000;
         await using KeeperRig rig = await KeeperRig.StartAsync(slots: 0, period: "1000d", "--evm-tokens", $"native={WeiPerFrost}000000000");
         byte[] kept = [1], thin = [2];
         Market market = rig.Get<Planner>().ReadMarket(rig.Get<ChainWatch>().View!);
-        // A renewal's storage costs ten times the gas at the time of the quote. Gas then costs twenty times as much.
+        // At the time of the quote, a renewal's storage costs ten times its gas. The gas price then rises twentyfold.
         BigInteger storage = market.CostOfKeeping(market.SizeOf(1), 1) * WeiPerFrost, gas = storage * 38 / 10;
         BigInteger rate = (storage * 39 * 3 / 2 + 4 * gas) / 38, gasPrice = 20 * gas * market.Chain.GasPrice / market.GasCost;
         Endowment terms = await EndowmentTests.EndowAsync(rig, kept, terms => terms with { RatePerDay = rate, Balance = 1825 * rate });

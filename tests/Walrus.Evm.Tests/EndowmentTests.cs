@@ -80,7 +80,7 @@ public sealed class EndowmentTests
         await using KeeperRig rig = await KeeperRig.StartAsync();
         Endowment fair = await EndowAsync(rig, [1], static terms => terms);
         await Until("the first is known", async () => await rig.FindEndowmentAsync(1) is not null);
-        // This covers the storage, at one coin for a WAL, and no gas.
+        // This rate covers the storage at one coin per WAL, but not the gas.
         BigInteger rate = rig.Get<Keeper.KeeperDriver>().Report.Endowments[0].CostPerEpoch * 1_000_000_000;
         Endowment thin = await EndowAsync(rig, [2], terms => terms with { RatePerDay = rate, Balance = 1_000_000 * rate });
         await Until("the second is known", async () => await rig.FindEndowmentAsync(2) is not null);

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>Steps that the tests of <c>walrus evm</c> share.</summary>
+/// <summary>Shared helpers for the tests of <c>walrus evm</c>.</summary>
 internal static class EvmCommands
 {
     public static byte[] Blob => [1, 2, 3];
@@ -29,7 +29,7 @@ internal static class EvmCommands
     public static Task<ulong> CountUserTransactionsAsync(this KeeperRig rig) =>
         rig.Chain.GetNonceAsync(KeeperRig.User, Chain.Pending, default);
 
-    /// <summary>The command must fail for this reason, and send nothing.</summary>
+    /// <summary>Asserts that the command fails with the given reason and sends no transaction.</summary>
     public static async Task RefusesAsync(this KeeperRig rig, string reason, string command, params string[] more)
     {
         ulong sent = await rig.CountUserTransactionsAsync();
@@ -38,7 +38,9 @@ internal static class EvmCommands
         Assert.Equal(sent, await rig.CountUserTransactionsAsync());
     }
 
-    /// <summary>The network's clock stays behind, so the keeper can prove nothing afterwards.</summary>
+    /// <summary>
+    /// Advances only the chain's clock. The network's clock stays behind, so the keeper's proofs are rejected afterwards.
+    /// </summary>
     public static async Task SkipOnChainAsync(this KeeperRig rig, int days)
     {
         ulong now = (await rig.Chain.GetNextBlockAsync(default)).Time;

@@ -6,7 +6,9 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>A keeper and a user behind a provider whose faults and gas price change each day. The trusting period is two days.</summary>
+/// <summary>
+/// Runs a keeper and a user against a provider whose faults and gas price change each day. The trusting period is two days.
+/// </summary>
 [Suite(Suite.Contracts)]
 [Needs(Tool.Anvil)]
 public sealed class FaultyProviderCampaign
@@ -23,7 +25,7 @@ public sealed class FaultyProviderCampaign
 
     private readonly Random _random = new(TestSeed.Value);
 
-    // The latest date that was ever shown for each blob, which consists of this one byte.
+    // The latest end date that was ever reported for each blob. Each blob consists of a single byte, which is the key.
     private readonly Dictionary<byte, ulong> _promised = [];
 
     [Fact]
@@ -54,7 +56,7 @@ public sealed class FaultyProviderCampaign
         Assert.InRange(endowed[0].Balance + Orders - left.Balance, 1, endowed[0].PayFor(left.PaidUntil, now: 0));
         ulong head = (await rig.Chain.GetBlockAsync(Chain.Latest, default)).Number;
         Assert.InRange((await rig.Chain.GetLogsAsync(rig.Escrow.Address, [[EscrowContract.Claimed]], 0, head, default)).Length, 3, 6);
-        // A day has up to two refreshes, and on an idle chain a block must be made for them.
+        // There are up to two refreshes a day, and an idle chain needs an extra transaction to produce a block for them.
         Assert.InRange(await rig.CountTransactionsAsync(), 0UL, 3UL * Epochs);
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"{await rig.CountTransactionsAsync()} transactions; faults: {string.Join(' ', rig.Faults.Strikes)}");
@@ -93,7 +95,9 @@ public sealed class FaultyProviderCampaign
         };
     }
 
-    /// <summary>The clock jumps over the hours in which a real keeper would retry, so it gets that time here, with the faults on.</summary>
+    /// <summary>
+    /// Waits for the keeper to refresh, with the faults still enabled. The test clock skips the hours in which a real keeper would retry.
+    /// </summary>
     private static async Task UntilRefreshedAsync(KeeperRig rig)
     {
         LightClientContract client = await rig.Escrow.GetLightClientAsync(default);

@@ -31,7 +31,9 @@ public sealed class HardhatTests
         async Task<Endowment> ReadAsync() => (await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!;
     }
 
-    /// <summary>Runs the task without Hardhat's command, which may go online. The accounts and the chain id are those of anvil.</summary>
+    /// <summary>
+    /// Starts a Hardhat node without the Hardhat CLI, which may access the internet. The accounts and the chain id match anvil's.
+    /// </summary>
     private static async Task<AnvilChain> StartNodeAsync(string project)
     {
         Directory.CreateDirectory(project);

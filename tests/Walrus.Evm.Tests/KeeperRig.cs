@@ -19,7 +19,7 @@ internal sealed class KeeperRig : IAsyncDisposable
 {
     private const int Shards = 10;
 
-    // The second contract of anvil's first account.
+    // The address of the second contract that anvil's first account deploys.
     private static readonly EvmAddress EscrowAddress = EvmAddress.Parse("0xe7f1725e7734ce288f8367e1bb143e90bb3f0512");
 
     private readonly DataFolder _folder = new();
@@ -100,7 +100,7 @@ internal sealed class KeeperRig : IAsyncDisposable
 
     public T Get<T>() where T : notnull => Server!.Services.GetRequiredService<T>();
 
-    /// <summary>The end of a blob's shared copy; null if it has none.</summary>
+    /// <summary>Returns the end epoch of a blob's shared copy, or null if it has no shared copy.</summary>
     public uint? FindEnd(byte[] blob) => Get<LedgerReplica>().Read(machine => machine.FindSharedCopy(IdOf(blob))?.Blob.End.Value);
 
     public async Task<KeeperEndowmentBody?> FindEndowmentAsync(int id)
@@ -140,7 +140,7 @@ internal sealed class KeeperRig : IAsyncDisposable
     public async Task<KeeperQuoteBody> QuoteAsync(params byte[][] blobs) => ApiJson.Read<KeeperQuoteBody>(
         await Http.GetFromJsonAsync<JsonElement>($"/v1/evm/quote?sizes={string.Join(',', blobs.Select(static blob => blob.Length))}"));
 
-    /// <summary>Pays for an order with the quoted terms, or with changed ones.</summary>
+    /// <summary>Places and pays for an order with the quoted terms, optionally modified.</summary>
     public async Task<Order> OrderAsync(byte[][] blobs, Func<Order, Order>? change = null)
     {
         KeeperQuoteBody quote = await QuoteAsync(blobs);
@@ -182,10 +182,10 @@ internal sealed class KeeperRig : IAsyncDisposable
             await AdvanceAsync("""{"epochs":1}""");
     }
 
-    /// <summary>Moves the network's clock, and then the chain's.</summary>
+    /// <summary>Advances the network's clock, and then the chain's clock.</summary>
     public async Task AdvanceAsync(string step) => await Anvil.MoveToAsync(await AdvanceNetworkAsync(step));
 
-    /// <summary>Lets time pass in which the chain makes no block by itself.</summary>
+    /// <summary>Advances both clocks without mining a block.</summary>
     public async Task IdleAsync(TimeSpan time)
     {
         await Anvil.CallAsync("evm_setTime", Now + (ulong)time.TotalSeconds);

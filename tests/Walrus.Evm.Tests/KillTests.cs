@@ -4,7 +4,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>One order and its endowment go through a process that is killed at each step in turn.</summary>
+/// <summary>Runs one order and its endowment through a keeper process that is killed at each step in turn.</summary>
 [Suite(Suite.Contracts)]
 [Needs(Tool.Anvil)]
 public sealed class KillTests
@@ -33,13 +33,13 @@ public sealed class KillTests
             await server.WaitForExitAsync();
         await KillAtAsync(rig, Send, isAfter: false);
 
-        // The chain now stands still for two starts, and refuses a proof that is dated more than a minute after its last block.
+        // The chain now produces no block for two restarts, and rejects a proof dated more than a minute after its last block.
         await rig.Anvil.CallAsync("evm_increaseTime", 180);
         await rig.Anvil.CallAsync("evm_mine");
         await rig.Anvil.CallAsync("evm_setAutomine", false);
         await KillAtAsync(rig, Send, isAfter: true);
 
-        // The next process finds a transaction waiting of which it knows nothing, and replaces it.
+        // The next process finds an unknown pending transaction, and replaces it.
         await KillAtAsync(rig, Send, isAfter: true);
         await rig.Anvil.CallAsync("evm_setAutomine", true);
         await rig.Anvil.CallAsync("evm_mine");
@@ -63,7 +63,9 @@ public sealed class KillTests
         Assert.Equal(0, await rig.CountEventsAsync("SharedBlobFunded"));
     }
 
-    /// <summary>The chain is out of reach until the process is ready, so that it cannot die before.</summary>
+    /// <summary>
+    /// Starts the server. The chain is unreachable until the process is ready, so that the process is not killed too early.
+    /// </summary>
     private static async Task<ServerProcessHandle> StartAsync(KeeperRig rig, string? point = null, Action<ServerProcessHandle>? arm = null)
     {
         rig.Link.State = Support.Servers.LinkState.Resetting;
@@ -75,7 +77,7 @@ public sealed class KillTests
         return server;
     }
 
-    /// <summary>At its start, the keeper estimates calls of precompiles.</summary>
+    /// <summary>Identifies the gas estimates for precompiles that the keeper requests at startup.</summary>
     private static bool IsProbe(JsonElement parameters) => $"{parameters}".Contains("\"to\":\"0x00000000", StringComparison.Ordinal);
 
     private static async Task KillAtAsync(KeeperRig rig, string method, bool isAfter, Func<Task<JsonElement>>? cause = null)

@@ -4,10 +4,10 @@ using Walrus.Cli.Evm;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>What the command checks before it pays, and what it survives afterwards.</summary>
+/// <summary>Tests the checks that a command makes before it pays, and the failures that it tolerates afterwards.</summary>
 public sealed class PaymentTests
 {
-    // Like USDT, it returns nothing, and changes an allowance only from or to zero.
+    // Like USDT, this token's functions return nothing, and an allowance can be changed only from or to zero.
     private const string StrictToken = """
         contract Token {
             mapping(address => uint256) public balanceOf;
@@ -140,7 +140,7 @@ public sealed class PaymentTests
         await rig.RunAsync("order", rig.WriteFile(), "--escrow", $"{rig.Escrow.Address}");
     }
 
-    /// <summary>Leaves the light client as if it had been deployed with other members.</summary>
+    /// <summary>Modifies the light client's storage as if it had been deployed with a different committee.</summary>
     private static async Task ReplaceCommitteeAsync(KeeperRig rig, EscrowContract escrow)
     {
         LightClientContract client = await escrow.GetLightClientAsync(default);

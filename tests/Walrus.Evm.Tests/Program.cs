@@ -3,7 +3,7 @@ using Xunit.MicrosoftTestingPlatform;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>Runs the tests, or is the server that one of them wants killed.</summary>
+/// <summary>Runs the tests, or runs the server with a kill point when a test starts this assembly as a child process.</summary>
 internal static class Program
 {
     public static Task<int> Main(string[] arguments) => ServerKillPoint.Asked() is { } point

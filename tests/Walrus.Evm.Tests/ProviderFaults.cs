@@ -19,7 +19,9 @@ public enum Fault
     NoPendingState,
 }
 
-/// <summary>Imitates a provider. Each fault has a chance of striking a request to which it applies, drawn from the test's seed.</summary>
+/// <summary>
+/// Simulates an RPC provider. Each fault affects an applicable request with a given probability, based on the test's seed.
+/// </summary>
 internal sealed class ProviderFaults(Func<string, JsonArray, Task<JsonObject>> forward)
 {
     public const string Send = "eth_sendRawTransaction", GetBlock = "eth_getBlockByNumber", GetReceipt = "eth_getTransactionReceipt";
@@ -34,7 +36,7 @@ internal sealed class ProviderFaults(Func<string, JsonArray, Task<JsonObject>> f
 
     public ConcurrentDictionary<Fault, int> Strikes { get; } = new();
 
-    /// <summary>The blocks by which the finalized block follows the latest; 0 leaves that to the chain.</summary>
+    /// <summary>The number of blocks by which the finalized block lags the latest block, or 0 to use the chain's own finality.</summary>
     public int FinalityLag { get; set; }
 
     public int StatesKept { get; set; } = 128;
@@ -43,7 +45,7 @@ internal sealed class ProviderFaults(Func<string, JsonArray, Task<JsonObject>> f
 
     public TimeSpan LatestLag { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>May change the chain's response to a method with these parameters.</summary>
+    /// <summary>A callback that receives the method and parameters of each request, and may modify the chain's response.</summary>
     public Action<string, JsonArray, JsonObject> Rewrite { get; set; } = static (_, _, _) => { };
 
     public static JsonObject Error(string message) => new() { ["error"] = new JsonObject { ["code"] = -32005, ["message"] = message } };

@@ -6,7 +6,7 @@ using Walrus.Keeper.Work;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>The keeper behind providers and on chains that differ from anvil.</summary>
+/// <summary>Tests the keeper with providers and chains that behave differently from anvil.</summary>
 [Suite(Suite.Contracts)]
 [Needs(Tool.Anvil)]
 public sealed class ProviderTests
@@ -110,7 +110,7 @@ public sealed class ProviderTests
     [InlineData(1)]
     public async Task An_idle_keeper_sends_under_20000_requests_a_day_also_to_a_provider_that_refuses_them(int refused)
     {
-        // The rig polls twenty times as often as the default, and all pauses shrink with it.
+        // The rig polls twenty times as often as the default, and all delays are scaled accordingly.
         const int Speed = 20;
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await EndowmentTests.EndowAsync(rig, [1], static terms => terms);

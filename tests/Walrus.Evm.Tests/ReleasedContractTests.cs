@@ -9,12 +9,14 @@ using static Walrus.Evm.Tests.EvmCommands;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>Deployed contracts are stored data: every later release works with them.</summary>
+/// <summary>Deployed contracts cannot be changed, so every later release must keep working with them.</summary>
 public sealed class ReleasedContractTests
 {
     private static readonly Version FirstWithContracts = new(1, 1, 0);
 
-    /// <summary>The changelog's first section is this release.</summary>
+    /// <summary>
+    /// The earlier releases that had contracts. The changelog's first section is skipped because it is the current release.
+    /// </summary>
     public static TheoryData<string> EarlierReleases => new(
         Repository.Read("CHANGELOG.md").Split('\n').Where(static line => line.StartsWith("## ", StringComparison.Ordinal))
             .Skip(1).Select(static line => line.Split(' ')[1]).Where(static release => Version.Parse(release) >= FirstWithContracts));

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>Stands between a keeper and its chain, so that a test can see and refuse its requests.</summary>
+/// <summary>A proxy between a keeper and its chain, which lets a test observe and reject requests.</summary>
 internal sealed class RpcProxy : IAsyncDisposable
 {
     private readonly WebApplication _server;
@@ -33,10 +33,10 @@ internal sealed class RpcProxy : IAsyncDisposable
 
     public ConcurrentQueue<(string Method, JsonElement Parameters)> Requests { get; } = new();
 
-    /// <summary>Gets each request's method and parameters. Returns an error message, or null to pass it on.</summary>
+    /// <summary>Called with each request's method and parameters. Returns an error message, or null to forward the request.</summary>
     public Func<string, JsonElement, Task<string?>> Before { get; set; } = static (_, _) => Task.FromResult<string?>(null);
 
-    /// <summary>Runs when the chain has answered, and the keeper does not know it yet.</summary>
+    /// <summary>Called after the chain has responded and before the keeper receives the response.</summary>
     public Func<string, Task> After { get; set; } = static _ => Task.CompletedTask;
 
     public Task StartAsync() => _server.StartAsync();

@@ -4,7 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Evm.Tests;
 
-/// <summary>A user's payment through a faulty provider.</summary>
+/// <summary>Tests a user's payments through a faulty provider.</summary>
 [Needs(Tool.Anvil)]
 public sealed class SenderTests : IAsyncLifetime
 {

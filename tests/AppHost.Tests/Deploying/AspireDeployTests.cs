@@ -3,7 +3,7 @@ using static Walrus.AppHost.Tests.Deploying.TestCluster;
 
 namespace Walrus.AppHost.Tests.Deploying;
 
-/// <summary>The real Aspire CLI, Helm, registry and API server. Processes take the place of containers.</summary>
+/// <summary>Tests deployments with the real Aspire CLI, Helm, registry and API server. Processes stand in for containers.</summary>
 [Suite(Suite.Deployments)]
 [Needs(Tool.Aspire, Tool.Helm, Tool.Hosts, Tool.Kubernetes, Tool.Registry)]
 public sealed class AspireDeployTests

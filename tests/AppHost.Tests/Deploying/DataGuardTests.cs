@@ -5,7 +5,7 @@ using Walrus.AppHost.Deploying;
 
 namespace Walrus.AppHost.Tests.Deploying;
 
-/// <summary>Changes between two renderings of the real chart. Its first four nodes hold shards.</summary>
+/// <summary>Tests changes between two renderings of the real chart. The first four nodes hold shards.</summary>
 [Needs(Tool.Helm)]
 public sealed class DataGuardTests
 {

@@ -8,7 +8,9 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.AppHost.Tests.Deploying;
 
-/// <summary>Plays the kubelet: runs each pod's command from its image on a host of its own, probes it, and writes its status.</summary>
+/// <summary>
+/// A fake kubelet that runs each pod's command from its image on a separate host, probes the pod, and updates its status.
+/// </summary>
 internal sealed partial class Kubelet(HostNetwork network, TestCluster cluster) : IDisposable
 {
     private readonly HttpClient _api = cluster.Host.CreateClient(new Uri($"{TestCluster.ApiProxy}/api/v1/namespaces/walrus/"));
@@ -48,7 +50,7 @@ internal sealed partial class Kubelet(HostNetwork network, TestCluster cluster) 
     {
         if (previous is not null)
         {
-            // The image's stop signal. After SIGTERM alone, PostgreSQL would wait for its clients.
+            // SIGINT is the image's stop signal. With only SIGTERM, PostgreSQL would wait for its clients to disconnect.
             await previous.SignalAsync("INT");
             await previous.StopAsync();
             previous.Start();
@@ -67,7 +69,7 @@ internal sealed partial class Kubelet(HostNetwork network, TestCluster cluster) 
         TestHost host = previous?.Host ?? await network.AddHostAsync($"{pod.Name()}.{pod.Spec.Subdomain}.walrus.svc");
         if (previous is not null)
             await previous.StopAsync();
-        // Only what is on a claimed volume outlives the pod.
+        // Only the data on a claimed volume survives the pod.
         await host.RunAsync("rm -rf scratch; mkdir scratch");
         foreach (V1VolumeMount mount in previous is null ? container.VolumeMounts : [])
         {

@@ -54,7 +54,10 @@ internal sealed class TestCluster(TestHost host)
         return (output.StartsWith("succeeded", StringComparison.Ordinal), output);
     }
 
-    /// <summary>Changes whenever something is created or deleted, or a workload is edited. Helm creates a Secret at each upgrade.</summary>
+    /// <summary>
+    /// Returns a description of the cluster that changes whenever an object is created or deleted, or a workload is edited. Helm creates a
+    /// Secret at each upgrade.
+    /// </summary>
     public Task<string> DescribeAsync() => RunAsync("""
         kubectl -n walrus get namespaces,secrets,services,statefulsets,persistentvolumeclaims \
             -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.generation} {.data}{"\n"}{end}'
@@ -87,7 +90,7 @@ internal sealed class TestCluster(TestHost host)
         await host.RunAsync($"curl -sS --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:{port}/v2/");
     }
 
-    /// <summary>An image with one empty layer. The pods use this machine's runtime.</summary>
+    /// <summary>Pushes a base image with one empty layer. The pods use this machine's runtime.</summary>
     private Task<string> PushBaseImageAsync() => host.RunAsync($$$"""
         digest() { echo sha256:$(sha256sum $1 | cut -c-64); }
         push() {
