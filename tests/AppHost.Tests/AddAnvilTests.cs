@@ -23,7 +23,7 @@ public sealed class AddAnvilTests : IDisposable
     }
 
     [Fact]
-    public void Without_anvil_it_says_how_to_install_it()
+    public void AddAnvil_throws_with_install_instructions_if_anvil_is_missing()
     {
         IDistributedApplicationBuilder builder = CreateBuilder();
         builder.Configuration["PATH"] = builder.Configuration["HOME"] = _folder.Path;
@@ -33,7 +33,7 @@ public sealed class AddAnvilTests : IDisposable
     }
 
     [Fact]
-    public async Task A_manifest_asks_for_a_chain_and_starts_no_keeper()
+    public async Task The_manifest_has_a_chain_parameter_and_no_keeper_settings()
     {
         string file = Path.Combine(_folder.Path, "manifest.json");
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(["--publisher", "manifest", "--output-path", file]);
@@ -50,7 +50,7 @@ public sealed class AddAnvilTests : IDisposable
     [Fact]
     [Suite(Suite.Contracts)]
     [Needs(Tool.Anvil)]
-    public async Task A_data_folder_keeps_the_chain_and_its_time()
+    public async Task A_data_folder_preserves_the_chains_blocks_and_clock_across_restarts()
     {
         (long before, string block) = (0, "");
         await RunAsync(storage => storage.WithDataFolder("data"), async (app, chain) =>
@@ -70,7 +70,7 @@ public sealed class AddAnvilTests : IDisposable
     [Fact]
     [Suite(Suite.Contracts)]
     [Needs(Tool.Anvil)]
-    public Task A_network_that_starts_anew_gets_a_new_light_client() => RunAsync(static _ => { }, async (app, chain) =>
+    public Task Restarting_an_in_memory_network_deploys_a_new_light_client() => RunAsync(static _ => { }, async (app, chain) =>
     {
         string? first = await NetworkOfClientAsync(chain);
         Assert.NotNull(first);

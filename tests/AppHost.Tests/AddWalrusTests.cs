@@ -19,7 +19,7 @@ public sealed class AddWalrusTests : IDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
-    public async Task Published_it_is_a_container_that_keeps_its_blobs_in_a_volume()
+    public async Task The_network_is_published_as_a_container_with_a_data_volume()
     {
         JsonNode resources = await PublishAsync(
             storage => storage.WithNodes(1, shards: 10).WithDataFolder("local").AddBucket("Photos").WithPublicReads());
@@ -60,7 +60,7 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
-    public async Task The_settings_of_buckets_reach_the_server()
+    public async Task Bucket_settings_are_passed_to_the_server()
     {
         JsonNode resources = await PublishAsync(storage =>
         {
@@ -77,7 +77,7 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
-    public async Task It_can_be_published_as_connection_strings()
+    public async Task The_network_and_its_buckets_can_be_published_as_connection_strings()
     {
         JsonNode resources = await PublishAsync(storage =>
         {
@@ -173,7 +173,7 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
-    public void Bad_arguments_are_named()
+    public void Invalid_arguments_throw_with_the_parameter_name()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder([]);
         IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage");

@@ -8,7 +8,7 @@ namespace Walrus.AppHost.Tests;
 public sealed class AspireNetworkTests
 {
     [Fact]
-    public async Task A_blob_is_read_while_a_node_is_stopped_and_after_another_lost_its_disk()
+    public async Task A_blob_stays_readable_when_a_node_is_stopped_or_loses_its_disk()
     {
         await using AspireNetwork network = await AspireNetwork.StartAsync();
         WalrusTestClient client = new(network.Gateway);
@@ -32,7 +32,7 @@ public sealed class AspireNetworkTests
     }
 
     [Fact]
-    public async Task Independent_operators_store_and_read_after_the_first_has_stopped()
+    public async Task Independent_operators_can_store_and_read_after_one_operator_stops()
     {
         await using AspireNetwork network = await AspireNetwork.StartAsync(Topology.Operators);
         using HttpClient second = await network.ConnectAsync("operator-1"), third = await network.ConnectAsync("operator-2");

@@ -52,7 +52,7 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_folder_of_an_earlier_release_keeps_its_variables_and_gives_each_service_only_its_own_keys()
+    public async Task Republishing_an_old_folder_keeps_its_variables_and_gives_each_service_only_its_own_keys()
     {
         await File.WriteAllTextAsync(In(".env"), "POSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours");
         Directory.CreateDirectory(In("secrets/keys"));
@@ -73,7 +73,7 @@ public sealed class ComposeTests : IAsyncDisposable
     [Fact]
     [Suite(Suite.Deployments)]
     [Needs(Tool.Postgres, Tool.Shell)]
-    public async Task The_commands_and_health_checks_run_as_processes_from_empty_volumes()
+    public async Task The_published_commands_and_health_checks_work_with_empty_volumes()
     {
         int port = FreePorts.Take(5);
         JsonNode compose = await PublishAsync(

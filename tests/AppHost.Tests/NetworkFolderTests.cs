@@ -21,7 +21,7 @@ public sealed class NetworkFolderTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_second_start_goes_on_with_the_same_network()
+    public void A_second_start_reuses_the_existing_genesis()
     {
         NetworkFolder.Prepare(Settings);
         byte[] genesis = File.ReadAllBytes(Settings.GenesisFile);
@@ -48,7 +48,7 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
-    public void An_older_network_gets_the_key_of_the_buckets_once()
+    public void A_missing_bucket_key_is_created_once()
     {
         NetworkSettings network = Settings with { S3Database = "s3db" };
         string file = Path.Combine(network.KeysFolder, "buckets.key");
@@ -61,7 +61,7 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
-    public void Settings_that_the_network_was_not_founded_with_are_refused_by_name()
+    public void Settings_that_differ_from_the_genesis_are_rejected_with_their_name()
     {
         NetworkFolder.Prepare(Settings);
         Assert.StartsWith("Walrus:Nodes", Refuse(Settings with { Nodes = 5 }), StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_damaged_genesis_file_and_a_file_in_place_of_the_folder_are_refused()
+    public void A_corrupt_genesis_or_a_data_path_that_is_a_file_is_rejected()
     {
         NetworkFolder.Prepare(Settings);
         File.WriteAllText(Settings.GenesisFile, "nonsense");

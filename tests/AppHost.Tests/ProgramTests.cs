@@ -9,7 +9,7 @@ namespace Walrus.AppHost.Tests;
 public sealed class ProgramTests
 {
     [Fact]
-    public async Task The_manifest_in_the_repository_is_what_publishing_prints()
+    public async Task The_committed_manifest_matches_the_published_manifest()
     {
         string committed = Path.Combine(Projects.AppHost.ProjectPath, "..", "aspire-manifest.json");
         // Write the new manifest next to the committed one, because a manifest refers to projects by relative paths.
@@ -26,7 +26,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
-    public async Task The_manifest_exposes_S3_asks_for_the_secret_and_requires_tokens_unless_told_otherwise()
+    public async Task The_manifest_exposes_S3_and_requires_a_cluster_secret_and_tokens_by_default()
     {
         JsonNode resources = JsonNode.Parse(Repository.Read("aspire-manifest.json"))!["resources"]!, gateway = resources["gateway"]!;
         Assert.Equal(
@@ -44,7 +44,7 @@ public sealed class ProgramTests
     [InlineData("Target", "swarm")]
     [InlineData("Registry", "https://registry.example")]
     [InlineData("Values", "missing.yaml")]
-    public async Task An_invalid_deployment_setting_is_named(string setting, string value)
+    public async Task An_invalid_deployment_setting_is_named_in_the_error(string setting, string value)
     {
         (int exitCode, string errors) =
             await RunAsync("--operation", "publish", "--step", "publish", "--Walrus:Target=kubernetes", $"--Walrus:{setting}={value}");
@@ -60,7 +60,7 @@ public sealed class ProgramTests
     [InlineData("Topology", "ring")]
     [InlineData("GatewayPort", "0")]
     [InlineData("Bind", "everywhere")]
-    public async Task An_invalid_setting_is_one_line_that_names_it(string setting, string value)
+    public async Task An_invalid_setting_produces_a_one_line_error_with_its_name(string setting, string value)
     {
         (int exitCode, string errors) = await RunAsync($"--Walrus:{setting}={value}");
         Assert.Equal(2, exitCode);
@@ -70,7 +70,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
-    public async Task A_taken_port_is_named_with_its_option_before_anything_starts()
+    public async Task A_port_in_use_is_reported_with_its_option_before_anything_starts()
     {
         using DataFolder folder = new();
         string data = Path.Combine(folder.Path, "network");

@@ -11,7 +11,7 @@ public sealed class HttpConventionsTests
     [Theory]
     [InlineData("/v1/blobs/x")]
     [InlineData("/no/such/path")]
-    public async Task Every_answer_is_open_to_every_origin(string path)
+    public async Task Every_response_allows_any_origin(string path)
     {
         await using WebApplication app = await StartAsync();
         using HttpResponseMessage response = await app.GetTestClient().GetAsync(path, Cancel);
@@ -19,7 +19,7 @@ public sealed class HttpConventionsTests
     }
 
     [Fact]
-    public async Task An_answer_of_the_exception_handler_is_open_too()
+    public async Task Responses_from_the_exception_handler_allow_any_origin()
     {
         await using WebApplication app = await StartAsync();
         using HttpResponseMessage response = await app.GetTestClient().GetAsync("/fails", Cancel);
@@ -48,7 +48,7 @@ public sealed class HttpConventionsTests
     [InlineData("X-Custom", "X-Custom")]
     [InlineData("évil", "*")]
     [InlineData("a:b", "*")]
-    public async Task Options_repeats_the_header_names_it_was_asked_for(string requested, string allowed)
+    public async Task Options_echoes_the_requested_header_names_if_they_are_valid(string requested, string allowed)
     {
         await using WebApplication app = await StartAsync();
         using HttpResponseMessage response = await OptionsAsync(app, "/v1/blobs", requested);
@@ -57,7 +57,7 @@ public sealed class HttpConventionsTests
     }
 
     [Fact]
-    public async Task A_storage_node_does_not_let_preflights_be_kept_and_has_no_status()
+    public async Task A_storage_node_has_no_preflight_max_age_and_no_status_endpoint()
     {
         await using WebApplication app = await StartAsync(HttpSurface.StorageNode);
         using HttpResponseMessage options = await OptionsAsync(app, "/v1/health");
@@ -70,7 +70,7 @@ public sealed class HttpConventionsTests
     [InlineData("/dev/v1/nodes")]
     [InlineData("/admin/v1/nodes")]
     [InlineData("/DEV/v1/nodes")]
-    public async Task Controls_are_closed_to_other_origins(string path)
+    public async Task Dev_and_admin_routes_do_not_allow_cross_origin_requests(string path)
     {
         await using WebApplication app = await StartAsync();
         using HttpResponseMessage get = await app.GetTestClient().GetAsync(path, Cancel);
@@ -82,7 +82,7 @@ public sealed class HttpConventionsTests
     }
 
     [Fact]
-    public async Task A_daemon_answers_status()
+    public async Task A_daemon_serves_the_status_endpoint()
     {
         await using WebApplication app = await StartAsync();
         Assert.Equal("OK", await app.GetTestClient().GetStringAsync("/status", Cancel));

@@ -34,7 +34,7 @@ public sealed class ListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Metrics_of_every_listener_are_those_of_the_process()
+    public async Task Every_listener_serves_the_metrics_of_the_whole_process()
     {
         using Meter meter = new("Walrus.Listeners");
         meter.CreateCounter<long>("walrus.listener.tests").Add(3);
@@ -43,7 +43,7 @@ public sealed class ListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Requests_to_one_listener_show_on_the_other_and_outlive_its_stop()
+    public async Task Request_metrics_are_shared_between_listeners_and_continue_after_one_stops()
     {
         await _listeners[0].GetTestClient().GetStringAsync("/alive", Cancel);
         Assert.Equal(1, Routed("/alive", await ScrapeAsync(_listeners[1])));
@@ -56,7 +56,7 @@ public sealed class ListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Health_fails_on_any_check_and_alive_only_on_live_ones()
+    public async Task A_failed_readiness_check_fails_health_but_not_alive()
     {
         await using WebApplication listener = await StartListenerAsync(HealthCheckResult.Unhealthy());
         using HttpResponseMessage health = await listener.GetTestClient().GetAsync("/health", Cancel);
@@ -66,7 +66,7 @@ public sealed class ListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_the_owner_of_the_server_hears_what_the_trouble_is()
+    public async Task Health_details_are_shown_only_to_the_server_owner()
     {
         await using WebApplication listener = await StartListenerAsync(HealthCheckResult.Degraded("The database at 10.0.0.5 is away."));
         using HttpClient client = listener.GetTestClient();

@@ -10,11 +10,11 @@ namespace Walrus.ServiceDefaults.Tests;
 public sealed class ResourceTests
 {
     [Fact]
-    public void A_process_is_named_by_what_it_does_and_which_it_is() =>
+    public void The_resource_has_the_given_service_name_and_instance_id() =>
         Assert.Equal(("walrus-node", "node-3"), NamesWith([]));
 
     [Fact]
-    public void The_variables_of_OpenTelemetry_come_first()
+    public void OpenTelemetry_environment_variables_take_precedence()
     {
         Assert.Equal(("mine", "node-3"), NamesWith(new() { ["OTEL_SERVICE_NAME"] = "mine" }));
         Assert.Equal(("ours", "7"), NamesWith(new() { ["OTEL_RESOURCE_ATTRIBUTES"] = "service.name=ours,service.instance.id=7" }));

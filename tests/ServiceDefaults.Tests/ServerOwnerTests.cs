@@ -27,7 +27,7 @@ public sealed class ServerOwnerTests
     [InlineData("Sec-Fetch-Site", "same-site", false)]
     [InlineData("Referer", "http://127.0.0.1:31415/v1/blobs/page", false)]
     [InlineData("Origin", "null", false)]
-    public void Names_and_traces_of_proxies_and_pages_count(string header, string value, bool isOwner)
+    public void Requests_with_a_non_loopback_host_or_proxy_or_page_headers_are_not_from_the_owner(string header, string value, bool isOwner)
     {
         HttpRequest request = Request();
         request.Headers[header] = value;
@@ -37,7 +37,7 @@ public sealed class ServerOwnerTests
     [Theory]
     [InlineData("HTTP/1.0", false)]
     [InlineData("HTTP/1.1", true)]
-    public void Proxies_are_known_by_their_old_protocol(string protocol, bool isOwner)
+    public void HTTP_1_0_requests_are_treated_as_proxied(string protocol, bool isOwner)
     {
         HttpRequest request = Request();
         request.Protocol = protocol;
@@ -48,7 +48,7 @@ public sealed class ServerOwnerTests
     [InlineData("127.0.0.1", "127.0.0.1")]
     [InlineData("127.0.0.1", "::ffff:127.0.0.1")]
     [InlineData("::1", "::1")]
-    public void A_connection_of_the_same_user_is_the_owners(string bind, string address)
+    public void A_connection_from_the_same_user_is_recognized_as_the_owner(string bind, string address)
     {
         using TcpListener listener = Listen(IPAddress.Parse(bind));
         using Socket client = Connect(listener, IPAddress.Parse(address));
@@ -58,7 +58,7 @@ public sealed class ServerOwnerTests
 
     /// <summary>The operating system lists closed sockets with user id 0, which is also root's id.</summary>
     [Fact]
-    public void A_connection_that_its_client_has_closed_is_nobodys()
+    public void A_connection_closed_by_the_client_is_not_recognized_as_the_owner()
     {
         using TcpListener listener = Listen(IPAddress.Loopback);
         Socket client = Connect(listener, IPAddress.Loopback);
@@ -69,7 +69,7 @@ public sealed class ServerOwnerTests
     }
 
     [Fact]
-    public void A_connection_that_is_no_address_of_this_machine_is_nobodys()
+    public void A_Unix_domain_socket_connection_is_not_recognized_as_the_owner()
     {
         string path = Path.Combine(Path.GetTempPath(), $"walrus-{Guid.NewGuid():N}");
         using Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -10,7 +10,7 @@ public sealed class TelemetryEndTests
 {
     [Fact]
     [Suite(Suite.Deployments)]
-    public async Task A_collector_that_is_away_does_not_keep_a_process_that_stops()
+    public async Task An_unreachable_collector_does_not_delay_shutdown()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>

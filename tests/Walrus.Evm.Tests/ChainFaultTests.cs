@@ -8,7 +8,7 @@ namespace Walrus.Evm.Tests;
 public sealed class ChainFaultTests
 {
     [Fact]
-    public async Task A_reorganisation_drops_an_order_unseen_and_a_lost_settlement_is_sent_again()
+    public async Task An_order_lost_in_a_reorg_is_ignored_and_a_lost_settlement_is_resent()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(slots: 1);
         await rig.Anvil.CallAsync("anvil_mine", 4);
@@ -55,7 +55,7 @@ public sealed class ChainFaultTests
     [InlineData(LinkState.Silent)]
     [InlineData(LinkState.Resetting)]
     [InlineData(LinkState.Open)]
-    public async Task A_server_that_is_silent_resets_or_refuses_shows_in_health_and_loses_no_order(LinkState state)
+    public async Task An_unavailable_RPC_server_is_reported_in_health_and_no_order_is_lost(LinkState state)
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--evm-timeout", "1s"]);
         Order order = await rig.OrderAsync([[1]]);
@@ -74,7 +74,7 @@ public sealed class ChainFaultTests
     }
 
     [Fact]
-    public async Task A_limit_on_log_queries_loses_no_order()
+    public async Task All_orders_are_found_when_the_provider_limits_log_ranges()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         int refused = 0;
@@ -100,7 +100,7 @@ public sealed class ChainFaultTests
     }
 
     [Fact]
-    public async Task An_empty_account_and_then_a_client_that_freezes_show_in_health()
+    public async Task Health_reports_low_gas_and_then_an_expiring_and_frozen_light_client()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "4d");
         await rig.Anvil.CallAsync("anvil_setBalance", $"{KeeperRig.Keeper}", "0x0");
@@ -113,7 +113,7 @@ public sealed class ChainFaultTests
     }
 
     [Fact]
-    public async Task An_account_without_WAL_shows_in_health()
+    public async Task Health_reports_an_account_without_WAL()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await rig.Server!.StopAsync();

@@ -7,7 +7,7 @@ public sealed class CommandTests
 {
     [Fact]
     [Needs(Tool.Anvil)]
-    public async Task A_user_without_WAL_orders_endows_and_gets_a_refund()
+    public async Task A_user_without_WAL_can_order_endow_and_get_a_refund()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--dashboard-port", $"{DashboardPort}"]);
         await File.WriteAllTextAsync(rig.PathOf("a"), "first");
@@ -38,7 +38,7 @@ public sealed class CommandTests
 
     [Fact, Suite(Suite.Contracts)]
     [Needs(Tool.Anvil)]
-    public async Task A_published_collection_and_a_blob_are_ordered_by_their_ids()
+    public async Task A_published_collection_or_blob_can_be_ordered_by_id()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(rig.PathOf("site")).FullName, "index.html"), "hello");
@@ -55,7 +55,7 @@ public sealed class CommandTests
 
     [Fact, Suite(Suite.Contracts)]
     [Needs(Tool.Anvil)]
-    public async Task Other_code_another_network_and_an_old_chain_are_refused()
+    public async Task Unknown_contract_code_the_wrong_network_and_missing_precompiles_are_rejected()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await using KeeperRig other = await KeeperRig.StartAsync();
@@ -71,7 +71,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public async Task A_key_in_place_of_its_file_is_not_shown()
+    public async Task A_key_passed_instead_of_a_file_path_is_not_echoed_in_the_error()
     {
         string url = $"http://127.0.0.1:{FreePorts.Take()}";
         CommandRun run = await HostedCommand.RunAsync("evm", "deploy", "--chain", url, "--url", url, "--key", AnvilChain.Keys[0]);

@@ -21,7 +21,7 @@ public sealed class CreditTests
     [InlineData(8, 300, 1000, 100, null)]
     [InlineData(15, 0, 1000, 100, null)]
     [InlineData(15, 300, 1000, 90, null)]
-    public void Credit_ends_with_the_balance_or_the_limit_and_needs_a_fair_rate_and_an_honest_date(
+    public void Credit_is_capped_by_balance_and_limit_and_requires_a_sufficient_rate_and_valid_paid_date(
         int rate, int balance, int limit, int storedUntil, int? expected)
     {
         Endowment terms = new(default, default, default, default, Size: 1, rate, Notice: Day, PaidUntil: 100 * Day, balance);
@@ -36,7 +36,7 @@ public sealed class CreditTests
     [InlineData(15, 3, null, null)]
     [InlineData(15, 11, 0, null)]
     [InlineData(11, 3, 0, null)]
-    public void The_last_days_of_a_balance_are_bought_from_the_recent_margin(int rate, int days, int? paidFrom, int? expected)
+    public void The_last_days_of_a_balance_are_funded_by_the_keepers_recent_margin(int rate, int days, int? paidFrom, int? expected)
     {
         Endowment terms = new(default, default, default, default, Size: 1, rate, Notice: Day, PaidUntil: 100 * Day, days * rate);
         Credit credit = new(terms, Day * 1000, StorageCost: 10, FeeCost: 0, Limit: 30, MinEpochs: 0)
@@ -48,7 +48,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task A_keeper_without_gas_renews_past_the_freeze_of_the_light_client()
+    public async Task A_keeper_without_gas_keeps_renewing_after_the_light_client_freezes()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] kept = [1], gap = [2];
@@ -67,7 +67,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task A_claim_that_covers_only_its_gas_keeps_the_date_and_a_rate_below_that_shows_in_health()
+    public async Task An_endowment_is_renewed_at_a_loss_if_claims_cover_gas_and_reported_in_health_otherwise()
     {
         // At this price, one byte costs as much as a large blob, and the chain's tip is negligible.
         const long WeiPerFrost = 1_000_000_000_000;
@@ -99,7 +99,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task A_keeper_without_gas_causes_only_a_warning_and_a_payment_counts_before_it_is_final()
+    public async Task Endow_only_warns_if_the_keeper_has_no_gas_and_status_includes_non_final_payments()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await EndowmentTests.EndowAsync(rig, [1], static terms => terms with { PaidUntil = 1, Balance = 0 });
@@ -119,7 +119,7 @@ public sealed class CreditTests
     }
 
     [Fact]
-    public void An_endowment_beyond_the_limit_gets_the_least_epochs_unless_it_has_no_paid_date()
+    public void An_endowment_above_the_credit_limit_gets_the_minimum_epochs_unless_closing_or_never_paid()
     {
         Endowment terms = new(default, default, default, default, Size: 1, RatePerDay: 15, Day, PaidUntil: 100 * Day, Balance: 9000);
         Credit credit = new(terms, EpochMs: Day * 1000, StorageCost: 10, FeeCost: 0, Limit: 1, MinEpochs: 14);
@@ -130,7 +130,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task Expensive_gas_ends_no_blob_before_the_date_shown_and_claims_resume_afterwards()
+    public async Task Blobs_last_until_the_reported_date_while_gas_is_expensive_and_claims_resume_afterwards()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
         byte[] brief = [1], lasting = [2];

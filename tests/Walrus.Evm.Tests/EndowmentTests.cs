@@ -14,7 +14,7 @@ namespace Walrus.Evm.Tests;
 public sealed class EndowmentTests
 {
     [Fact]
-    public async Task An_endowment_alone_keeps_a_blob_for_120_epochs_and_two_changes_of_the_committee()
+    public async Task An_endowment_keeps_a_blob_stored_through_120_epochs_and_two_committee_changes()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] kept = [1], cheap = [2], risky = [3], brief = [4];
@@ -43,7 +43,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task An_idle_client_stays_alive_with_three_refreshes_in_each_period()
+    public async Task An_idle_light_client_is_refreshed_three_times_per_trusting_period()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
         await rig.AdvanceAsync(11);
@@ -52,7 +52,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task The_keeper_follows_a_strangers_claim_despite_a_raise_but_not_a_date_that_nobody_paid_for()
+    public async Task The_keeper_extends_blobs_for_a_third_party_claim_but_not_for_an_unpaid_date()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] claimed = [1], unpaid = [2];
@@ -75,7 +75,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task The_keeper_shows_at_once_that_a_rate_will_not_pay_for_claims()
+    public async Task The_keeper_immediately_reports_a_rate_that_is_too_low_for_claims()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         Endowment fair = await EndowAsync(rig, [1], static terms => terms);
@@ -116,7 +116,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task Time_that_was_claimed_at_a_tiny_rate_is_not_owed_after_a_raise()
+    public async Task Time_claimed_at_a_tiny_rate_is_not_stored_after_the_rate_is_raised()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] blob = [1];

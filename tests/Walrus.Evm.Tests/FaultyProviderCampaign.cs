@@ -29,7 +29,7 @@ public sealed class FaultyProviderCampaign
     private readonly Dictionary<byte, ulong> _promised = [];
 
     [Fact]
-    public async Task In_120_epochs_the_light_client_stays_alive_nothing_is_paid_twice_and_no_blob_ends_early()
+    public async Task Provider_faults_over_120_epochs_cause_no_freeze_double_payment_or_early_expiry()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--evm-patience", "200ms"]);
         Endowment[] endowed = [await EndowAsync(rig, 1, days: 200), await EndowAsync(rig, 2, days: 41), await EndowAsync(rig, 3, days: 3)];

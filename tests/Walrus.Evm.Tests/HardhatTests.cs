@@ -8,7 +8,7 @@ namespace Walrus.Evm.Tests;
 public sealed class HardhatTests
 {
     [Fact]
-    public async Task Order_endow_and_renewal_work_and_a_revert_shows_its_reason()
+    public async Task Orders_endowments_renewals_and_revert_reasons_work_on_Hardhat()
     {
         using DataFolder project = new();
         await using KeeperRig rig = await KeeperRig.StartAsync(await StartNodeAsync(project.Path), static rig => rig.DeployAsync());

@@ -12,7 +12,7 @@ public sealed class KillTests
     private const string Send = "eth_sendRawTransaction";
 
     [Fact]
-    public async Task A_keeper_that_is_killed_at_every_step_pays_nothing_twice_and_loses_no_order()
+    public async Task Killing_the_keeper_at_each_step_causes_no_double_payment_or_lost_order()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] first = [1], second = [2];

@@ -11,7 +11,7 @@ public sealed class OwnerCommandTests
     private static readonly EvmAddress Other = EvmAddress.Parse("0x00000000000000000000000000000000000abcde");
 
     [Fact]
-    public async Task An_owner_raises_the_rate_replaces_the_keeper_and_withdraws_after_the_chosen_lapse()
+    public async Task An_owner_can_raise_the_rate_replace_the_keeper_and_withdraw_after_the_lapse_period()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "1000d");
         string file = await rig.OrderFileAsync();
@@ -47,7 +47,7 @@ public sealed class OwnerCommandTests
     }
 
     [Fact, Suite(Suite.Contracts)]
-    public async Task Status_shows_that_a_low_rate_ends_early_and_raising_it_saves_the_blob()
+    public async Task Status_reports_an_early_end_for_a_low_rate_and_raising_the_rate_keeps_the_blob()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
         byte[] saved = [4], lost = [5];

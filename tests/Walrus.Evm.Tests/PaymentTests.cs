@@ -35,11 +35,11 @@ public sealed class PaymentTests
     [InlineData("-1ETH", null)]
     [InlineData("ETH", null)]
     [InlineData("0.0000000000000000001ETH", null)]
-    public void Amounts_are_read_exactly_and_shown_rounded_up(string text, string? shown) =>
+    public void Amounts_are_parsed_exactly_and_displayed_rounded_up(string text, string? shown) =>
         Assert.Equal(shown, Money.FindAmount(text) is { } amount ? $"{new Money(amount, default)}" : null);
 
     [Fact, Needs(Tool.Anvil)]
-    public async Task Nothing_is_sent_for_a_payment_that_is_useless_too_large_or_unsafe()
+    public async Task No_transaction_is_sent_for_a_useless_oversized_or_unsafe_payment()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         string file = rig.WriteFile(), genesis = rig.PathOf("genesis.json");
@@ -108,7 +108,7 @@ public sealed class PaymentTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task An_allowance_that_a_failed_payment_has_left_is_used_or_reset()
+    public async Task An_allowance_left_by_a_failed_payment_is_reused_or_reset()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         EvmAddress token = (await rig.SendAsync(new ContractCall("token", To: null, await CompileTokenAsync()))).Contract!.Value;
@@ -128,7 +128,7 @@ public sealed class PaymentTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task A_light_client_that_was_left_with_a_former_committee_is_not_paid()
+    public async Task Payment_is_refused_if_the_light_client_trusts_an_outdated_committee()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         string neglected = (await rig.RunAsync("deploy", "--trusting-period", "100y")).Text("escrow");

@@ -9,7 +9,7 @@ public sealed class PriceListTests
     [Theory]
     [InlineData($"native=2000000000000000000,{Token}=6", 3)]
     [InlineData($"{Token}=6:5", 5)]
-    public void Gas_in_a_token_has_its_own_price_or_follows_from_the_native_one(string text, int perCoin)
+    public void A_tokens_gas_price_is_explicit_or_derived_from_the_native_price(string text, int perCoin)
     {
         TokenPrice price = PriceList.TryParse(text)!.Find(EvmAddress.Parse(Token))!;
         Assert.Equal(6 + perCoin, price.Of(frost: 1_000_000_000, wei: TokenPrice.WeiPerCoin));
@@ -22,5 +22,5 @@ public sealed class PriceListTests
     [InlineData("native=1,native=2")]
     [InlineData("eth=1")]
     [InlineData("0xE7f1725E7734CE288F8367e1Bb143E90bb3F0512=1:1")]
-    public void Mistakes_are_refused(string text) => Assert.Null(PriceList.TryParse(text));
+    public void Invalid_price_lists_are_rejected(string text) => Assert.Null(PriceList.TryParse(text));
 }

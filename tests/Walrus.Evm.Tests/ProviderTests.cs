@@ -12,7 +12,7 @@ namespace Walrus.Evm.Tests;
 public sealed class ProviderTests
 {
     [Fact]
-    public async Task Without_the_final_blocks_state_an_endowment_is_read_and_only_final_money_counts()
+    public async Task Endowments_are_read_from_a_pruned_server_and_only_final_deposits_count()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         EscrowBook book = rig.Get<EscrowBook>();
@@ -36,7 +36,7 @@ public sealed class ProviderTests
     }
 
     [Fact]
-    public async Task What_a_server_lacks_is_named_and_does_not_freeze_the_light_client()
+    public async Task Missing_RPC_features_are_reported_and_do_not_freeze_the_light_client()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--evm-timeout", "2s"]);
         bool hasLogs = false;
@@ -64,7 +64,7 @@ public sealed class ProviderTests
     }
 
     [Fact]
-    public async Task A_cursor_without_a_time_survives_a_lagging_final_block()
+    public async Task A_cursor_without_a_timestamp_is_kept_when_the_final_block_lags()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         BookFolder folder = new(rig.Get<Keeper.KeeperParts>() with { Folder = rig.PathOf("old") });
@@ -78,7 +78,7 @@ public sealed class ProviderTests
     }
 
     [Fact]
-    public async Task A_missing_or_lagging_block_is_asked_for_again_and_only_another_block_starts_the_book_over()
+    public async Task A_missing_or_lagging_block_is_retried_and_only_a_replaced_block_resets_the_index()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         (EscrowBook book, EscrowWatch events) = (rig.Get<EscrowBook>(), rig.Get<EscrowWatch>());
@@ -108,7 +108,7 @@ public sealed class ProviderTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task An_idle_keeper_sends_under_20000_requests_a_day_also_to_a_provider_that_refuses_them(int refused)
+    public async Task An_idle_keeper_sends_under_20000_requests_a_day_even_when_rate_limited(int refused)
     {
         // The rig polls twenty times as often as the default, and all delays are scaled accordingly.
         const int Speed = 20;
@@ -137,7 +137,7 @@ public sealed class ProviderTests
     [Theory]
     [InlineData(Fault.PendingIsLatest)]
     [InlineData(Fault.NoPendingState)]
-    public async Task An_idle_chain_without_a_pending_block_gets_refreshes_quotes_and_settlements(Fault fault)
+    public async Task Refreshes_quotes_and_settlements_work_on_an_idle_chain_without_a_pending_block(Fault fault)
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         rig.Faults.Chances[fault] = 1;

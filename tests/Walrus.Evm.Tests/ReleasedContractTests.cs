@@ -22,7 +22,7 @@ public sealed class ReleasedContractTests
             .Skip(1).Select(static line => line.Split(' ')[1]).Where(static release => Version.Parse(release) >= FirstWithContracts));
 
     [Theory, MemberData(nameof(EarlierReleases))]
-    public void The_code_of_each_release_is_accepted_and_its_interface_remains(string release)
+    public void Contracts_from_earlier_releases_are_recognized_and_their_ABI_is_preserved(string release)
     {
         Assert.True(
             Directory.Exists(Path.Combine(Repository.Root, "contracts", "compiled", release)),
@@ -50,7 +50,7 @@ public sealed class ReleasedContractTests
         sha256, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Repository.Read($"contracts/compiled/{name}.json")))));
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task A_deployment_of_1_1_is_paid_renewed_and_finally_left()
+    public async Task Contracts_from_release_1_1_support_payment_renewal_and_migration()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(static rig => DeployAsync(rig, "1.1.0"));
         string file = await rig.OrderFileAsync();

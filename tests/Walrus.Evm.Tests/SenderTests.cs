@@ -40,7 +40,7 @@ public sealed class SenderTests : IAsyncLifetime
     [InlineData(Fault.LatestLags)]
     [InlineData(Fault.RateLimit)]
     [InlineData(Fault.NoPendingState)]
-    public async Task A_payment_is_made_once_and_is_visible_when_it_is_reported(Fault fault)
+    public async Task A_payment_is_made_once_and_is_visible_on_return_despite_provider_faults(Fault fault)
     {
         Proxy.Faults.Chances[fault] = 1;
         Task<Receipt> paying = PayAsync(Payment);
@@ -52,7 +52,7 @@ public sealed class SenderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_error_for_a_transaction_that_arrived_is_no_failure_but_a_real_refusal_is()
+    public async Task A_send_error_fails_the_payment_only_if_the_transaction_was_rejected()
     {
         (Proxy.Faults.Chances[Fault.PendingIsLatest], Proxy.Faults.Chances[Fault.LatestLags]) = (1, 1);
         Proxy.Faults.Rewrite = static (method, _, response) =>
@@ -77,7 +77,7 @@ public sealed class SenderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Sixty_lost_attempts_raise_the_bid_to_four_times_the_market_price()
+    public async Task The_bid_is_capped_at_four_times_the_market_price_after_sixty_dropped_attempts()
     {
         TransactionSender sender = NewSender(TimeSpan.Zero);
         GasPrice price = await Chain.GetGasPriceAsync(await Chain.GetNextBlockAsync(default), default);

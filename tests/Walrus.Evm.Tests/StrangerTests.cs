@@ -6,7 +6,7 @@ namespace Walrus.Evm.Tests;
 public sealed class StrangerTests
 {
     [Fact]
-    public async Task The_keeper_spends_nothing_on_orders_that_do_not_pay()
+    public async Task The_keeper_spends_nothing_on_invalid_underpaid_or_incomplete_orders()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] small = [1], other = [2], large = new byte[1 << 20];
@@ -37,7 +37,7 @@ public sealed class StrangerTests
     }
 
     [Fact, Suite(Suite.Contracts)]
-    public async Task An_order_that_is_never_completed_makes_way_for_others()
+    public async Task Uploads_of_an_idle_incomplete_order_are_evicted_when_the_spool_is_full()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--spool-size", "64MiB"]);
         byte[][] hoarded = [.. Enumerable.Range(0, 37).Select(static index => new byte[1_800_000 + index])];

@@ -55,7 +55,7 @@ public sealed class AspireDeployTests
     }
 
     [Fact]
-    public async Task A_missing_tool_an_unreachable_cluster_and_a_refused_push_change_nothing()
+    public async Task A_missing_tool_unreachable_cluster_or_failed_push_leaves_the_cluster_unchanged()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestCluster cluster = await StartAsync(network);
@@ -73,7 +73,7 @@ public sealed class AspireDeployTests
     }
 
     [Fact]
-    public async Task The_values_for_AKS_install_a_timeout_removes_nothing_and_old_volumes_get_no_new_secret()
+    public async Task An_AKS_deployment_is_kept_after_a_timeout_and_its_volumes_require_the_original_secret()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestCluster cluster = await StartAsync(network);
@@ -103,7 +103,7 @@ public sealed class AspireDeployTests
     }
 
     [Fact]
-    public async Task A_private_release_loses_no_values_and_stays_private()
+    public async Task Redeploying_a_private_release_keeps_its_values_and_does_not_expose_it()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestCluster cluster = await StartAsync(network);

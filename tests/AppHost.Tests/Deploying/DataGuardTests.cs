@@ -29,13 +29,13 @@ public sealed class DataGuardTests
     [InlineData("", "gateways.count=1,image.tag=next,network.epoch=24h,nodes.storage.size=1024Gi,settings.Walrus__ScrubRate=1MiB")]
     [InlineData("", $"nodes.count=5,{Account}4=new")]
     [InlineData($"nodes.count=5,{Account}4=retired", "")]
-    public async Task Other_changes_pass(string before, string after) => Assert.Null(await FindRefusalAsync(before, after));
+    public async Task Safe_changes_are_allowed(string before, string after) => Assert.Null(await FindRefusalAsync(before, after));
 
     [Theory]
     [InlineData("nodes.count=5", "no gateway can tell")]
     [InlineData("nodes.disks.count=1", "disk-0-walrus-node-0 holds slivers")]
     [InlineData("database.external=true", "in an external PostgreSQL")]
-    public async Task The_volumes_of_an_uninstalled_release_count(string before, string reason)
+    public async Task Volumes_left_by_an_uninstalled_release_are_protected(string before, string reason)
     {
         Assert.Contains(reason, await FindRefusalAsync(before, "", isInstalled: false), StringComparison.Ordinal);
         Assert.Null(await FindRefusalAsync(before, before, isInstalled: false));
@@ -44,7 +44,7 @@ public sealed class DataGuardTests
     [Theory]
     [InlineData("gateways", "Walrus__JwtDecodeSecret")]
     [InlineData("dashboard", "Walrus__OidcAuthority")]
-    public async Task A_generated_token_does_not_override_the_operators_choice(string section, string variable)
+    public async Task A_generated_token_cannot_override_the_operators_authentication_settings(string section, string variable)
     {
         string own = $"dashboard.enabled=true,settings.{variable}=own";
         AccessGuard.CheckTokens((await RenderAsync(own))[0]);
