@@ -1,10 +1,10 @@
 namespace Walrus.Cli;
 
-/// <summary>A command failed for a reason that its user can understand.</summary>
-/// <param name="message">What failed.</param>
-/// <param name="next">The way out for the user.</param>
+/// <summary>A command failed for a reason that can be explained to the user.</summary>
+/// <param name="message">A description of the failure.</param>
+/// <param name="next">The action that the user should take next.</param>
 internal sealed class CommandFailedException(string message, string next) : Exception(message)
 {
-    /// <summary>The way out for the user.</summary>
+    /// <summary>The action that the user should take next.</summary>
     public string Next { get; } = next;
 }

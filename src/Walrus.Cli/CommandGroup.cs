@@ -4,14 +4,14 @@ using System.CommandLine.Invocation;
 
 namespace Walrus.Cli;
 
-/// <summary>Commands that belong together, under a title in the help.</summary>
+/// <summary>A group of related commands that the help lists under one title.</summary>
 internal sealed record CommandGroup(string Title, params Command[] Commands);
 
-/// <summary>The help of the whole program, with its commands in groups. Each command has the usual help.</summary>
+/// <summary>Prints the top-level help with the commands in groups. Individual commands use the default help.</summary>
 internal sealed class GroupedHelp(RootCommand root, IReadOnlyList<CommandGroup> groups, CommandLineAction usual)
     : SynchronousCommandLineAction
 {
-    /// <summary>Has <c>--help</c> show the groups.</summary>
+    /// <summary>Configures <c>--help</c> to show the groups.</summary>
     public static void ShowIn(RootCommand root, IReadOnlyList<CommandGroup> groups)
     {
         HelpOption help = root.Options.OfType<HelpOption>().Single();

@@ -30,10 +30,10 @@ namespace Walrus.Cli;
 /// <summary>The <c>walrus</c> command with all its subcommands.</summary>
 internal static class CommandLine
 {
-    // A file may be called @name; it is not a list of arguments. A blob id may begin with -h; it does not ask for help.
+    // Disable response files, because a file name may begin with @, and option bundling, because a blob id may begin with -h.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
-    /// <summary>Runs one command line to its exit code.</summary>
+    /// <summary>Runs a command line and returns its exit code.</summary>
     public static int Run(IReadOnlyList<string> arguments, CommandConsole console)
     {
         ParseResult parsed = CreateRoot(console).Parse(LeadingOptions.MoveBehindCommand(arguments), Parsing);
@@ -136,7 +136,7 @@ internal static class CommandLine
             BenchTableCommand.Create(console)),
     ];
 
-    /// <summary>A command with those that it belongs to, as it is typed.</summary>
+    /// <summary>Returns a command's full name as the user types it, including its parent commands.</summary>
     private static string NameOf(CommandResult command) =>
         command.Parent is CommandResult parent ? $"{NameOf(parent)} {command.Command.Name}" : "walrus";
 

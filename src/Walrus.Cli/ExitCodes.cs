@@ -8,6 +8,6 @@ internal static class ExitCodes
     /// <summary>The command failed; standard error says why and what to do next.</summary>
     public const int Failed = 1;
 
-    /// <summary>There is no such command, or its options make no sense.</summary>
+    /// <summary>The command does not exist, or its options are invalid.</summary>
     public const int WrongUsage = 2;
 }

@@ -8,16 +8,18 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli;
 
-/// <summary>An error in the words of its user.</summary>
-/// <param name="Message">What failed.</param>
-/// <param name="Next">What to do next.</param>
+/// <summary>An error message for the user.</summary>
+/// <param name="Message">A description of the failure.</param>
+/// <param name="Next">The action that the user should take next.</param>
 internal sealed record Failure(string Message, string Next)
 {
     // EEXIST on every Unix, and ERROR_FILE_EXISTS.
     private const int ExistsOnUnix = 17;
     private const int ExistsOnWindows = unchecked((int)0x80070050);
 
-    /// <summary>The failure that an exception means, or null if it is a fault of this program.</summary>
+    /// <summary>
+    /// Translates an exception into a message for the user, or returns null if the exception indicates a bug in this program.
+    /// </summary>
     public static Failure? Explain(Exception exception) => exception switch
     {
         CommandFailedException failed => new Failure(failed.Message, failed.Next),
@@ -38,7 +40,7 @@ internal sealed record Failure(string Message, string Next)
         _ => null,
     };
 
-    /// <summary>The advice for a file that is too large, with the option that sets the number of shards.</summary>
+    /// <summary>Returns the advice for a file that is too large, naming the option that sets the number of shards.</summary>
     public static string ShardsFor(long size, string option) => ShardAdvice.ForBlob(size) is { Shards: var enough }
         ? $"A network of {enough} shards can hold it: {option} {enough}."
         : "Split the file: no network can hold it in one blob.";

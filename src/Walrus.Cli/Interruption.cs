@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Cli;
 
-/// <summary>Lets a command that has something to clean up end in order when the user, or the system, stops it.</summary>
+/// <summary>Lets a command clean up and exit gracefully when the user or the system stops it.</summary>
 internal sealed class Interruption : IDisposable
 {
     private readonly CancellationTokenSource _source = new();
@@ -11,7 +11,7 @@ internal sealed class Interruption : IDisposable
     public Interruption() =>
         _signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop)];
 
-    /// <summary>Cancelled when the command has to stop.</summary>
+    /// <summary>A token that is cancelled when the command must stop.</summary>
     public CancellationToken Token => _source.Token;
 
     /// <inheritdoc/>

@@ -4,16 +4,16 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli;
 
-/// <summary>Says what is wrong with a command line.</summary>
+/// <summary>Describes the errors in a command line.</summary>
 internal static class UsageErrors
 {
-    /// <summary>One sentence for each error. What follows from a misspelled name is left out.</summary>
+    /// <summary>Returns one sentence for each error. Follow-on errors from a misspelled name are omitted.</summary>
     public static IEnumerable<string> Describe(ParseResult parsed)
     {
         Command command = parsed.CommandResult.Command;
         if (FindUnknownOption(parsed) is { } option)
         {
-            // Its value may be a secret.
+            // Omit the option's value, because it may be a secret.
             IEnumerable<string> names = OptionsOf(parsed.CommandResult).SelectMany(static known => known.Aliases.Prepend(known.Name));
             return [Describe("option", option.Split('=')[0], names)];
         }
@@ -28,7 +28,7 @@ internal static class UsageErrors
     private static string Describe(string kind, string name, IEnumerable<string> known) =>
         $"There is no {kind} '{name}'.{(Spelling.FindClosest(name, known) is { } meant ? $" Did you mean '{meant}'?" : "")}";
 
-    /// <summary>The parser takes an unknown option for an argument.</summary>
+    /// <summary>Finds an unknown option, which the parser treats as a positional argument.</summary>
     private static string? FindUnknownOption(ParseResult parsed)
     {
         HashSet<string> arguments =
@@ -54,7 +54,7 @@ internal static class UsageErrors
 /// <summary>Guesses what a user meant to type.</summary>
 internal static class Spelling
 {
-    /// <summary>The name that is closest to a text, or null if none is close.</summary>
+    /// <summary>Returns the name that is most similar to a string, or null if none is similar enough.</summary>
     public static string? FindClosest(string text, IEnumerable<string> names)
     {
         int letters = text.TrimStart('-').Length;
@@ -63,7 +63,7 @@ internal static class Spelling
             .OrderBy(static found => found.Distance).FirstOrDefault().Name;
     }
 
-    /// <summary>The fewest letters to insert, remove or replace, to make one text of the other.</summary>
+    /// <summary>Computes the Levenshtein distance between two strings.</summary>
     private static int Distance(string from, string to)
     {
         int[] row = [.. Enumerable.Range(0, to.Length + 1)];

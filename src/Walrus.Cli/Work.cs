@@ -2,10 +2,10 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Cli;
 
-/// <summary>How commands carry out work on whole blobs.</summary>
+/// <summary>Provides the encoding options for commands that process whole blobs.</summary>
 internal static class Work
 {
-    /// <summary>On all processors, with progress, until cancelled.</summary>
+    /// <summary>Returns options that use all processors, report progress and support cancellation.</summary>
     public static EncodingOptions Options(IProgress<long>? progress, CancellationToken cancellationToken = default) => new()
     {
         MaxDegreeOfParallelism = Environment.ProcessorCount,

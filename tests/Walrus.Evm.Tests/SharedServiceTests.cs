@@ -68,7 +68,7 @@ public sealed class SharedServiceTests
         Assert.All(copies, copy => Assert.True(network.Ledger.Read(machine => RenewalRules.HasUsedLane(machine.State, copy.Id))));
     }
 
-    /// <summary>The instances that an object reaches through fields of our own classes.</summary>
+    /// <summary>Finds the instances of a type that are reachable from an object through the fields of Walrus classes.</summary>
     private static IEnumerable<T> FindAll<T>(object root)
     {
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);

@@ -30,7 +30,7 @@ public sealed class StrangerTests
         Assert.Equal(HttpStatusCode.OK, (await rig.UploadAsync(half, small)).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await rig.UploadAsync(half, [3])).StatusCode);
 
-        // The rounds that settle this one have seen all the others.
+        // Once this order is settled, the keeper has also processed all the earlier orders.
         await rig.UntilAsync(await rig.StoreAsync([4]), "settled");
         Assert.Equal([KeeperRig.IdOf(other)], (await rig.FindAsync(half))!.Missing);
         Assert.Equal((1, 1UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));

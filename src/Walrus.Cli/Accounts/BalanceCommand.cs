@@ -6,7 +6,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Cli.Accounts;
 
-/// <summary><c>walrus balance</c>: the address of the account, and its WAL.</summary>
+/// <summary><c>walrus balance</c>: shows the account's address and WAL balance.</summary>
 internal static class BalanceCommand
 {
     public static Command Create(CommandConsole console) =>
@@ -28,7 +28,7 @@ internal static class BalanceCommand
         }
         catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
         {
-            // The ledger knows an account from the first WAL on that it gets.
+            // An account does not exist on the ledger until it first receives WAL.
             return 0;
         }
     }

@@ -5,11 +5,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Accounts;
 
-/// <summary>WAL for testing, which a development network gives away.</summary>
+/// <summary>Requests test WAL from a development network's faucet.</summary>
 internal static class Faucet
 {
     /// <summary>Gets WAL for an account.</summary>
-    /// <exception cref="CommandFailedException">The network gives none away.</exception>
+    /// <exception cref="CommandFailedException">The network has no faucet.</exception>
     public static async Task GiveWalAsync(this Gateway gateway, Address account, ulong frost, CancellationToken cancellationToken)
     {
         try

@@ -10,7 +10,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Accounts;
 
-/// <summary><c>walrus generate-wallet</c>: a new account, for people who use a network that others run.</summary>
+/// <summary><c>walrus generate-wallet</c>: creates an account for use on a network that someone else runs.</summary>
 internal static class GenerateWalletCommand
 {
     private const string DefaultPath = "wallet.key";

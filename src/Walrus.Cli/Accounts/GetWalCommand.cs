@@ -5,7 +5,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Accounts;
 
-/// <summary><c>walrus get-wal</c>: WAL for testing, from the faucet of a development network.</summary>
+/// <summary><c>walrus get-wal</c>: gets test WAL from a development network's faucet.</summary>
 internal static class GetWalCommand
 {
     private const string DefaultAmount = "1";

@@ -4,7 +4,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary><c>walrus bench</c>: how fast this machine encodes, decodes or computes blob ids.</summary>
+/// <summary><c>walrus bench</c>: measures how fast this machine encodes, decodes or computes blob ids.</summary>
 internal static class BenchCommand
 {
     private const int MaxThreads = 1024;

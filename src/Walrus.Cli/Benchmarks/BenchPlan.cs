@@ -3,9 +3,9 @@ using Walrus.Core.Parameters;
 namespace Walrus.Cli.Benchmarks;
 
 /// <summary>The parameters of a benchmark.</summary>
-/// <param name="Operation">The operation by its name on the command line.</param>
+/// <param name="Operation">The operation's name on the command line.</param>
 /// <param name="Parameters">The network's parameters.</param>
-/// <param name="Size">Bytes of the blob.</param>
-/// <param name="Threads">Threads that work at the same time.</param>
-/// <param name="Repeat">How many runs are measured.</param>
+/// <param name="Size">The size of the blob in bytes.</param>
+/// <param name="Threads">The number of concurrent threads.</param>
+/// <param name="Repeat">The number of measured runs.</param>
 internal sealed record BenchPlan(string Operation, RedStuffParameters Parameters, long Size, int Threads, int Repeat);

@@ -7,15 +7,15 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>Carries out a plan: warms up, measures, and relates the cost to what the operation must cost.</summary>
+/// <summary>Runs a benchmark: warms up, measures the operation, and compares its cost with the theoretical minimum.</summary>
 internal sealed class BenchRun(BenchPlan plan)
 {
-    // Until the runtime has compiled what runs hot a second time.
+    // This gives the runtime enough time to recompile the hot methods with optimizations.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
     private readonly EncodingOptions _options = new() { MaxDegreeOfParallelism = plan.Threads };
 
-    /// <summary>The report, whose first fields are those that scripts rely on.</summary>
+    /// <summary>Runs the benchmark and returns the report. Scripts depend on the report's first fields.</summary>
     public FieldReport ToReport()
     {
         Action operation = Operations.Prepare(plan, _options);
@@ -48,7 +48,7 @@ internal sealed class BenchRun(BenchPlan plan)
         return [.. Enumerable.Range(0, plan.Repeat).Select(_ => Sample.Of(operation))];
     }
 
-    // What remains when the code is taken away is hashing, and what it takes to bring the data there.
+    // After subtracting the erasure coding time, the remainder is hashing and moving the data to the hasher.
     private void AddLimits(FieldReport report, TimeSpan cpu)
     {
         int symbolSize = plan.Parameters.SymbolSize(plan.Size);
@@ -62,7 +62,7 @@ internal sealed class BenchRun(BenchPlan plan)
             .Add("ns_per_compression", (cpu.TotalSeconds - codeSeconds) * 1e9 / compressions)
             .Add("ns_per_compression_limit", limit)
             .Add("code_bytes_per_second", (long)codeBytesPerSecond)
-            // Small blobs look digests up instead of computing them, which is faster than any limit of computing.
+            // Small blobs use cached digests, which can be faster than the limit for computing them.
             .Add("percent_of_limit", Math.Min(100, 100 * limit * compressions / cpu.TotalNanoseconds));
     }
 
@@ -73,7 +73,7 @@ internal sealed class BenchRun(BenchPlan plan)
     }
 }
 
-/// <summary>How fast this processor compresses when the data are where it can reach them at once.</summary>
+/// <summary>Measures the speed of the BLAKE2b compression function on this processor when the data is already in the cache.</summary>
 internal static class HashSpeed
 {
     private const int Symbols = 16;
@@ -81,11 +81,11 @@ internal static class HashSpeed
     private const int RoundsPerSample = 500;
     private const int Samples = 20;
 
-    /// <summary>Nanoseconds of processor time for one compression of BLAKE2b, the best of several samples of one thread.</summary>
+    /// <summary>Returns the CPU time for one BLAKE2b compression in nanoseconds, as the best of several single-threaded samples.</summary>
     public static double NanosecondsPerCompression()
     {
         byte[] symbols = new byte[Symbols * SymbolSize];
-        // Leaves that are all the same would be hashed once.
+        // Use random data, because identical leaves would be hashed only once.
         new Random(1).NextBytes(symbols);
         byte[] digests = new byte[Symbols * Bytes32.Length];
         double best = double.MaxValue;
@@ -107,8 +107,8 @@ internal static class EncodingCost
     private const int BlockSize = 128;
 
     /// <summary>
-    /// Compressions of BLAKE2b: all n² symbols, and inner nodes of the trees over 2n slivers and over the pairs. Looking a digest up
-    /// instead of computing it does not make the number smaller.
+    /// Counts the BLAKE2b compressions for all n² symbols, and for the inner nodes of the trees over the 2n slivers and over the pairs. The
+    /// count includes digests that an encoder could look up instead of computing.
     /// </summary>
     public static long Compressions(RedStuffParameters parameters, int symbolSize)
     {
@@ -117,14 +117,14 @@ internal static class EncodingCost
         return n * n * Blocks(symbolSize) + 2 * n * inner + n + inner;
     }
 
-    /// <summary>Bytes that go into the erasure code if every symbol of the expanded matrix is wanted: all rows, then all columns.</summary>
+    /// <summary>Returns the bytes of erasure code input needed to produce the whole expanded matrix: all rows, then all columns.</summary>
     public static long CodedBytes(RedStuffParameters parameters, int symbolSize) =>
         ((long)parameters.SourceSymbols + (long)parameters.Shards * parameters.PrimarySymbols) * symbolSize;
 
-    /// <summary>The same if only the symbols of slivers are wanted, so that the parity columns need not be extended.</summary>
+    /// <summary>Returns the bytes of erasure code input needed to produce only the slivers, without extending the parity columns.</summary>
     public static long CodedBytesOfSlivers(RedStuffParameters parameters, int symbolSize) => 2L * parameters.SourceSymbols * symbolSize;
 
-    /// <summary>Compressions of one leaf: a zero byte and the symbol.</summary>
+    /// <summary>Returns the number of compressions for one leaf, which consists of a zero byte and the symbol.</summary>
     public static int Blocks(int symbolSize) => (symbolSize + BlockSize) / BlockSize;
 
     private static long InnerNodes(int leaves)

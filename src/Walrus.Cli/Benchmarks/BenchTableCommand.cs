@@ -8,7 +8,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary><c>walrus bench-table</c>: all figures that have a goal, each beside it.</summary>
+/// <summary><c>walrus bench-table</c>: runs every benchmark that has a goal, and shows the results next to the goals.</summary>
 internal static class BenchTableCommand
 {
     public static Command Create(CommandConsole console)
@@ -46,8 +46,8 @@ internal static class BenchTableCommand
     }
 }
 
-/// <summary>Goals as a table, in a form that can be pasted into a document.</summary>
-/// <param name="machine">What the figures were measured on.</param>
+/// <summary>Formats goals as a table that can be pasted into a document.</summary>
+/// <param name="machine">A description of the machine that ran the benchmarks.</param>
 /// <param name="goals">The rows.</param>
 internal sealed class GoalTable(string machine, IReadOnlyList<Goal> goals) : IReport
 {
@@ -86,7 +86,7 @@ internal sealed class GoalTable(string machine, IReadOnlyList<Goal> goals) : IRe
     private static string Text(double value) => value.ToString(value < 10 ? "0.###" : "0.#", CultureInfo.InvariantCulture);
 }
 
-/// <summary>Runs the executable file of this process.</summary>
+/// <summary>Runs benchmarks by starting this process's executable again.</summary>
 internal sealed class ProcessBenchRunner : IBenchRunner
 {
     /// <inheritdoc/>
@@ -115,7 +115,7 @@ internal sealed class ProcessBenchRunner : IBenchRunner
     private static ProcessStartInfo Prepare(string[] arguments, string[] withoutInstructions)
     {
         string program = Environment.ProcessPath!;
-        // Started as "dotnet walrus.dll", the process is that of the host.
+        // When started as "dotnet walrus.dll", the process path is that of the dotnet host.
         bool isHosted = Path.GetFileNameWithoutExtension(program) == "dotnet";
         ProcessStartInfo start =
             new(program, isHosted ? [Environment.GetCommandLineArgs()[0], .. arguments] : arguments) { RedirectStandardOutput = true };

@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Walrus.Cli.Benchmarks;
 
 /// <summary>
-/// The goals for encoding and decoding at 1000 shards, row by row. Times are of the processor, the least of several runs, so that
-/// other work on the machine matters little; floors and aims are for one Zen 4 core at 3.4 GHz with AVX-512 and GFNI.
+/// Measures the encoding and decoding goals at 1000 shards. Each time is the lowest CPU time of several runs, so that other load on the
+/// machine has little effect. The floors and aims are for one Zen 4 core at 3.4 GHz with AVX-512 and GFNI.
 /// </summary>
 /// <param name="runner">Runs the measurements.</param>
 /// <param name="smallFile">A file of 1 KB.</param>
@@ -17,7 +17,7 @@ internal sealed class GoalMeasurements(IBenchRunner runner, string smallFile)
     private const long Gigabyte = 1_000_000_000;
     private const int Symbols = 334 * 667;
 
-    /// <summary>Measures every row; takes about two minutes.</summary>
+    /// <summary>Measures every row. This takes about two minutes.</summary>
     public IEnumerable<Goal> Measure() => [.. Hashing(), .. Encoding(), .. Cold(), .. Decoding(), .. Machine()];
 
     private IEnumerable<Goal> Hashing()

@@ -7,14 +7,14 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>The operations that can be measured: a generated source, and sinks that discard.</summary>
+/// <summary>The operations that can be benchmarked. They read generated data and discard their output.</summary>
 internal static class Operations
 {
     public const string Encode = "encode";
     public const string Decode = "decode";
     public const string BlobId = "blob-id";
 
-    /// <summary>The operation of a plan, everything prepared, so that calling it is the operation and nothing else.</summary>
+    /// <summary>Does all the setup for a plan, and returns an action that performs only the measured operation.</summary>
     public static Action Prepare(BenchPlan plan, EncodingOptions options)
     {
         BlobEncoder encoder = new(plan.Parameters);
@@ -29,7 +29,7 @@ internal static class Operations
         };
     }
 
-    /// <summary>The erasure code of all slivers without any hash.</summary>
+    /// <summary>Returns an action that erasure-codes all slivers without hashing.</summary>
     public static Action PrepareCode(BenchPlan plan, EncodingOptions options)
     {
         BlobEncoder encoder = new(plan.Parameters);
@@ -38,7 +38,7 @@ internal static class Operations
         return () => encoder.EncodeSlivers(source, pairs, new DiscardingSliverSink(), options);
     }
 
-    // From primary slivers that hold as little of the blob itself as there is: none, where the shards allow it.
+    // Decode from the primary slivers that contain the least source data, which is none if there are enough shards.
     private static Action PrepareDecoding(BlobEncoder encoder, GeneratedBlobSource source, EncodingOptions options)
     {
         PrimarySliverSink sink = new(encoder.Parameters, source.Length, encoder.Parameters.PrimarySymbols);
@@ -53,10 +53,9 @@ internal static class Operations
 }
 
 /// <summary>
-/// A blob of any size that takes no room: a short stretch of noise over and over, from any position at the speed of a copy. The
-/// stretch is not a multiple of a symbol's usual lengths, so that rows and columns differ.
+/// A blob of any size that needs no storage. It repeats a short block of random data, so any position can be read at the speed of a memory
+/// copy. The block's length is not a multiple of the usual symbol sizes, so that rows and columns differ.
 /// </summary>
-/// <param name="length">Bytes of the blob.</param>
 internal sealed class GeneratedBlobSource(long length) : IBlobSource
 {
     private const int Period = 65521;
@@ -94,9 +93,7 @@ internal sealed class GeneratedBlobSource(long length) : IBlobSource
     }
 }
 
-/// <summary>
-/// Keeps the primary slivers of the last pairs, those furthest from the blob's own bytes, and forgets the secondary ones.
-/// </summary>
+/// <summary>Keeps the primary slivers of the last pairs, which contain the least source data, and discards the secondary slivers.</summary>
 internal sealed class PrimarySliverSink : ISliverSink
 {
     private readonly int _first;
@@ -110,10 +107,9 @@ internal sealed class PrimarySliverSink : ISliverSink
         _data = [.. Enumerable.Range(0, count).Select(_ => new byte[parameters.SliverLength(Axis.Primary, blobSize)])];
     }
 
-    /// <summary>The pairs of the slivers.</summary>
+    /// <summary>The indexes of the sliver pairs that this sink keeps.</summary>
     public IEnumerable<SliverPairIndex> Pairs => Enumerable.Range(_first, _data.Length).Select(p => new SliverPairIndex(p));
 
-    /// <summary>The slivers.</summary>
     public Sliver[] Slivers => [.. _data.Select((data, i) => new Sliver(Axis.Primary, new SliverIndex(_first + i), _symbolSize, data))];
 
     /// <inheritdoc/>
@@ -124,18 +120,18 @@ internal sealed class PrimarySliverSink : ISliverSink
     }
 }
 
-/// <summary>Takes slivers and forgets them: what is measured is the encoder alone.</summary>
+/// <summary>Discards slivers, so that only the encoder is measured.</summary>
 internal sealed class DiscardingSliverSink : ISliverSink
 {
     /// <inheritdoc/>
     public void Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) { }
 }
 
-/// <summary>Takes a decoded blob and forgets it, comparing it with what was encoded when asked to.</summary>
-/// <param name="source">What was encoded.</param>
+/// <summary>Discards a decoded blob, and optionally compares it with the original first.</summary>
+/// <param name="source">The original blob.</param>
 internal sealed class DiscardingBlobTarget(IBlobSource source) : IBlobTarget
 {
-    /// <summary>Whether what is written is compared with the source.</summary>
+    /// <summary>Whether written data is compared with the source.</summary>
     public bool Compares { get; set; }
 
     /// <inheritdoc/>

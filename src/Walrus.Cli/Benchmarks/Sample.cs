@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Walrus.Cli.Benchmarks;
 
 /// <summary>The cost of one run of an operation.</summary>
-/// <param name="Wall">Time on the clock.</param>
-/// <param name="Cpu">Processor time of all threads.</param>
-/// <param name="AllocatedBytes">Managed memory allocated by all threads.</param>
+/// <param name="Wall">The wall-clock time.</param>
+/// <param name="Cpu">The CPU time of all threads.</param>
+/// <param name="AllocatedBytes">The managed memory allocated by all threads.</param>
 internal readonly record struct Sample(TimeSpan Wall, TimeSpan Cpu, long AllocatedBytes)
 {
     public static Sample Of(Action run)
@@ -18,7 +18,7 @@ internal readonly record struct Sample(TimeSpan Wall, TimeSpan Cpu, long Allocat
         return new Sample(wall, Environment.CpuUsage.TotalTime - cpu, GC.GetTotalAllocatedBytes(precise: true) - allocated);
     }
 
-    /// <summary>The median of each cost by itself.</summary>
+    /// <summary>Computes the median of each cost separately.</summary>
     public static Sample Median(IReadOnlyList<Sample> samples) => new(
         TimeSpan.FromTicks(Median(samples.Select(sample => sample.Wall.Ticks))),
         TimeSpan.FromTicks(Median(samples.Select(sample => sample.Cpu.Ticks))),

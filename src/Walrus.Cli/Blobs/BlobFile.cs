@@ -4,7 +4,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Cli.Blobs;
 
-/// <summary>The file that holds a blob, open for reading by position.</summary>
+/// <summary>A file that contains a blob, opened for random access.</summary>
 internal sealed class BlobFile : IDisposable
 {
     private const string StandardInput = "-";
@@ -18,7 +18,7 @@ internal sealed class BlobFile : IDisposable
         Source = new FileBlobSource(file.SafeFileHandle);
     }
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The file's contents.</summary>
     public IBlobSource Source { get; }
 
     /// <summary>
@@ -60,7 +60,8 @@ internal sealed class BlobFile : IDisposable
     }
 
     /// <summary>
-    /// Whether reads end where the file says. Those of the kernel, such as <c>/proc/version</c>, say that they are empty; others grow.
+    /// Returns whether the file ends at its reported length. Kernel files such as <c>/proc/version</c> report a length of zero, and other
+    /// files may be growing.
     /// </summary>
     private static bool HasLength(FileStream file)
     {

@@ -13,7 +13,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Blobs;
 
-/// <summary><c>walrus blob-id FILE</c>: the id that a file has, or will have, as a blob.</summary>
+/// <summary><c>walrus blob-id FILE</c>: computes a file's blob id.</summary>
 internal static class BlobIdCommand
 {
     public static Command Create(CommandConsole console)
@@ -49,8 +49,8 @@ internal static class BlobIdCommand
 
 /// <summary>The blob id of a file.</summary>
 /// <param name="BlobId">The id.</param>
-/// <param name="File">The file as it was named.</param>
-/// <param name="UnencodedLength">Bytes of the file.</param>
+/// <param name="File">The path as the user entered it.</param>
+/// <param name="UnencodedLength">The size of the file in bytes.</param>
 /// <param name="EncodingType">How the blob is encoded.</param>
 internal sealed record BlobIdReport(BlobId BlobId, string File, long UnencodedLength, EncodingType EncodingType) : IReport
 {
@@ -66,10 +66,10 @@ internal sealed record BlobIdReport(BlobId BlobId, string File, long UnencodedLe
         .WriteJson(json);
 }
 
-/// <summary>The gateway that other commands would use if none is named: `walrus store` stores a file under the id of its network.</summary>
+/// <summary>The default gateway. A blob id is computed for its network, so that it matches the id from <c>walrus store</c>.</summary>
 internal static class LocalGateway
 {
-    /// <summary>The parameters of its network, or null if no gateway runs here.</summary>
+    /// <summary>Returns the parameters of the default gateway's network, or null if no gateway is running there.</summary>
     public static RedStuffParameters? FindShards(CommandConsole console)
     {
         Uri url = new(NetworkOptions.DefaultUrl);
@@ -81,12 +81,12 @@ internal static class LocalGateway
         }
         catch (CommandFailedException)
         {
-            // Something else listens there. The command says which network it computes for.
+            // Another program is listening on the port. The command then prints which network it assumed.
             return null;
         }
     }
 
-    /// <summary>Asks the system alone, which takes a fraction of what an HTTP client takes to start.</summary>
+    /// <summary>Checks the port with a plain socket, which is much faster than starting an HTTP client.</summary>
     private static bool Listens(Uri url)
     {
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -103,11 +103,11 @@ internal static class LocalGateway
 }
 
 /// <summary>
-/// Asks a gateway for the shards of its network. A class of its own, so that nothing of HTTP is loaded before it is wanted.
+/// Queries a gateway for its network's shard count. This is a separate class so that the HTTP stack is loaded only when needed.
 /// </summary>
 internal static class NetworkShards
 {
-    /// <exception cref="CommandFailedException">The gateway does not answer.</exception>
+    /// <exception cref="CommandFailedException">The gateway does not respond.</exception>
     public static RedStuffParameters Fetch(Uri url, CommandConsole console)
     {
         RedStuffParameters? parameters = null;

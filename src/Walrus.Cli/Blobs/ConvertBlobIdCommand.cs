@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Blobs;
 
-/// <summary><c>walrus convert-blob-id DECIMAL</c>: the text form of a blob id that a ledger shows as a number.</summary>
+/// <summary><c>walrus convert-blob-id DECIMAL</c>: converts a blob id from the number that a ledger shows to its string form.</summary>
 internal static class ConvertBlobIdCommand
 {
     public static Command Create(CommandConsole console)

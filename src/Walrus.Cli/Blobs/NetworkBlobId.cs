@@ -7,7 +7,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Blobs;
 
-/// <summary>The blob id that a file has in a network.</summary>
+/// <summary>Computes a file's blob id for a particular network.</summary>
 internal static class NetworkBlobId
 {
     /// <exception cref="CommandFailedException">The file cannot be read, or is too large for a blob of this network.</exception>
@@ -20,8 +20,8 @@ internal static class NetworkBlobId
         return new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress, cancellationToken)).BlobId;
     }
 
-    /// <summary>Refuses a file that is too large for one blob.</summary>
-    /// <exception cref="CommandFailedException">It is.</exception>
+    /// <summary>Checks that a file fits in one blob.</summary>
+    /// <exception cref="CommandFailedException">The file is too large.</exception>
     public static void RequireFit(string path, IBlobSource source, RedStuffParameters parameters)
     {
         if (source.Length > parameters.MaxBlobSize)

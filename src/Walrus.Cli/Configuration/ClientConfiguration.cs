@@ -4,9 +4,11 @@ using YamlDotNet.RepresentationModel;
 
 namespace Walrus.Cli.Configuration;
 
-/// <summary>The fields that this command reads from the official client's configuration; the others concern other ledgers.</summary>
-/// <param name="Gateway">The first of its <c>rpc_urls</c>.</param>
-/// <param name="KeyFile">Its <c>wallet_config</c>.</param>
+/// <summary>
+/// The fields that this CLI reads from the official client's configuration. The other fields apply only to other ledgers.
+/// </summary>
+/// <param name="Gateway">The first entry of <c>rpc_urls</c>.</param>
+/// <param name="KeyFile">The path in <c>wallet_config</c>.</param>
 internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
 {
     private const string Contexts = "contexts";
@@ -14,8 +16,8 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
     private const string Urls = "rpc_urls";
     private const string Wallet = "wallet_config";
 
-    /// <summary>Reads a configuration file, of which a context is a part with a name.</summary>
-    /// <exception cref="CommandFailedException">There is no such file or context, or it makes no sense.</exception>
+    /// <summary>Reads a configuration file. A context is a named section of the file.</summary>
+    /// <exception cref="CommandFailedException">The file or context does not exist, or is invalid.</exception>
     public static ClientConfiguration Read(string path, string? context)
     {
         if (!File.Exists(path))
@@ -71,10 +73,12 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
     }
 }
 
-/// <summary>Paths in configuration files, where no shell replaces the <c>~</c> of the home folder.</summary>
+/// <summary>Resolves paths in configuration files, where no shell expands <c>~</c> to the home folder.</summary>
 internal static class HomePath
 {
-    /// <summary>The path from the home folder, or from <paramref name="folder"/> on.</summary>
+    /// <summary>
+    /// Resolves a path against the home folder if it starts with <c>~</c>, and otherwise against <paramref name="folder"/>.
+    /// </summary>
     public static string Resolve(string path, string folder) =>
         path == "~" || path.StartsWith("~/", StringComparison.Ordinal)
             ? Path.Join(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[1..])

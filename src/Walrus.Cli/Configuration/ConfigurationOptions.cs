@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Configuration;
 
-/// <summary>Options that the official command takes with every subcommand, before its name or after it.</summary>
+/// <summary>The global options of the official CLI, which may appear before or after any subcommand.</summary>
 internal static class ConfigurationOptions
 {
     private static readonly Option<string> File = new("--config")
@@ -18,7 +18,7 @@ internal static class ConfigurationOptions
 
     private static readonly Option<string> Context = CreateContext();
 
-    /// <summary>A command that has no use for a key file takes it all the same.</summary>
+    /// <summary>Lets commands that do not need a key file accept and ignore <c>--wallet</c>.</summary>
     private static readonly Option<string> UnusedWallet = new("--wallet") { Hidden = true, Recursive = true };
 
     private const string TraceToFile = "file=";
@@ -32,20 +32,19 @@ internal static class ConfigurationOptions
         static text => text.StartsWith(TraceToFile, StringComparison.Ordinal) && text.Length > TraceToFile.Length,
         $"{TraceToFile}PATH");
 
-    /// <summary>There is one encoding, so that no command needs to be told.</summary>
+    /// <summary>There is only one encoding, so this option is validated and then ignored.</summary>
     private static readonly Option<string> Encoding = new Option<string>("--encoding-type") { Hidden = true, Recursive = true }
         .Accept(static text => text.Equals(nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase), nameof(EncodingType.RS2));
 
-    /// <summary>All of them.</summary>
     public static IEnumerable<Option> All => [File, Context, CreateGasBudget(), Trace, UnusedWallet, Encoding];
 
-    /// <summary>Traces the requests of a command, if the user asks for it.</summary>
+    /// <summary>Starts tracing a command's requests if the user enabled tracing.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public static RequestTrace? StartTrace(this ParseResult parsed) =>
         parsed.GetValue(Trace) is { } target ? new RequestTrace(target[TraceToFile.Length..]) : null;
 
-    /// <summary>The configuration that the user chose, or null.</summary>
-    /// <exception cref="CommandFailedException">It cannot be read.</exception>
+    /// <summary>Reads the configuration file that the user specified, or returns null if there is none.</summary>
+    /// <exception cref="CommandFailedException">The file cannot be read.</exception>
     public static ClientConfiguration? Configuration(this ParseResult parsed) =>
         parsed.GetValue(File) is { } path ? ClientConfiguration.Read(path, parsed.GetValue(Context)) : null;
 

@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Walrus.Cli.Configuration;
 
-/// <summary>Looks into YAML, and says where it is not what it should be.</summary>
+/// <summary>Helpers that read YAML nodes and report the location of unexpected values.</summary>
 internal static class YamlFields
 {
     private static readonly string[] Nulls = ["", "~", "null", "Null", "NULL"];
@@ -12,7 +12,7 @@ internal static class YamlFields
     public static YamlNode? Find(this YamlMappingNode fields, string name) =>
         fields.Children.TryGetValue(new YamlScalarNode(name), out YamlNode? value) && !IsNull(value) ? value : null;
 
-    /// <exception cref="YamlException">It is something else. So with every method here.</exception>
+    /// <exception cref="YamlException">The node is not a mapping. The other conversion methods throw in the same way.</exception>
     public static YamlMappingNode AsFields(this YamlNode node, string name) =>
         node as YamlMappingNode ?? throw Unexpected(node, name, "fields with names");
 

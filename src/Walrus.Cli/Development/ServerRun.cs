@@ -28,7 +28,7 @@ internal sealed partial class ServerRun : IDisposable
         _process = Process.Start(start)!;
     }
 
-    /// <summary>The lines that it prints, until it ends.</summary>
+    /// <summary>Enumerates the server's output lines until it exits.</summary>
     public IEnumerable<string> Lines()
     {
         while (_process.StandardOutput.ReadLine() is { } line)
@@ -44,7 +44,7 @@ internal sealed partial class ServerRun : IDisposable
             _ = Kill(_process.Id, Terminate);
     }
 
-    /// <summary>Waits for its end; returns its exit code.</summary>
+    /// <summary>Waits for the server to exit, and returns its exit code.</summary>
     public int Wait()
     {
         _process.WaitForExit();

@@ -5,7 +5,7 @@ using Walrus.Cli.S3;
 
 namespace Walrus.Cli.Development;
 
-/// <summary><c>walrus up</c>: a whole network on this machine, until Ctrl-C.</summary>
+/// <summary><c>walrus up</c>: runs a whole network on this machine until the user presses Ctrl-C.</summary>
 internal static class UpCommand
 {
     public static Command Create(CommandConsole console)
@@ -82,18 +82,18 @@ internal static class UpCommand
     }
 }
 
-/// <summary>Finds the program that runs a network.</summary>
+/// <summary>Locates the server executable.</summary>
 internal static class DevelopmentServer
 {
     private const string Name = "Walrus.Server";
     private static readonly string FileName = OperatingSystem.IsWindows() ? Name + ".exe" : Name;
 
-    // Where only its library is installed, the runtime can start that.
+    // If only the DLL is installed, the dotnet host can run it.
     private static readonly string[] FileNames = [FileName, Name + ".dll"];
 
-    /// <summary>The server beside this command, or the one built from the same sources.</summary>
-    /// <param name="folder">The folder of this command.</param>
-    /// <exception cref="CommandFailedException">There is none.</exception>
+    /// <summary>Finds the server next to this CLI, or in the build output of the same source tree.</summary>
+    /// <param name="folder">The folder that contains this CLI.</param>
+    /// <exception cref="CommandFailedException">The server was not found.</exception>
     public static string Find(string folder) =>
         Folders(folder).SelectMany(static place => FileNames.Select(name => Path.Combine(place, name))).FirstOrDefault(File.Exists)
             ?? throw new CommandFailedException(
@@ -101,7 +101,8 @@ internal static class DevelopmentServer
                 "Build it in the repository: dotnet build -c Release src/Walrus.Server. Then pass its path with --server.");
 
     /// <summary>
-    /// Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.
+    /// Lists the folders to search: the CLI's folder, the tool package's server folder, and the server's build output that corresponds to
+    /// <c>src/Walrus.Cli/bin/Release/net10.0</c>.
     /// </summary>
     public static IEnumerable<string> Folders(string folder)
     {
@@ -113,7 +114,7 @@ internal static class DevelopmentServer
     }
 }
 
-/// <summary>Picks from what a server prints when it starts what its users need next.</summary>
+/// <summary>Parses a server's startup output for the values that users need next.</summary>
 internal sealed class ServerBanner
 {
     private const string Gateway = "publisher, aggregator ";
@@ -122,22 +123,22 @@ internal sealed class ServerBanner
     private const string Key = "key in ";
     private const string S3File = "s3.env;";
 
-    /// <summary>Where the gateway listens.</summary>
+    /// <summary>The gateway's URL.</summary>
     public string? Url { get; private set; }
 
-    /// <summary>Where the dashboard listens, if there is one.</summary>
+    /// <summary>The dashboard's URL, if there is a dashboard.</summary>
     public string? DashboardUrl { get; private set; }
 
-    /// <summary>Where S3 listens, if it runs.</summary>
+    /// <summary>The S3 URL, if S3 is enabled.</summary>
     public string? S3Url { get; private set; }
 
     /// <summary>The folder with S3's address and root key, if there is one.</summary>
     public string? S3Folder { get; private set; }
 
-    /// <summary>Key file of an account with WAL, if there is one.</summary>
+    /// <summary>The key file of an account with WAL, if there is one.</summary>
     public string? Wallet { get; private set; }
 
-    /// <summary>Whether the server takes requests.</summary>
+    /// <summary>Whether the server is ready for requests.</summary>
     public bool IsReady { get; private set; }
 
     /// <summary>Reads the next line.</summary>

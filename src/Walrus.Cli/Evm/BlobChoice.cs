@@ -20,7 +20,7 @@ internal sealed record ChosenBlobs(ChosenBlob[] Blobs, RootContents Contents)
     public IEnumerable<long> Sizes => Blobs.Select(static blob => blob.Size);
 }
 
-/// <summary>The arguments that name blobs: files and ids, or one collection.</summary>
+/// <summary>The arguments that select blobs, which are either files and ids or one collection.</summary>
 internal sealed class BlobChoice
 {
     private readonly Argument<string[]> _files = new Argument<string[]>("FILE") { Description = "Files, one blob each." }.AcceptFile();

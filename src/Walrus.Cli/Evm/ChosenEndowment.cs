@@ -7,12 +7,12 @@ using Walrus.Evm.Contracts;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary>The endowment that a command is about, as the chain has it at the time <c>Now</c>.</summary>
+/// <summary>The endowment that a command operates on, with its state on the chain at the time <c>Now</c>.</summary>
 internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, Endowment Terms, ulong Now, bool IsFrozen)
 {
     public bool IsWithdrawable => IsFrozen || Terms.IsClosedAt(Now);
 
-    /// <summary>Whether nothing on the chain shows that its blobs are still stored.</summary>
+    /// <summary>Whether the paid date has passed, so that the chain no longer shows that the blobs are stored.</summary>
     public bool IsOverdue => Terms.PaidUntil < Now;
 
     private string State =>
@@ -32,7 +32,10 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
         return new ChosenEndowment(escrow, id, terms, now, (await client.GetStatusAsync(now, session.Cancellation)).IsFrozen);
     }
 
-    /// <summary>Reports the endowment that a transaction has created or changed. A failure here would invite a second payment.</summary>
+    /// <summary>
+    /// Reports the endowment that a transaction created or changed. Read errors are only warnings, because a failure could lead the user to
+    /// pay again.
+    /// </summary>
     public static async Task<FieldReport> ReportAsync(
         EvmSession session, EscrowContract escrow, Receipt receipt, BigInteger? changed, bool isPayment = false)
     {
@@ -58,7 +61,7 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
             throw new CommandFailedException($"Endowment {Id} belongs to {Terms.Owner}.", "Nothing was spent. Use its owner's key.");
     }
 
-    /// <summary>Refuses a deposit that could buy no storage.</summary>
+    /// <summary>Rejects a deposit that could not buy any storage.</summary>
     public void RequireFundable(KeeperEndowmentBody? plan)
     {
         if (Terms.ClosesAt > 0)
@@ -68,13 +71,16 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
                 $"Not all blobs of endowment {Id} are stored.", "Nothing was spent. Run `walrus evm order` for them first.");
     }
 
-    /// <summary>A keeper plans from a final block, so its date and obstacle may not reflect a recent payment.</summary>
+    /// <summary>
+    /// Returns whether the keeper's plan is up to date. The plan is based on a final block, so it may not reflect a recent payment.
+    /// </summary>
     public bool Matches(KeeperEndowmentBody plan) =>
         Money.FindAmount(plan.PlannedBalance) == Terms.Balance && Money.FindAmount(plan.PlannedRatePerDay) == Terms.RatePerDay;
 
     /// <summary>
-    /// Only its keeper knows how long it will renew. Without its plan, the balance counts only while claims keep up, or if it has
-    /// just changed: an earlier date would invite a second payment.
+    /// Adds the endowment to a report. Only the keeper knows how long it will renew. Without the keeper's plan, the end date is based on
+    /// the balance only if claims are up to date or the balance has just changed, because showing an earlier date after a payment could
+    /// lead the user to pay again.
     /// </summary>
     public FieldReport AddTo(FieldReport report, CommandConsole console, KeeperEndowmentBody? plan, bool isPayment = false)
     {

@@ -8,10 +8,10 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary>Follows the hand-overs from a genesis, so that the gateway cannot name a committee of its own.</summary>
+/// <summary>Verifies the chain of hand-overs from a genesis, so that the gateway cannot substitute its own committee.</summary>
 internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
 {
-    // Stake can leave within this many epochs.
+    // Stake can be withdrawn within this many epochs.
     private const uint UnstakingEpochs = 2;
 
     private readonly List<CommitteeRoster> _rosters = [CommitteeRoster.First(genesis)];
@@ -29,7 +29,7 @@ internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
         return _rosters[Math.Max((int)epoch.Value - 1, 0)];
     }
 
-    /// <summary>The newest checkpoint, verified, and its committee.</summary>
+    /// <summary>Gets and verifies the newest checkpoint, and returns it with its committee.</summary>
     public async Task<(Checkpoint Checkpoint, CommitteeRoster Signers)> GetCheckpointAsync()
     {
         Checkpoint checkpoint = await session.Gateway.Ledger.GetCheckpointAsync(session.Cancellation);
@@ -38,7 +38,7 @@ internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
         return (checkpoint, signers);
     }
 
-    /// <summary>Fails unless the light client trusts only committees that the network has had.</summary>
+    /// <summary>Verifies that every committee that the light client trusts was a real committee of the network.</summary>
     public async Task<TrustedCommittees> VerifyAsync(LightClientContract client)
     {
         TrustedCommittees trusted = await client.GetCommitteesAsync(session.Cancellation);
@@ -52,7 +52,10 @@ internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
         return trusted;
     }
 
-    /// <summary>Also fails if its committee was replaced so long ago that the members may have nothing at stake.</summary>
+    /// <summary>
+    /// Verifies the light client's committees, and fails if its current committee was replaced so long ago that the members may have
+    /// nothing at stake.
+    /// </summary>
     public async Task RequireRecentAsync(Deployment deployment)
     {
         TrustedCommittees trusted = await VerifyAsync(deployment.LightClient);

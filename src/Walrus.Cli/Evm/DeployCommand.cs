@@ -7,7 +7,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary><c>walrus evm deploy</c>: a light client for this network, and an escrow that uses it.</summary>
+/// <summary><c>walrus evm deploy</c>: deploys a light client for this network, and an escrow that uses it.</summary>
 internal static class DeployCommand
 {
     private const ulong Hour = 60 * 60;

@@ -12,7 +12,7 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary><c>walrus evm endow</c>: puts money aside from which a keeper renews blobs, or adds to it.</summary>
+/// <summary><c>walrus evm endow</c>: creates or adds to a deposit that pays a keeper to renew blobs.</summary>
 internal static class EndowCommand
 {
     // A gateway could otherwise quote a notice period that makes its keeper irreplaceable.
@@ -88,8 +88,8 @@ internal static class EndowCommand
     }
 
     /// <summary>
-    /// A quoted rate earns the gas of a claim within a quarter of the longest lifetime, and two epochs can be lost to rounding.
-    /// A smaller balance might never be worth claiming.
+    /// Returns the shortest time that an endowment should pay for, because a smaller balance might never be worth claiming. A quoted rate
+    /// covers a claim's gas within a quarter of the maximum lifetime, and rounding can lose two more epochs.
     /// </summary>
     private static async Task<ulong> GetShortestTimeAsync(EvmSession session, Deployment deployment)
     {
@@ -106,7 +106,7 @@ internal static class EndowCommand
             "That is too little to pay for a renewal and its gas.", $"Nothing was spent. Use --for {enough} or more.");
     }
 
-    /// <summary>It pays only for time after that which is stored already.</summary>
+    /// <summary>Gets the terms for a new endowment, which pays only for the time after the blobs' current expiry.</summary>
     private static async Task<Endowment> QuoteAsync(
         EvmSession session, Deployment deployment, ChosenBlobs blobs, EvmAddress token, ulong lapse)
     {
@@ -123,7 +123,10 @@ internal static class EndowCommand
         };
     }
 
-    /// <summary>A keeper can extend only shared copies, and the money of an endowment does not come back.</summary>
+    /// <summary>
+    /// Returns the date until which all blobs have a shared copy, and fails if one has none. A keeper can extend only shared copies, and an
+    /// endowment is not refundable.
+    /// </summary>
     public static async Task<ulong> GetStoredUntilAsync(EvmSession session, IEnumerable<BlobId> blobs)
     {
         uint epochs = uint.MaxValue;

@@ -3,7 +3,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary><c>walrus evm</c>: the contracts on an Ethereum chain.</summary>
+/// <summary><c>walrus evm</c>: the commands for the contracts on an Ethereum chain.</summary>
 internal static class EvmCommand
 {
     public static Command Create(CommandConsole console) => new("evm", "Deploys, checks and pays the contracts on an Ethereum chain.")

@@ -48,11 +48,11 @@ internal static class EvmOptions
     public static ulong? SecondsOf(this ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && Quantity.TryParseDuration(text, out TimeSpan time) ? (ulong)time.TotalSeconds : null;
 
-    /// <summary>Gives a command --chain, --genesis, --url and, if it signs, --key and --max-gas-price.</summary>
+    /// <summary>Adds --chain, --genesis and --url to a command, and also --key and --max-gas-price if it signs transactions.</summary>
     public static Command OnChain(
         this Command command, CommandConsole console, bool signs, Func<EvmSession, ParseResult, Task<IReport>> work)
     {
-        // Its value is checked later, because an error of the parser would show the provider's key.
+        // The URL is validated later, because a parser error would print the provider's API key.
         Option<string> chain = new("--chain") { Description = "URL of the chain's RPC server.", HelpName = "URL", Required = true };
         Option<string> key = new("--key") { Description = "File with the paying key, in hex.", HelpName = "FILE", Required = true };
         Option<string> genesis = new("--genesis") { Description = "The genesis to trust, instead of the gateway's.", HelpName = "FILE" };

@@ -9,7 +9,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary>A chain and a gateway for the length of one command.</summary>
+/// <summary>The connections to a chain and a gateway for the duration of one command.</summary>
 internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole Console, CancellationToken Cancellation)
 {
     private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(2);
@@ -18,7 +18,7 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
 
     public required SenderOptions Sending { get; init; }
 
-    /// <summary>The genesis of --genesis.</summary>
+    /// <summary>The genesis that the user specified with --genesis.</summary>
     public required Genesis? Trusted { get; init; }
 
     public EvmAddress Account => Key!.Address;
@@ -50,10 +50,10 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
             throw new CommandFailedException(
                 "The light client is frozen, so this escrow can pay no keeper.",
                 "Nothing was spent. The owner of an endowment can run `walrus evm move` or `walrus evm withdraw`.");
-        // Released code proves nothing about the storage that a changed constructor has left.
+        // Matching code does not prove that the storage is valid, because a modified constructor could have written anything.
         if (escrow is null)
             Console.Error.WriteLine($"Warning: trusting the gateway's escrow {deployment.Escrow.Address}. Use --escrow to pin it.");
-        // If the gateway names both the escrow and the genesis, comparing them proves nothing.
+        // If the gateway supplies both the escrow and the genesis, comparing them proves nothing.
         if (Trusted is not null || escrow is not null)
             await new CommitteeTrail(this, await GetGenesisAsync()).RequireRecentAsync(deployment);
         return deployment;
@@ -80,7 +80,7 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
         }
     }
 
-    /// <summary>Repeats a read that follows a payment, so that a rate limit or a lagging provider does not fail the command.</summary>
+    /// <summary>Retries a read that follows a payment, so that a rate limit or a lagging provider does not fail the command.</summary>
     public async Task<T> RetryAsync<T>(Func<Task<T>> read)
     {
         long started = Console.Clock.GetTimestamp();
@@ -97,7 +97,9 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
         }
     }
 
-    /// <summary>Pauses grow with the wait, because finality can take a quarter of an hour and providers count requests.</summary>
+    /// <summary>
+    /// Pauses between polls. The delay grows over time, because finality can take 15 minutes and providers limit requests.
+    /// </summary>
     public Task PauseAsync(long waitingSince)
     {
         double seconds = Math.Clamp(Console.Clock.GetElapsedTime(waitingSince).TotalSeconds / 8, 0.25, 10);

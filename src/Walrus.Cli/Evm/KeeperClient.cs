@@ -11,14 +11,14 @@ using Walrus.Evm.Contracts;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary>The routes of a gateway's keeper (contracts 6).</summary>
+/// <summary>A client for the API of a gateway's keeper (contracts 6).</summary>
 internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellationToken)
 {
     private const int SizesPerUrl = 600;
 
     public Task<KeeperBody> DescribeAsync() => GetAsync<KeeperBody>("keeper");
 
-    /// <summary>A keeper never sees what is paid into another escrow.</summary>
+    /// <summary>Checks that the keeper serves this deployment, because it would never see a payment to another escrow.</summary>
     public async Task RequireServesAsync(Deployment deployment)
     {
         KeeperBody keeper = await DescribeAsync();
@@ -29,7 +29,10 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
                 "Nothing was spent. Check --escrow, --chain and --url.");
     }
 
-    /// <summary>Null if this is not the endowment's keeper, or it cannot say: it waits for finality, is cut off, or runs 1.1.</summary>
+    /// <summary>
+    /// Gets the keeper's plan for an endowment. Returns null if the endowment has another keeper, or if this keeper is waiting for
+    /// finality, cannot reach the chain, or runs release 1.1.
+    /// </summary>
     public async Task<KeeperEndowmentBody?> FindPlanAsync(Deployment deployment, ChosenEndowment endowment)
     {
         try
@@ -44,7 +47,7 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
         }
     }
 
-    /// <summary>Many blobs are quoted in parts. Their sum has gas for each part, so it is never too low.</summary>
+    /// <summary>Gets a quote. Many blobs are quoted in batches. The total includes gas for each batch, so it is never too low.</summary>
     public async Task<KeeperQuoteBody> QuoteAsync(IEnumerable<long> sizes, EvmAddress token, ulong? seconds)
     {
         string terms = $"token={token}{(seconds is null ? "" : $"&seconds={seconds}")}";
@@ -62,7 +65,7 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
             $"{BigInteger.Parse(left, CultureInfo.InvariantCulture) + BigInteger.Parse(right, CultureInfo.InvariantCulture)}";
     }
 
-    /// <summary>Null until the keeper has seen the order in a final block.</summary>
+    /// <summary>Gets an order, or null if the keeper has not yet seen it in a final block.</summary>
     public async Task<KeeperOrderBody?> FindOrderAsync(Bytes32 id)
     {
         try

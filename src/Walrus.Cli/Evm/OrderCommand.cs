@@ -14,7 +14,7 @@ namespace Walrus.Cli.Evm;
 /// <summary><c>walrus evm order</c>: pays the gateway's keeper, uploads to it, and waits until it has proven the storage.</summary>
 internal static class OrderCommand
 {
-    // A gateway could otherwise quote a deadline that locks the money for good.
+    // A gateway could otherwise quote a deadline that locks the money indefinitely.
     private const ulong MaxTimeToDeadline = 30 * Endowment.Day;
     private const ulong DevelopmentChain = 31337;
 
@@ -80,7 +80,7 @@ internal static class OrderCommand
             session.Account, EvmAddress.Parse(quote.Keeper), token, amount, blobs.Root, quote.Size, quote.Until, quote.Deadline);
     }
 
-    /// <summary>Only the chain can say that the order is settled.</summary>
+    /// <summary>Uploads the blobs and waits for settlement. Only the chain is trusted to report that the order is settled.</summary>
     private static async Task CompleteAsync(EvmSession session, WalrusClient walrus, EscrowContract escrow, Order order, ChosenBlobs blobs)
     {
         string id = Hex.Of(order.Id);

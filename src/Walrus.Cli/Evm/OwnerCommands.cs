@@ -92,7 +92,7 @@ internal static class OwnerCommands
             if (endowment.Terms.Lapse > 0)
                 await session.RequireOptionsAsync(successor, "let an endowment lapse");
             byte[] contents = await GetContentsAsync(session, endowment, parsed.NumberOf(first));
-            // The move locks the balance again, which is useless if the blobs have expired meanwhile.
+            // Moving locks the balance again, which is pointless if the blobs have already expired.
             await EndowCommand.GetStoredUntilAsync(session, RootContents.Find(contents)?.Ids ?? []);
             console.Error.WriteLine($"Its keeper stays {endowment.Terms.Keeper}. Replace it if it does not serve the new escrow.");
             Receipt moved = await session.TransactAsync(endowment.Escrow.MoveTo(endowment.Id, successor.Address, contents));
@@ -100,7 +100,10 @@ internal static class OwnerCommands
         });
     }
 
-    /// <summary>With --escrow, finding the endowment needs no gateway: the network may be gone.</summary>
+    /// <summary>
+    /// Sets up a command for an endowment's owner. With --escrow, the endowment is found without a gateway, because the network may no
+    /// longer exist.
+    /// </summary>
     private static Command AsOwner(
         this Command command, CommandConsole console, Func<EvmSession, ParseResult, ChosenEndowment, Task<IReport>> work)
     {

@@ -16,7 +16,7 @@ internal readonly record struct Money(BigInteger Amount, EvmAddress Token)
 
     public static bool IsEther(string text) => text.EndsWith("ETH", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reads smallest units, or an amount such as <c>0.01ETH</c>.</summary>
+    /// <summary>Parses an amount in the token's smallest unit, or an amount such as <c>0.01ETH</c>.</summary>
     public static BigInteger? FindAmount(string text)
     {
         string digits = !IsEther(text) ? text : text[..^3].TrimEnd().Split('.') switch
@@ -28,7 +28,7 @@ internal readonly record struct Money(BigInteger Amount, EvmAddress Token)
         return BigInteger.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out BigInteger amount) ? amount : null;
     }
 
-    /// <summary>ETH are rounded up to four significant digits, so that a price is never understated.</summary>
+    /// <summary>Formats the amount. ETH amounts are rounded up to four significant digits, so that a price is never understated.</summary>
     public override string ToString()
     {
         if (!Token.IsZero)
@@ -72,7 +72,10 @@ internal sealed class Payment
             throw new CommandFailedException("The price is above --max-amount.", "Nothing was spent.");
     }
 
-    /// <summary>A failed payment leaves its allowance behind, and tokens such as USDT change one only from or to zero.</summary>
+    /// <summary>
+    /// Approves the escrow to spend the price. A failed payment leaves its allowance in place, and tokens such as USDT allow changing an
+    /// allowance only from or to zero.
+    /// </summary>
     private static async Task AllowAsync(EvmSession session, EscrowContract escrow, Money price)
     {
         BigInteger allowed = await escrow.GetAllowanceAsync(price.Token, session.Account, session.Cancellation);

@@ -4,8 +4,8 @@ using Walrus.Storage.Clusters;
 namespace Walrus.Cli.Founding;
 
 /// <summary>
-/// Reaches a cluster with a secret through the two variables that its hosts have.
-/// They are not options, because other users can see a command line.
+/// Connects to a cluster that has a secret, using the same two environment variables as its hosts. They are not command-line options,
+/// because other users can see a command line.
 /// </summary>
 internal static class ClusterAccess
 {
@@ -16,9 +16,9 @@ internal static class ClusterAccess
     public static bool IsConfigured => Environment.GetEnvironmentVariable(ClusterSecret.Variable) is not null;
 
     /// <summary>
-    /// The founded cluster: <c>Founding.Keys</c> has every key, and <c>Nodes</c> the hosts that have announced themselves.
+    /// Reads a founded cluster. <c>Founding.Keys</c> contains every key, and <c>Nodes</c> lists the hosts that have announced themselves.
     /// </summary>
-    /// <exception cref="CommandFailedException">It cannot be reached, or is not founded yet.</exception>
+    /// <exception cref="CommandFailedException">The cluster is unreachable or has not been founded yet.</exception>
     public static async Task<(SealedFounding Founding, IReadOnlyList<AnnouncedNode> Nodes)> ReadAsync(CancellationToken cancellationToken)
     {
         ClusterState state = await UseAsync(registry => registry.ReadAsync(cancellationToken));
@@ -28,7 +28,7 @@ internal static class ClusterAccess
     public static SealedFounding RequireFounded(ClusterState state) =>
         state.Founding ?? throw new CommandFailedException("The cluster has not been founded yet.", "Run `walrus cluster init`.");
 
-    /// <exception cref="CommandFailedException">A variable is missing or wrong, or the registry refuses.</exception>
+    /// <exception cref="CommandFailedException">A variable is missing or invalid, or the registry rejected the operation.</exception>
     public static async Task<T> UseAsync<T>(Func<ClusterRegistry, Task<T>> work)
     {
         ClusterSecret secret = ClusterSecret.TryParse(Require(ClusterSecret.Variable))

@@ -13,7 +13,7 @@ using Walrus.Storage.Clusters;
 
 namespace Walrus.Cli.Founding;
 
-/// <summary><c>walrus cluster</c>: founds a cluster from its secret, or puts an existing network under one.</summary>
+/// <summary><c>walrus cluster</c>: founds a cluster from its secret, or migrates an existing network to a secret.</summary>
 internal static class ClusterCommand
 {
     private const int DefaultShards = 301, MaxNodes = 150;

@@ -15,7 +15,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Founding;
 
-/// <summary><c>walrus genesis</c>: the file that every process of a network starts from, and the keys of its nodes and gateways.</summary>
+/// <summary>
+/// <c>walrus genesis</c>: creates the file that every process of a network starts from, and the keys of its nodes and gateways.
+/// </summary>
 internal static class GenesisCommand
 {
     private const int DefaultNodes = 10;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Founding;
 
 namespace Walrus.Cli.Founding;
 
-/// <summary><c>walrus operator</c>: the keys of an independent operator, in a network that the committee orders.</summary>
+/// <summary><c>walrus operator</c>: manages an independent operator's keys, in a network whose committee orders the ledger.</summary>
 internal static class OperatorCommand
 {
     public static Command Create(CommandConsole console) =>
@@ -40,7 +40,7 @@ internal static class OperatorCommand
                 new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));
             if (parsed.GetValue(owner) is { } given)
                 made = made with { StakeOwner = Address.Parse(given) };
-            // An older key may have voted.
+            // Only a new key gets a permit, because an existing key may already have voted.
             if (isNew)
                 VotingPermit.WriteForNewKey(folder, node);
             new OperatorNote(node, address, made.Node.CapacityBytes).Write(folder);

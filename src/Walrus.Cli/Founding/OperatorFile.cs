@@ -13,7 +13,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Founding;
 
-/// <summary>The public file of an independent operator: its node, and the accounts of its gateway and of S3. It holds no secret.</summary>
+/// <summary>
+/// An independent operator's public file, which describes its node and its gateway and S3 accounts. It contains no secrets.
+/// </summary>
 internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address S3)
 {
     private const int MaxBytes = 64 << 10;
@@ -22,10 +24,12 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
     // An account without WAL cannot sign.
     private const ulong StakeOwnerBalance = 1_000_000_000_000;
 
-    /// <summary>The account that owns the node's first stake; null for the node's own, whose key is on the server.</summary>
+    /// <summary>
+    /// The account that owns the node's initial stake, or null to use the node's own account, whose key is on the server.
+    /// </summary>
     public Address? StakeOwner { get; init; }
 
-    /// <summary>Makes the keys that are missing. A node with an https URL gets a network key.</summary>
+    /// <summary>Creates the operator file, and generates any missing keys. A node with an https URL also gets a network key.</summary>
     public static OperatorFile Create(KeyRing keys, string name, Uri url, long capacity)
     {
         BlsSecretKey protocol = keys.Protocol(name);
@@ -38,8 +42,8 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
     }
 
     /// <summary>
-    /// A genesis that gives each operator the same share of all WAL, and none an emergency capability. Nine tenths are staked, so that no
-    /// operator gains much by staking the rest. The order of the files does not matter.
+    /// Builds a genesis that gives each operator an equal share of all WAL, and gives nobody an emergency capability. 90% of each share is
+    /// staked, so that no operator gains much by staking the rest. The order of the files does not matter.
     /// </summary>
     public static Genesis Assemble(IReadOnlyList<OperatorFile> files, string name, int shards, TimeSpan epoch)
     {
@@ -62,7 +66,7 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         return shared.With(GovernedParameter.CommitteeOrdering, 1).With(Feature.OpenNetwork).WithNewRules();
     }
 
-    /// <exception cref="CommandFailedException">It is not an operator's file, or its proof of possession is wrong.</exception>
+    /// <exception cref="CommandFailedException">The file is not an operator file, or its proof of possession is invalid.</exception>
     public static OperatorFile Read(string path)
     {
         try
@@ -118,7 +122,7 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         DurableFile.Create(path, [.. bytes.ToArray(), (byte)'\n']);
     }
 
-    /// <summary>The gateway gets what the operator's other accounts do not need.</summary>
+    /// <summary>Divides the unstaked WAL among the operator's accounts. The gateway receives the remainder.</summary>
     private IEnumerable<GenesisAccount> Divide(ulong unstaked)
     {
         List<GenesisAccount> accounts = [new(Node.Account, GenesisDefaults.NodeBalance), new(S3, S3Balance)];

@@ -13,7 +13,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Information;
 
-/// <summary><c>walrus blob-status</c>: whether the storage nodes have a blob, and until when.</summary>
+/// <summary><c>walrus blob-status</c>: shows whether the storage nodes have a blob, and until when.</summary>
 internal static class BlobStatusCommand
 {
     private const string DefaultTimeout = "10s";
@@ -61,7 +61,7 @@ internal static class BlobStatusCommand
         });
     }
 
-    /// <summary>Until when the blob is stored. Storage nodes do not say it of blobs that can be deleted.</summary>
+    /// <summary>Finds the blob's end epoch. Storage nodes do not report it for deletable blobs.</summary>
     private static async Task<Epoch?> FindEndAsync(
         Gateway gateway, BlobId blob, BlobStatus status, NetworkDetails network, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal static class BlobStatusCommand
         }
         catch (LedgerApiException)
         {
-            // Too few storage nodes sign what the ledger says: the rest of the status is known all the same.
+            // Too few storage nodes signed the ledger's state, but the rest of the status can still be shown.
             return null;
         }
     }

@@ -8,7 +8,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>The storage nodes, and how many of them may fail.</summary>
+/// <summary>The info sections that list the storage nodes and show how many of them may fail.</summary>
 internal static class CommitteeInfo
 {
     public static readonly InfoSection Section = new(
@@ -51,7 +51,7 @@ internal static class CommitteeInfo
                 .WriteFields(json);
         });
 
-    /// <summary>Bytes that the network keeps for a blob besides its slivers.</summary>
+    /// <summary>Returns the number of bytes that the network stores for a blob in addition to its slivers.</summary>
     public static long MetadataSize(RedStuffParameters parameters) =>
         parameters.EncodedLength(0)
         - (long)parameters.Shards * (parameters.PrimarySymbols + parameters.SecondarySymbols) * parameters.SymbolSize(0);
@@ -98,7 +98,9 @@ internal static class CommitteeInfo
         json.WriteEndArray();
     }
 
-    /// <summary>The fewest nodes that together have more than so many shards, and how many they have.</summary>
+    /// <summary>
+    /// Returns the smallest number of nodes that together hold more than the given number of shards, and their total shards.
+    /// </summary>
     private static (int Nodes, int Shards) FewestAbove(int faulty, ImmutableArray<MemberDetails> nodes)
     {
         int count = 0, shards = 0;

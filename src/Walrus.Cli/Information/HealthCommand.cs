@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Information;
 
-/// <summary><c>walrus health</c>: what the storage nodes say of themselves.</summary>
+/// <summary><c>walrus health</c>: shows the health that each storage node reports.</summary>
 internal static class HealthCommand
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
@@ -137,6 +137,6 @@ internal static class HealthCommand
         table.WriteTo(output);
     }
 
-    /// <summary>A node to ask. The member is null if the committee has none at that URL.</summary>
+    /// <summary>A node to query. The member is null if no committee member has that URL.</summary>
     private sealed record Target(LedgerMember? Member, Uri Url);
 }

@@ -6,7 +6,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Cli.Information;
 
-/// <summary><c>walrus info</c>: a network's state, limits and prices.</summary>
+/// <summary><c>walrus info</c>: shows a network's state, limits and prices.</summary>
 internal static class InfoCommand
 {
     private const string All = "all";

@@ -7,28 +7,28 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>One part of what <c>walrus info</c> tells.</summary>
-/// <param name="Name">As users type it.</param>
-/// <param name="Key">Its name in JSON.</param>
-/// <param name="WriteText">Writes it as text.</param>
-/// <param name="WriteJson">Writes its fields into the object that is open.</param>
+/// <summary>One section of the output of <c>walrus info</c>.</summary>
+/// <param name="Name">The section's name on the command line.</param>
+/// <param name="Key">The section's name in JSON.</param>
+/// <param name="WriteText">Writes the section as text.</param>
+/// <param name="WriteJson">Writes the section's fields to the current JSON object.</param>
 internal sealed record InfoSection(
     string Name, string Key, Action<TextWriter, NetworkDetails> WriteText, Action<Utf8JsonWriter, NetworkDetails> WriteJson)
 {
-    /// <summary>Sections that are shown unless one is named.</summary>
+    /// <summary>The sections that are shown by default.</summary>
     public static readonly IReadOnlyList<InfoSection> Usual = [EpochInfo.Section, SizeInfo.Storage, SizeInfo.Sizes, PriceInfo.Section];
 
-    /// <summary>All that can be shown together.</summary>
+    /// <summary>The sections that <c>walrus info all</c> shows.</summary>
     public static readonly IReadOnlyList<InfoSection> All = [.. Usual, CommitteeInfo.Section, CommitteeInfo.Faults];
 
-    /// <summary>All that can be named.</summary>
+    /// <summary>The sections that can be selected by name.</summary>
     public static readonly IReadOnlyList<InfoSection> Named =
     [
         .. All,
         new("coin", "coinInfo", static (output, _) => output.WriteLine("WAL"), static (json, _) => json.WriteString("coinType", "WAL")),
     ];
 
-    /// <summary>The report of one section: its fields alone.</summary>
+    /// <summary>Creates a report that contains only this section's fields.</summary>
     public IReport Alone(NetworkDetails network) => new Report(output => WriteText(output, network), json =>
     {
         json.WriteStartObject();
@@ -36,7 +36,7 @@ internal sealed record InfoSection(
         json.WriteEndObject();
     });
 
-    /// <summary>The report of several sections, each under its name.</summary>
+    /// <summary>Creates a report of several sections, each under its own name.</summary>
     public static IReport Together(IReadOnlyList<InfoSection> sections, NetworkDetails network) => new Report(
         output =>
         {
@@ -62,7 +62,7 @@ internal sealed record InfoSection(
         });
 }
 
-/// <summary>The current epoch. Times and durations in JSON have the form that the official command gives them.</summary>
+/// <summary>The info section for the current epoch. Times and durations in JSON use the same format as the official CLI.</summary>
 internal static class EpochInfo
 {
     public static readonly InfoSection Section = new(
@@ -92,7 +92,7 @@ internal static class EpochInfo
         });
 }
 
-/// <summary>How large the network is, and how large blobs may be.</summary>
+/// <summary>The info sections for the network's size and the maximum blob size.</summary>
 internal static class SizeInfo
 {
     public static readonly InfoSection Storage = new(
@@ -117,7 +117,9 @@ internal static class SizeInfo
             .Add("maxBlobSizeInQuilt", MaxInQuilt(Gateway.ParametersOf(network.Info)))
             .WriteFields(json));
 
-    /// <summary>All columns but the one of the index; name and tags of the file lie there as well.</summary>
+    /// <summary>
+    /// Returns the maximum size of a file in a quilt, including its name and tags. It can use every column except the index column.
+    /// </summary>
     private static long MaxInQuilt(RedStuffParameters parameters) =>
         (long)(parameters.SecondarySymbols - 1) * parameters.PrimarySymbols * RedStuffParameters.MaxSymbolSize;
 }

@@ -5,14 +5,14 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>Connections to storage nodes for the length of one command.</summary>
+/// <summary>The connections to storage nodes for the duration of one command.</summary>
 internal sealed class NodeConnections : IDisposable
 {
     private readonly IStorageNodeConnector _connector;
 
-    /// <param name="console">Names another way than sockets, if there is one.</param>
+    /// <param name="console">The console, which may supply an HTTP handler to use instead of sockets.</param>
     /// <param name="network">The nodes' network.</param>
-    /// <param name="timeout">How long a node may take to answer.</param>
+    /// <param name="timeout">The timeout for a request to a node.</param>
     public NodeConnections(CommandConsole console, LedgerInfo network, TimeSpan timeout)
     {
         _connector = console.Network is { } handler ? new OneHandler(handler) : new SocketNodeConnector(connectTimeout: timeout);

@@ -6,20 +6,22 @@ using Walrus.Client.StorageNodes;
 namespace Walrus.Cli.Information;
 
 /// <summary>A storage node's health report, or the reason why there is none.</summary>
-/// <param name="Id">Its id on the ledger, if it is known.</param>
-/// <param name="Name">Its name, if it is known.</param>
-/// <param name="Url">Where it listens.</param>
-/// <param name="Health">What it says.</param>
-/// <param name="Failure">Why it says nothing.</param>
+/// <param name="Id">The node's id on the ledger, if known.</param>
+/// <param name="Name">The node's name, if known.</param>
+/// <param name="Url">The node's URL.</param>
+/// <param name="Health">The health that the node reported.</param>
+/// <param name="Failure">The reason why the request failed.</param>
 internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeHealth? Health, string? Failure)
 {
-    /// <summary>The public key of its transport, as the ledger has it: empty if the node has none, null if the node is unknown.</summary>
+    /// <summary>
+    /// The node's TLS public key as recorded on the ledger. It is empty if the node has no key, and null if the node is unknown.
+    /// </summary>
     public ReadOnlyMemory<byte>? NetworkKey { get; init; }
 
-    /// <summary>Why the node's certificate was refused; null if it was not.</summary>
+    /// <summary>The reason why the node's certificate was rejected, or null if it was not.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>The state in a word or two.</summary>
+    /// <summary>A short description of the node's state.</summary>
     public string Status => Health?.NodeStatus ?? (Refusal is null ? "no response" : "refused");
 
     public static async Task<NodeHealthReport> AskAsync(

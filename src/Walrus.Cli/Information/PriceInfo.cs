@@ -8,12 +8,12 @@ using Walrus.Ledger.Accounting;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>The prices of storage.</summary>
+/// <summary>The info section for storage prices.</summary>
 internal static class PriceInfo
 {
     public static readonly InfoSection Section = new("price", "priceInfo", WriteText, WriteJson);
 
-    /// <summary>Sizes of blobs whose price is shown: a thousandth and a thirtieth of the largest, and the largest.</summary>
+    /// <summary>Returns the blob sizes for the example prices: about 1/1000 and 1/30 of the maximum size, and the maximum size.</summary>
     private static IEnumerable<long> Examples(RedStuffParameters parameters)
     {
         long small = (long)System.Numerics.BitOperations.RoundUpToPowerOf2((ulong)parameters.MaxBlobSize) / 1024;

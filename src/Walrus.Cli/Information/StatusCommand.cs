@@ -9,7 +9,7 @@ using Gateway = Walrus.Cli.Network.Gateway;
 
 namespace Walrus.Cli.Information;
 
-/// <summary><c>walrus status</c>: the whole network on one screen, as a gateway sees it.</summary>
+/// <summary><c>walrus status</c>: shows a gateway's view of the whole network on one screen.</summary>
 internal static class StatusCommand
 {
     private const int Degraded = 3, Unhealthy = 4;
@@ -89,7 +89,7 @@ internal static class StatusCommand
         nodes.WriteTo(output);
         WriteDisks(output, status);
 
-        // The first table has a row for each node, so a process with nothing else appears only with its problems.
+        // Nodes are already listed in the first table, so a process that only runs a node is omitted here.
         output.WriteLine();
         TextTable processes = new("PROCESS", "STATE", "ROLES", "BLOCKS BEHIND", "FUNDS");
         foreach (ProcessStatusBody process in status.Processes.Where(static process => process.Roles is not ["node"]))

@@ -20,8 +20,8 @@ using Command = System.CommandLine.Command;
 namespace Walrus.Cli.Nodes;
 
 /// <summary>
-/// <c>walrus node add</c>: registers a node and stakes from the treasury, so that its share of the shards follows its capacity. It checks
-/// everything before its first change, and continues where it stopped if it is run again.
+/// <c>walrus node add</c>: registers a node and stakes WAL from the treasury, so that the node's share of the shards matches its capacity.
+/// The command validates everything before its first change, and resumes where it stopped if it is run again.
 /// </summary>
 internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, CancellationToken cancellationToken)
 {
@@ -121,7 +121,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
             : throw new CommandFailedException($"{there.Name} is registered at {url}.", "If it is dead, use `walrus node replace`.");
     }
 
-    /// <summary>As much stake for each byte as the others have, but for no more shards than the network can do without.</summary>
+    /// <summary>
+    /// Chooses the same stake per byte as the other nodes have, limited so that the network can tolerate losing the node's shards.
+    /// </summary>
     private ulong ChooseStake(ObjectId id, ulong bytes, RegisteredNodeBody[] others, out bool isLimited)
     {
         double allBytes = Math.Max(1, others.Sum(static node => (double)node.CapacityBytes.Value));
@@ -132,7 +134,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         int maxShards = Math.Min(Math.Max(ShardWeights.MaxFaulty(market.Body.Shards), equalShare), market.MaxShardsOf(id));
         ulong enough = market.MinStakeFor(id, maxShards)!.Value, tooMuch = market.MinStakeFor(id, maxShards + 1) ?? enough;
         isLimited = stake >= tooMuch;
-        // Halfway between two numbers of shards, so that rewards do not tip it.
+        // Choose a stake halfway between two shard counts, so that rewards do not change the count.
         stake = isLimited ? (enough + tooMuch) / 2 : stake;
         if (market.ShardsWith(id, stake) > 0)
             return stake;
@@ -143,8 +145,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
     }
 
     /// <summary>
-    /// Returns what the treasury will stake. Only proportions count, so if it is short, all other stakes are lowered by the same factor.
-    /// It keeps half of its balance then, for a node that is added before the withdrawn stakes come back.
+    /// Returns the amount that the treasury will stake. Only the proportions matter, so if the treasury has too little, all other stakes
+    /// are reduced by the same factor. The treasury then keeps half of its balance, in case another node is added before the withdrawn
+    /// stakes are returned.
     /// </summary>
     private async Task<ulong> MakeRoomAsync(AccountSession treasury, ulong stake, RegisteredNodeBody[] others)
     {
@@ -172,7 +175,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         return affordable;
     }
 
-    /// <summary>Stopping halfway would leave the shares uneven, so this ignores an interruption and outlasts a short outage.</summary>
+    /// <summary>
+    /// Reduces the stakes. Stopping halfway would leave the shares uneven, so this ignores cancellation and retries during a short outage.
+    /// </summary>
     private async Task LowerAsync(Dictionary<ObjectId, ulong> targets)
     {
         for (int attempt = 1; ; attempt++)
@@ -195,7 +200,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
     private async Task<ObjectId> RegisterAsync(
         AccountSession treasury, AccountSession account, NodeProfile profile, BlsSecretKey key, ulong bytes)
     {
-        // An account cannot sign before it has received something.
+        // An account cannot sign until it has received WAL.
         await treasury.SubmitAsync([new TransferWal(account.Account.Address, ShardMarket.OneWal)], cancellationToken);
         LedgerInfo network = await owner.Ledger.GetInfoAsync(cancellationToken);
         RegisterNode order = new(

@@ -4,13 +4,16 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>Says how much data the next selection of the committee moves, and how long that should take.</summary>
+/// <summary>Estimates how much data the next committee selection moves, and how long that takes.</summary>
 internal static class MoveEstimate
 {
-    // Half of a gigabit link, or a third of a hard disk.
+    // This is about half the speed of a gigabit link, or a third of the speed of a hard disk.
     private const int MegabytesPerSecond = 50;
 
-    /// <summary>The size is an upper bound: the ledger counts space that is only reserved, and a blob's metadata for each shard.</summary>
+    /// <summary>
+    /// Describes the upcoming move. The size is an upper bound, because the ledger also counts reserved space, and counts a blob's metadata
+    /// for each shard.
+    /// </summary>
     public static string Describe(ShardMarket market)
     {
         Dictionary<ObjectId, int> forecast = market.Forecast();
@@ -18,8 +21,10 @@ internal static class MoveEstimate
         return Describe(changes, bytesPerShard: (double)market.Body.UsedBytes.Value / market.Body.Shards);
     }
 
-    /// <summary>All nodes work at the same time, so the one that sends or receives the most decides.</summary>
-    /// <param name="changes">The shards that each node gains; negative if it loses some.</param>
+    /// <summary>
+    /// Describes a move. All nodes work in parallel, so the node that sends or receives the most determines the duration.
+    /// </summary>
+    /// <param name="changes">The number of shards that each node gains, which is negative if it loses shards.</param>
     /// <param name="bytesPerShard">The size of a shard.</param>
     public static string Describe(int[] changes, double bytesPerShard)
     {

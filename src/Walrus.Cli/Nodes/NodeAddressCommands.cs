@@ -13,8 +13,8 @@ using Command = System.CommandLine.Command;
 namespace Walrus.Cli.Nodes;
 
 /// <summary>
-/// <c>walrus node move</c> and <c>replace</c>. Both keep the node's name, keys, stake and shards, so neither waits for an epoch: a
-/// replacement is the same node with an empty disk, which it fills from the others.
+/// <c>walrus node move</c> and <c>replace</c>. Both keep the node's name, keys, stake and shards, so neither waits for an epoch change. A
+/// replacement is the same node with an empty disk, and it recovers its data from the other nodes.
 /// </summary>
 internal static class NodeAddressCommands
 {
@@ -78,7 +78,7 @@ internal static class NodeAddressCommands
         await account.SubmitAsync([new SetNodeVotes(id, node.Votes with { NodeCapacity = bytes })], cancellationToken);
     }
 
-    /// <summary>A node that is to get a new URL, and who answers at the old and at the new one.</summary>
+    /// <summary>A node that is getting a new URL, with the results of probing the old and the new URL.</summary>
     private sealed record Relocation(
         NodeOperator Owner, AccountSession Account, LedgerNode Node, string Url, Occupant AtOld, Occupant AtNew)
     {

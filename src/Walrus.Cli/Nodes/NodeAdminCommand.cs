@@ -11,7 +11,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node-admin</c>: what the official command lets operators do with the rewards and the votes of their nodes.</summary>
+/// <summary><c>walrus node-admin</c>: the official CLI's commands for managing a node's rewards and votes.</summary>
 internal static class NodeAdminCommand
 {
     public static Command Create(CommandConsole console) => new(

@@ -12,7 +12,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>The changes that an operator makes to a registered storage node, with the account that registered it.</summary>
+/// <summary>The commands that change a registered storage node, signed by the account that registered it.</summary>
 internal static class NodeChanges
 {
     public static Command CreateSetUrl(CommandConsole console)
@@ -63,7 +63,9 @@ internal static class NodeChanges
         });
     }
 
-    /// <summary>A vote alone would not count before the next epoch.</summary>
+    /// <summary>
+    /// Changes a node's votes and updates the prices. Without the update, the votes would not take effect until the next epoch.
+    /// </summary>
     private static async Task<IReport> SetVotesAsync(
         AccountSession session, ObjectId id, Func<NodeVotes, NodeVotes> change, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node</c>: the life of a storage node, for its operator.</summary>
+/// <summary><c>walrus node</c>: the commands with which an operator manages a storage node's lifecycle.</summary>
 internal static class NodeCommand
 {
     public static Command Create(CommandConsole console) => new("node", "Adds, replaces, moves and retires storage nodes.")

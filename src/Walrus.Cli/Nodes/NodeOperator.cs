@@ -16,7 +16,7 @@ using Walrus.Storage.Clusters;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>The listener at a node's URL.</summary>
+/// <summary>Identifies which node, if any, responds at a URL.</summary>
 internal enum Occupant
 {
     None,
@@ -24,7 +24,7 @@ internal enum Occupant
     AnotherNode,
 }
 
-/// <summary>An operator with the keys of a network's nodes and treasury, for the length of one command.</summary>
+/// <summary>An operator's access to the keys of a network's nodes and treasury, for the duration of one command.</summary>
 internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder, CommandConsole console)
 {
     public const string Treasury = "treasury";
@@ -39,10 +39,12 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
 
     public TimeProvider Clock => console.Clock;
 
-    /// <summary>The folder of the key files; null if the keys derive from the cluster's secret.</summary>
+    /// <summary>The folder of the key files, or null if the keys are derived from the cluster secret.</summary>
     public string? Folder => folder;
 
-    /// <summary>The hosts that have announced a node to a cluster with a secret, on the ledger or not.</summary>
+    /// <summary>
+    /// The hosts that have announced a node to a cluster with a secret, whether or not the node is registered on the ledger.
+    /// </summary>
     public IReadOnlyList<AnnouncedNode> Announced { get; private init; } = [];
 
     public static Option<string> KeysOption() => new("--keys")
@@ -78,8 +80,8 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
             "This server does not list the storage nodes.", "Check that --url is a gateway, and upgrade it if it runs an earlier release.");
 
     /// <summary>
-    /// As <see cref="ReadMarketAsync"/>, but waits out a selection that is imminent: one that fell between the transactions of a command
-    /// would see only half of its changes.
+    /// Like <see cref="ReadMarketAsync"/>, but first waits for an imminent committee selection to finish. A selection between a command's
+    /// transactions would see only part of its changes.
     /// </summary>
     public async Task<ShardMarket> ReadSettledMarketAsync(CancellationToken cancellationToken)
     {
@@ -96,15 +98,15 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         market.Nodes.FirstOrDefault(known => known.Name == node || (ObjectId.TryParse(node, out ObjectId id) && known.Id == id))
         ?? throw new CommandFailedException($"There is no storage node '{node}'.", "`walrus status` lists the nodes.");
 
-    /// <summary>The account of this name; its key is made if there is none.</summary>
+    /// <summary>Opens the account with the given name, and creates its key if it does not exist.</summary>
     public AccountSession Open(string name) => _sessions.TryGetValue(name, out AccountSession? session)
         ? session
         : _sessions[name] = new AccountSession(gateway, keys.Account(name));
 
-    /// <summary>The account of this name, or null if there is no key.</summary>
+    /// <summary>Returns the account with the given name, or null if its key does not exist.</summary>
     public AccountSession? Find(string name) => keys.AccountFile(name) is { } file && !File.Exists(file) ? null : Open(name);
 
-    /// <summary>The account that acts for a node, or null if its key is not here.</summary>
+    /// <summary>Returns the account that controls a node, or null if the operator does not have its key.</summary>
     public AccountSession? Find(RegisteredNodeBody node) =>
         Find(node.Name) is { } session && session.Account.Address == node.Account ? session : null;
 
@@ -132,7 +134,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         }
     }
 
-    /// <summary>Asks the listener at a URL for its protocol key, which may be a node's first or a later one.</summary>
+    /// <summary>Identifies the server at a URL by its protocol key, which may be the node's original key or a rotated key.</summary>
     public async Task<Occupant> ProbeAsync(
         string url, string node, BlsPublicKey first, ReadOnlyMemory<byte> networkKey, CancellationToken cancellationToken)
     {
@@ -151,7 +153,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         }
     }
 
-    /// <summary>Says how to start the server of a node.</summary>
+    /// <summary>Returns instructions for starting a node's server.</summary>
     public string DescribeStart(string node, string url) => folder is null
         ? $"Start its server with --node-name {node}."
         : $"Give its server {Path.Combine(folder, $"{node}.*.key")}, and start it with --roles node --node-name {node} --public-url {url} "

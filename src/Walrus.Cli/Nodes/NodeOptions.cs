@@ -7,10 +7,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>Options that say which storage node is meant.</summary>
+/// <summary>Options that identify a storage node.</summary>
 internal static class NodeOptions
 {
-    /// <summary>The node, by its id on the ledger.</summary>
+    /// <summary>Creates the option for a node's id on the ledger.</summary>
     public static Option<string> Id() =>
         new Option<string>("--node-id")
         {
@@ -19,7 +19,9 @@ internal static class NodeOptions
             Required = true,
         }.AcceptObjectId();
 
-    /// <summary>Where clients and other nodes reach a node; the server has an option of the same name.</summary>
+    /// <summary>
+    /// Creates the option for the URL at which clients and other nodes reach a node. The server has an option with the same name.
+    /// </summary>
     public static Option<string> PublicUrl() =>
         new Option<string>("--public-url") { Description = "URL at which the node is reached.", HelpName = "URL", Required = true }
             .Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
@@ -36,15 +38,17 @@ internal static class NodeOptions
     public static ulong? Size(this ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && Quantity.TryParseSize(text, out long bytes) ? (ulong)bytes : null;
 
-    /// <summary>Whether two URLs lead to the same listener. The scheme changes when a node turns TLS on.</summary>
+    /// <summary>
+    /// Returns whether two URLs refer to the same listener. The scheme is ignored, because it changes when a node enables TLS.
+    /// </summary>
     public static bool IsSameAddress(string first, string second) =>
         NetworkOptions.Find(first) is { } one && NetworkOptions.Find(second) is { } other
         && (one.Host, one.Port, one.AbsolutePath.TrimEnd('/')) == (other.Host, other.Port, other.AbsolutePath.TrimEnd('/'));
 
-    /// <summary>The id given.</summary>
+    /// <summary>Returns the node id that the user specified.</summary>
     public static ObjectId Node(this ParseResult parsed, Option<string> id) => ObjectId.Parse(parsed.GetValue(id)!);
 
-    /// <summary>The ledger's record of the node.</summary>
+    /// <summary>Gets the node's record from the ledger.</summary>
     /// <exception cref="CommandFailedException">There is no such node.</exception>
     public static async Task<LedgerNode> RequireNodeAsync(this AccountSession session, ObjectId id, CancellationToken cancellationToken)
     {

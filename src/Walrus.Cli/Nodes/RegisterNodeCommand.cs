@@ -18,7 +18,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node register</c>: enters a new storage node on the ledger, so that WAL can be staked with it.</summary>
+/// <summary><c>walrus node register</c>: registers a new storage node on the ledger, so that WAL can be staked with it.</summary>
 internal static class RegisterNodeCommand
 {
     private const long DefaultCapacity = 1_000_000_000_000;
@@ -77,7 +77,9 @@ internal static class RegisterNodeCommand
         return command;
     }
 
-    /// <summary>Without a network key in the folder, https means a proxy with a certificate of its own.</summary>
+    /// <summary>
+    /// Creates the node's profile. If the folder has no network key, an https URL is assumed to be a proxy with its own certificate.
+    /// </summary>
     private static NodeProfile ToProfile(string folder, string name, string url)
     {
         bool hasKey = NetworkOptions.Find(url)?.Scheme == Uri.UriSchemeHttps && File.Exists(Path.Combine(folder, $"{name}.network.key"));

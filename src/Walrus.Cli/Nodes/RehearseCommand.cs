@@ -11,7 +11,9 @@ using Walrus.Client.Payments;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node rehearse INDEX</c>: what would fail in the next storage challenge, through a gateway's admin API.</summary>
+/// <summary>
+/// <c>walrus node rehearse INDEX</c>: uses a gateway's admin API to list the shards that would fail the next storage challenge.
+/// </summary>
 internal static class RehearseCommand
 {
     private const string OtherToken = "Use the token of the gateway's --admin-token-file.";
@@ -30,7 +32,7 @@ internal static class RehearseCommand
             string secret = UploadTokens.ReadSecret(token, parsed.GetValue(token)!, console).Trim();
             if (secret.Any(char.IsControl))
                 throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
-            // A large node reads for minutes, so the request has no time limit.
+            // A large node needs minutes to read its data, so the request has no timeout.
             console.Write(
                 await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.Has(SharedOptions.Json));
         }));

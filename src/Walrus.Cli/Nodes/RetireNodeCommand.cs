@@ -90,7 +90,9 @@ internal static class RetireNodeCommand
         return NodeReports.Of(market, node, [$"Retired {node.Name}, and withdrew its stake.", next, MoveEstimate.Describe(market)]);
     }
 
-    /// <summary>Refuses if the other nodes could not take over, and returns a warning if they could not survive a failure.</summary>
+    /// <summary>
+    /// Throws if the other nodes cannot take over the node's shards, and returns a warning if they could not then tolerate a failure.
+    /// </summary>
     private static string? CheckRemaining(ShardMarket market, RegisteredNodeBody node)
     {
         ShardMarket after = new(market.Body with { Nodes = [.. market.Nodes.Where(other => other != node)] });

@@ -10,7 +10,9 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node rotate-key</c>: a new BLS key, which the running server takes up when a committee has it.</summary>
+/// <summary>
+/// <c>walrus node rotate-key</c>: creates a new BLS key, which the running server starts to use once a committee includes it.
+/// </summary>
 internal static class RotateKeyCommand
 {
     public static Command Create(CommandConsole console)
@@ -25,7 +27,7 @@ internal static class RotateKeyCommand
             AccountSession account = owner.Require(node);
             owner.RequireProtocolKey(node.Name);
 
-            // The key is on disk before the ledger can ask for it.
+            // Write the key to disk before announcing it on the ledger.
             (BlsSecretKey key, string? file) = owner.Keys.Rotate(node.Name);
             Epoch now = (await gateway.Ledger.GetInfoAsync(cancellationToken)).Epoch;
             ReadOnlyMemory<byte> proof = ProofOfPossession.Prove(key, now, account.Account.Address).Bytes;

@@ -16,7 +16,9 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary><c>walrus node set-parameter</c>: the operator of most of the network proposes a change, and votes for it.</summary>
+/// <summary>
+/// <c>walrus node set-parameter</c>: lets the operator of most of the network propose a parameter change and vote for it.
+/// </summary>
 internal static class SetParameterCommand
 {
     public static Command Create(CommandConsole console)
@@ -46,7 +48,7 @@ internal static class SetParameterCommand
         });
     }
 
-    /// <summary><c>walrus node enable-feature</c>: the same for a rule change that the software contains.</summary>
+    /// <summary><c>walrus node enable-feature</c>: proposes and votes for a rule change that is built into the software.</summary>
     public static Command CreateEnableFeature(CommandConsole console)
     {
         string[] names = Enum.GetNames<Feature>();
@@ -62,7 +64,7 @@ internal static class SetParameterCommand
         });
     }
 
-    /// <summary><c>walrus node vote</c>: another operator votes on that proposal.</summary>
+    /// <summary><c>walrus node vote</c>: votes on another operator's proposal.</summary>
     public static Command CreateVote(CommandConsole console)
     {
         Argument<string> proposal = new Argument<string>("PROPOSAL") { Description = "The id of a proposal of this epoch." }
@@ -84,7 +86,10 @@ internal static class SetParameterCommand
             ? voters
             : throw new CommandFailedException("These keys belong to no node with shards.", "Name your key folder with --keys.");
 
-    /// <summary>The ledger would abort the proposal as unknown, without saying who holds it back.</summary>
+    /// <summary>
+    /// Checks that all members support a change. Otherwise the ledger would abort the proposal as unknown, without naming the outdated
+    /// nodes.
+    /// </summary>
     public static void RequireAgreement(StakingBody network, GovernedChange change)
     {
         if (change is GovernedChange.SetParameter set && GovernedParameters.RequiredFeature(set.Parameter) is { } feature
@@ -124,7 +129,7 @@ internal static class SetParameterCommand
     private static RegisteredNodeBody[] VotersOf(NodeOperator owner, ShardMarket market) =>
         [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
 
-    /// <summary>Null if the gateway's own release does not know the change.</summary>
+    /// <summary>Lists the nodes that do not support a change yet. Returns null if the gateway's own release does not support it.</summary>
     private static string[]? FindLagging(StakingBody network, GovernedChange change)
     {
         if (ReleaseAgreement.IsKnownToFirstRelease(change))

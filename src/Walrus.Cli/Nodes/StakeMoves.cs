@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>The stakes that an operator's accounts hold, and the steps that take them back into the treasury.</summary>
+/// <summary>Tracks the stakes that an operator's accounts hold, and withdraws them to the treasury.</summary>
 internal sealed class StakeMoves
 {
     private readonly AccountSession? _treasury;
@@ -19,7 +19,7 @@ internal sealed class StakeMoves
 
     private StakeMoves(AccountSession? treasury) => _treasury = treasury;
 
-    /// <summary>Reads the stakes of the treasury, and of those of these nodes whose keys the operator has.</summary>
+    /// <summary>Reads the stakes of the treasury, and of each given node whose keys the operator has.</summary>
     public static async Task<StakeMoves> ReadAsync(
         NodeOperator owner, IEnumerable<RegisteredNodeBody> nodes, CancellationToken cancellationToken)
     {
@@ -39,7 +39,7 @@ internal sealed class StakeMoves
         return moves;
     }
 
-    /// <summary>FROST that the operator can take from a node, without the rewards that it has earned.</summary>
+    /// <summary>Returns the FROST that the operator can withdraw from a node, excluding rewards.</summary>
     public ulong HeldWith(ObjectId node) => Staying(node).Aggregate(0UL, static (sum, position) => sum + position.Principal);
 
     /// <summary>Moves the stakes whose withdrawal is due into the treasury.</summary>
@@ -49,7 +49,10 @@ internal sealed class StakeMoves
             await WithdrawAsync(position.Owner, position.Id, cancellationToken);
     }
 
-    /// <summary>Takes so much stake from a node, or all that the operator has there, from the next selection on.</summary>
+    /// <summary>
+    /// Reduces the stake with a node by the given amount, or by all of the operator's stake if that is less, starting with the next
+    /// selection.
+    /// </summary>
     public async Task ReduceAsync(ObjectId node, ulong amount, CancellationToken cancellationToken)
     {
         foreach (Position position in Staying(node))
@@ -76,7 +79,7 @@ internal sealed class StakeMoves
         }
         catch (TransactionAbortedException unbound) when (unbound.Reason == Reason.EWithdrawDirectly)
         {
-            // No committee depends on it.
+            // No committee depends on this stake, so it can be withdrawn immediately.
             await WithdrawAsync(owner, stake, cancellationToken);
         }
     }

@@ -5,7 +5,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>Options for the standing votes of a storage node.</summary>
+/// <summary>The options for a storage node's price and capacity votes.</summary>
 internal sealed class VoteOptions
 {
     private readonly Option<string> _storage =
@@ -18,9 +18,9 @@ internal sealed class VoteOptions
 
     private Option[] All => [_storage, _write, _read, _capacity];
 
-    /// <summary>Gives a command the options.</summary>
+    /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="required">Whether it needs one of them.</param>
+    /// <param name="required">Whether at least one of the options must be specified.</param>
     public void AddTo(Command command, bool required)
     {
         foreach (Option option in All)
@@ -33,7 +33,7 @@ internal sealed class VoteOptions
         });
     }
 
-    /// <summary>The votes given. Others stay as they are.</summary>
+    /// <summary>Applies the specified options to the votes, and leaves the other votes unchanged.</summary>
     public NodeVotes Change(ParseResult parsed, NodeVotes votes) => new(
         (ulong)parsed.Number(_storage, (long)votes.StoragePrice),
         (ulong)parsed.Number(_write, (long)votes.WritePrice),

@@ -11,7 +11,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>The commands for names and values that an owner attaches to a blob object.</summary>
+/// <summary>The commands for the attributes that an owner attaches to a blob object.</summary>
 internal static class AttributeCommands
 {
     public static Command CreateGet(CommandConsole console)
@@ -100,7 +100,7 @@ internal static class AttributeCommands
         report.WriteText(output);
     }
 
-    /// <summary>The form of the official command: a list of entries in a map in an object.</summary>
+    /// <summary>Writes the attributes in the official CLI's format, which nests a list of entries in a map inside an object.</summary>
     private static void WriteJson(Utf8JsonWriter json, LedgerBlob blob)
     {
         json.WriteStartObject();

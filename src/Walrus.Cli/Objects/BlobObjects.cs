@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>Blob objects as commands show them.</summary>
+/// <summary>Helpers that look up and display blob objects.</summary>
 internal static class BlobObjects
 {
     /// <summary>Prints a table.</summary>
@@ -23,7 +23,7 @@ internal static class BlobObjects
         table.WriteTo(output);
     }
 
-    /// <summary>An array of objects in the form that publishers give them (HTTP API 5.1).</summary>
+    /// <summary>Writes an array of blob objects in the format that publishers return (HTTP API 5.1).</summary>
     public static void WriteJson(Utf8JsonWriter json, IEnumerable<LedgerBlob> blobs)
     {
         json.WriteStartArray();
@@ -33,7 +33,7 @@ internal static class BlobObjects
     }
 
     /// <summary>Shows blob objects, and asks for confirmation of an irreversible step.</summary>
-    /// <exception cref="CommandFailedException">There is no terminal to ask at.</exception>
+    /// <exception cref="CommandFailedException">There is no terminal for the prompt.</exception>
     public static bool ConfirmLoss(this CommandConsole console, string verb, IReadOnlyCollection<LedgerBlob> blobs, NetworkDetails network)
     {
         if (console.ReadAnswer is not null)
@@ -41,7 +41,7 @@ internal static class BlobObjects
         return console.Ask(blobs.Count == 1 ? $"{verb} this blob object?" : $"{verb} these {blobs.Count} blob objects?");
     }
 
-    /// <summary>A blob object, or null if there is none of this id.</summary>
+    /// <summary>Gets a blob object, or null if it does not exist.</summary>
     public static async Task<LedgerBlob?> FindBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellationToken)
     {
         try
@@ -54,13 +54,13 @@ internal static class BlobObjects
         }
     }
 
-    /// <summary>A blob object that a user named.</summary>
-    /// <exception cref="CommandFailedException">There is none of this id.</exception>
+    /// <summary>Gets a blob object that the user specified.</summary>
+    /// <exception cref="CommandFailedException">The object does not exist.</exception>
     public static async Task<LedgerBlob> RequireBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellationToken) =>
         await ledger.FindBlobAsync(id, cancellationToken)
         ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
 
-    /// <summary>The blob that a user named by its id, or by that of a blob object.</summary>
+    /// <summary>Resolves a blob id or a blob object id to a blob id.</summary>
     /// <exception cref="CommandFailedException">There is no such object.</exception>
     public static async Task<BlobId> ResolveBlobAsync(this LedgerClient ledger, string id, CancellationToken cancellationToken) =>
         BlobId.TryParse(id, out BlobId blob) ? blob : (await ledger.RequireBlobAsync(ObjectId.Parse(id), cancellationToken)).BlobId;

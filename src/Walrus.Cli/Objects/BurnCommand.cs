@@ -12,7 +12,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary><c>walrus burn-blobs</c>: destroys blob objects that an account no longer wants to see.</summary>
+/// <summary><c>walrus burn-blobs</c>: destroys blob objects that an account no longer needs.</summary>
 internal static class BurnCommand
 {
     public static Command Create(CommandConsole console)

@@ -9,7 +9,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary><c>walrus delete</c>: deletes blobs of an account before their end.</summary>
+/// <summary><c>walrus delete</c>: deletes an account's blobs before they expire.</summary>
 internal static class DeleteCommand
 {
     public static Command Create(CommandConsole console)
@@ -69,8 +69,8 @@ internal static class DeleteCommand
         return objects.Length == 0 || console.ConfirmLoss("Delete", objects, network);
     }
 
-    /// <summary>The report of a command that deleted what it was told to.</summary>
-    /// <exception cref="CommandFailedException">Something is still there. What was deleted is reported then.</exception>
+    /// <summary>Returns the report if every deletion succeeded.</summary>
+    /// <exception cref="CommandFailedException">A deletion failed. The successful deletions are printed first.</exception>
     private static Report Report(CommandConsole console, List<Deletion> done, bool asJson)
     {
         Report report = new(output => WriteText(output, done), json =>
@@ -102,23 +102,23 @@ internal static class DeleteCommand
     }
 }
 
-/// <summary>Finds the blob objects that a user wants to be deleted.</summary>
+/// <summary>Finds the blob objects that the user wants to delete.</summary>
 internal sealed class DeletionSearch(AccountSession session, NetworkDetails network, CommandConsole console)
 {
-    /// <summary>All objects of a blob, or one object, depending on the kind of id.</summary>
+    /// <summary>Finds all objects of a blob, or a single object, depending on the kind of id.</summary>
     public Task<Deletion> FindAsync(string id, CancellationToken cancellationToken) => BlobId.TryParse(id, out BlobId blob)
         ? FindBlobAsync(blob, cancellationToken)
         : FindObjectAsync(ObjectId.Parse(id), cancellationToken);
 
-    /// <summary>All objects of a file's content.</summary>
+    /// <summary>Finds all blob objects that have a file's content.</summary>
     public Task<Deletion> FindFileAsync(string path, CancellationToken cancellationToken) =>
         FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellationToken), cancellationToken);
 
-    /// <summary>All objects of a blob.</summary>
+    /// <summary>Finds all objects of a blob.</summary>
     public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) =>
         FindBlobAsync("blobId", blob.ToString(), blob, cancellationToken);
 
-    /// <summary>One object.</summary>
+    /// <summary>Finds a single blob object.</summary>
     public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
         LedgerBlob? found = await session.Gateway.Ledger.FindBlobAsync(id, cancellationToken);

@@ -8,21 +8,21 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>Something that a user wants to be deleted, and the blob objects that this means.</summary>
-/// <param name="Named">What the user named: <c>blobId</c>, <c>file</c> or <c>objectId</c>.</param>
-/// <param name="Name">The name.</param>
+/// <summary>An item that the user asked to delete, and the blob objects that it refers to.</summary>
+/// <param name="Named">The kind of item: <c>blobId</c>, <c>file</c> or <c>objectId</c>.</param>
+/// <param name="Name">The id or path that the user entered.</param>
 /// <param name="Blob">The blob id, if it is known.</param>
-/// <param name="Objects">The account's objects of it that can be deleted.</param>
-/// <param name="Refusal">Why there are none.</param>
+/// <param name="Objects">The account's matching objects that can be deleted.</param>
+/// <param name="Refusal">The reason why the item cannot be deleted, or null.</param>
 internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOnlyList<LedgerBlob> Objects, string? Refusal)
 {
-    /// <summary>Whether the user decided against it.</summary>
+    /// <summary>Whether the user declined the confirmation.</summary>
     public bool IsAborted { get; init; }
 
-    /// <summary>The blob's status at the storage nodes after the deletion; null if they were not asked, or did not agree.</summary>
+    /// <summary>The blob's status on the storage nodes after the deletion, or null if they were not queried or did not agree.</summary>
     public BlobStatus? Status { get; init; }
 
-    /// <summary>Deletes the objects, and says what became of it.</summary>
+    /// <summary>Deletes the objects and returns the outcome.</summary>
     public async Task<Deletion> CarryOutAsync(AccountSession session, RemainingCopies? remains, CancellationToken cancellationToken)
     {
         if (Objects.Count == 0 || Blob is not { } blob || remains is null)

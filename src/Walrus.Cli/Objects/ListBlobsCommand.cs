@@ -6,7 +6,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary><c>walrus list-blobs</c>: the blob objects that an account owns.</summary>
+/// <summary><c>walrus list-blobs</c>: lists the blob objects that an account owns.</summary>
 internal static class ListBlobsCommand
 {
     public static Command Create(CommandConsole console)
@@ -25,7 +25,7 @@ internal static class ListBlobsCommand
 
                 if (blobs.Count == 0)
                     console.Error.WriteLine($"Note: account {session.Account.Address} owns no blobs.");
-                // Those that end next come first.
+                // List the blobs that expire soonest first.
                 blobs = [.. blobs.OrderBy(static blob => blob.Storage.End)
                     .ThenBy(static blob => blob.BlobId.ToString(), StringComparer.Ordinal)];
                 return new Report(output => WriteText(output, blobs, network), json => BlobObjects.WriteJson(json, blobs));

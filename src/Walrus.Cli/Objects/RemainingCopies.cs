@@ -7,7 +7,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>Asks the storage nodes what is left of a deleted blob: they keep it as long as any blob object needs it.</summary>
+/// <summary>
+/// Queries the storage nodes for the status of a deleted blob. They keep the blob as long as any blob object refers to it.
+/// </summary>
 internal sealed class RemainingCopies(NetworkDetails network, CommandConsole console) : IDisposable
 {
     private const int MaxAttempts = 10;
@@ -20,11 +22,13 @@ internal sealed class RemainingCopies(NetworkDetails network, CommandConsole con
     public static bool IsStored(BlobStatus? status) =>
         status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
 
-    /// <summary>The status of a blob, or null if too few nodes agree.</summary>
+    /// <summary>Gets a blob's status, or null if too few nodes agree.</summary>
     public Task<BlobStatus?> AskAsync(BlobId blob, CancellationToken cancellationToken) =>
         new BlobStatusSurvey(_nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellationToken);
 
-    /// <summary>The status after a deletion, of which the nodes hear a moment later than the account.</summary>
+    /// <summary>
+    /// Gets the status after a deletion. This polls briefly, because the nodes learn of the deletion slightly later than the account.
+    /// </summary>
     public async Task<BlobStatus?> AskAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellationToken)
     {
         BlobStatus? after = await AskAsync(blob, cancellationToken);

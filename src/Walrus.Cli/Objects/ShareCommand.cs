@@ -11,7 +11,8 @@ using Command = System.CommandLine.Command;
 namespace Walrus.Cli.Objects;
 
 /// <summary>
-/// <c>walrus share</c> and <c>walrus fund-shared-blob</c>: blobs without an owner, which live on funds that any account can add to.
+/// <c>walrus share</c> and <c>walrus fund-shared-blob</c>: manage shared blobs, which have no owner and are extended from funds that any
+/// account can add to.
 /// </summary>
 internal static class ShareCommand
 {

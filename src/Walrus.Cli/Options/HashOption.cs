@@ -3,14 +3,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>Options whose value is a hash of 32 bytes, in hexadecimal digits.</summary>
+/// <summary>Creates options whose value is a 32-byte hash in hexadecimal.</summary>
 internal static class HashOption
 {
     public static Option<string> Create(string name, string description) =>
         new Option<string>(name) { Description = description, HelpName = "HASH", Required = true }
             .Accept(static text => Find(text) is not null, "64 hexadecimal digits");
 
-    /// <summary>The hash given, which the command requires.</summary>
+    /// <summary>Returns the value of a required hash option.</summary>
     public static Bytes32 Hash(this ParseResult parsed, Option<string> option) => Find(parsed.GetValue(option)!)!.Value;
 
     private static Bytes32? Find(string text)

@@ -1,12 +1,14 @@
 namespace Walrus.Cli.Options;
 
-/// <summary>Options that the official command takes before the name of a subcommand, too: <c>walrus --wallet FILE list-blobs</c>.</summary>
+/// <summary>
+/// Supports options that the official CLI also accepts before the subcommand, as in <c>walrus --wallet FILE list-blobs</c>.
+/// </summary>
 internal static class LeadingOptions
 {
     private const string EndOfOptions = "--";
     private static readonly string[] WithValue = ["--wallet", "--url", "--config", "--context", "--gas-budget", "--trace-cli"];
 
-    /// <summary>The command line with such options behind the subcommand that they belong to.</summary>
+    /// <summary>Returns the arguments with any leading options moved after their subcommand.</summary>
     public static IReadOnlyList<string> MoveBehindCommand(IReadOnlyList<string> arguments)
     {
         int command = 0;
@@ -19,7 +21,9 @@ internal static class LeadingOptions
         return [.. rest[..end], .. arguments.Take(command), .. rest[end..]];
     }
 
-    /// <summary>How many arguments an option takes with its value; 0 if this is none of them.</summary>
+    /// <summary>
+    /// Returns the number of arguments that a leading option and its value occupy, or 0 if the argument is not such an option.
+    /// </summary>
     private static int LengthOf(string argument) =>
         WithValue.Contains(argument) ? 2
         : argument == SharedOptions.Json.Name || WithValue.Any(name => argument.StartsWith(name + "=", StringComparison.Ordinal)) ? 1

@@ -3,27 +3,27 @@ using Walrus.Cli.Configuration;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>The gateway that a command talks to.</summary>
+/// <summary>The options that select the gateway for a command.</summary>
 internal static class NetworkOptions
 {
     public const string DefaultUrl = "http://127.0.0.1:31415";
     public const string UrlVariable = "WALRUS_URL";
 
-    /// <summary>The expected format of an address.</summary>
+    /// <summary>The description of a valid URL in error messages.</summary>
     public const string UrlForm = "a URL that begins with http:// or https://";
 
-    /// <summary>The gateway's address.</summary>
+    /// <summary>Creates the option for the gateway's URL.</summary>
     public static Option<string> Url() => Url($"URL of the gateway; {UrlVariable} or {DefaultUrl} if not given.");
 
-    /// <summary>The gateway's address, for a command that can do without one.</summary>
+    /// <summary>Creates the option for the gateway's URL, for a command that can also run without a gateway.</summary>
     public static Option<string> OptionalUrl(string description) => Url($"{description}; {UrlVariable} if not given.");
 
-    /// <summary>The address given, or that of the environment or of the configuration, or the usual one.</summary>
-    /// <exception cref="CommandFailedException">The environment or the configuration names something else than an address.</exception>
+    /// <summary>Returns the gateway's URL from the option, the environment or the configuration, or else the default URL.</summary>
+    /// <exception cref="CommandFailedException">The environment or the configuration contains an invalid URL.</exception>
     public static Uri Gateway(this ParseResult parsed, Option<string> url) => parsed.FindGateway(url) ?? new Uri(DefaultUrl);
 
-    /// <summary>The address given, or that of the environment or of the configuration, or null.</summary>
-    /// <exception cref="CommandFailedException">The environment or the configuration names something else than an address.</exception>
+    /// <summary>Returns the gateway's URL from the option, the environment or the configuration, or else null.</summary>
+    /// <exception cref="CommandFailedException">The environment or the configuration contains an invalid URL.</exception>
     public static Uri? FindGateway(this ParseResult parsed, Option<string> url)
     {
         Uri? configured = parsed.Configuration()?.Gateway;
@@ -34,7 +34,7 @@ internal static class NetworkOptions
                 $"Invalid value '{text}' for {UrlVariable}: expected {UrlForm}.", "Correct it, or use --url.");
     }
 
-    /// <summary>The address that a text is, or null.</summary>
+    /// <summary>Parses an HTTP or HTTPS URL, or returns null if the string is not one.</summary>
     public static Uri? Find(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
             ? uri

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>Options whose value is a whole number within limits.</summary>
+/// <summary>Creates options whose value is an integer in a given range.</summary>
 internal static class NumberOption
 {
     public static Option<string> Create(string name, string unit, string description, long least, long most)
@@ -14,7 +14,7 @@ internal static class NumberOption
             $"a whole number {limits}");
     }
 
-    /// <summary>The number given, or <paramref name="otherwise"/>.</summary>
+    /// <summary>Returns the option's value, or <paramref name="otherwise"/> if it was not specified.</summary>
     public static long Number(this ParseResult parsed, Option<string> option, long otherwise) =>
         parsed.GetValue(option) is { } text ? long.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 }

@@ -3,31 +3,31 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>Options and arguments that several commands have.</summary>
+/// <summary>Options and arguments that several commands share.</summary>
 internal static class SharedOptions
 {
-    /// <summary>Shards of the public networks.</summary>
+    /// <summary>The number of shards in the public networks.</summary>
     public const int PublicShards = 1000;
 
-    /// <summary>Print JSON; every command has it.</summary>
+    /// <summary>The option that prints the result as JSON. Every command supports it.</summary>
     public static readonly Option<string> Json = Flag.Create("--json", "Print the result as JSON.");
 
-    /// <summary>The number of shards, which is required.</summary>
+    /// <summary>Creates a required option for the number of shards.</summary>
     public static Option<string> RequiredShards() => Shards("Shards of the network, 4 to 1000.", required: true);
 
-    /// <summary>The number of shards, for a command that finds it out if it is not given.</summary>
+    /// <summary>Creates an option for the number of shards, for a command that can determine the number if it is omitted.</summary>
     public static Option<string> OptionalShards() =>
         Shards(
             $"Shards of the network, 4 to 1000; those of the gateway's network if not given, or {PublicShards} without a gateway.",
             required: false);
 
-    /// <summary>The file that a command works on.</summary>
+    /// <summary>Creates the argument for the file that a command operates on.</summary>
     public static Argument<string> File(string description) => new Argument<string>("FILE") { Description = description }.AcceptFile();
 
-    /// <summary>Skips the confirmation.</summary>
+    /// <summary>Creates the flag that skips the confirmation prompt.</summary>
     public static Option<string> Yes() => Flag.Create("--yes", "Do not ask for confirmation.");
 
-    /// <summary>The blob object that a command works on.</summary>
+    /// <summary>Creates the option for the blob object that a command operates on.</summary>
     public static Option<string> BlobObject() =>
         new Option<string>("--blob-obj-id")
         {
@@ -36,7 +36,7 @@ internal static class SharedOptions
             Required = true,
         }.AcceptObjectId();
 
-    /// <summary>The parameters that the number of shards stands for.</summary>
+    /// <summary>Returns the encoding parameters for the specified number of shards.</summary>
     public static RedStuffParameters Parameters(this ParseResult parsed, Option<string> shards) =>
         new((int)parsed.Number(shards, PublicShards));
 

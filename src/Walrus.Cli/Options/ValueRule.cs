@@ -4,14 +4,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>Refuses bad values while the command line is parsed, always in the same words.</summary>
+/// <summary>Validates values while the command line is parsed, with consistent error messages.</summary>
 internal static class ValueRule
 {
     private const int AddressLength = 66;
     private const string BlobIdForm = "a blob id, 43 characters of URL-safe base64";
     private const string ObjectIdForm = "an object id, 0x and up to 64 hexadecimal digits";
 
-    /// <summary>Refuses values that are not good, and says what is expected.</summary>
+    /// <summary>Rejects invalid values with a message that describes the expected format.</summary>
     public static Option<string> Accept(this Option<string> option, Func<string, bool> isGood, string expected)
     {
         option.Validators.Add(result => Check(result, option.Name, isGood, expected));
@@ -32,7 +32,7 @@ internal static class ValueRule
         return option;
     }
 
-    /// <summary>Refuses everything but object ids.</summary>
+    /// <summary>Accepts only object ids.</summary>
     public static Option<string> AcceptObjectId(this Option<string> option) => option.Accept(IsObjectId, ObjectIdForm);
 
     /// <inheritdoc cref="AcceptObjectId(Option{string})"/>
@@ -49,13 +49,13 @@ internal static class ValueRule
     }
 
     /// <summary>
-    /// Refuses everything but whole addresses. A shorter one would parse, but has probably lost digits and so has no owner.
+    /// Accepts only full-length addresses. A shorter address would parse, but it has probably lost digits and therefore has no owner.
     /// </summary>
     public static Option<string> AcceptAddress(this Option<string> option) =>
         option.Accept(
             static text => text.Length == AddressLength && Address.TryParse(text, out _), "an address, 0x and 64 hexadecimal digits");
 
-    /// <summary>Refuses everything but blob ids.</summary>
+    /// <summary>Accepts only blob ids.</summary>
     public static Option<string> AcceptBlobId(this Option<string> option) => option.Accept(IsBlobId, BlobIdForm);
 
     /// <inheritdoc cref="AcceptBlobId(Option{string})"/>
@@ -65,7 +65,7 @@ internal static class ValueRule
     public static Option<string[]> AcceptBlobIds(this Option<string[]> option) => option.Accept(IsBlobId, BlobIdForm);
 
     /// <summary>
-    /// Refuses what looks like an option and is not a file. Other files that are missing are found out when they are opened.
+    /// Rejects a value that looks like an option and is not an existing file. Other missing files are detected when they are opened.
     /// </summary>
     public static Argument<T> AcceptFile<T>(this Argument<T> argument)
     {
@@ -77,11 +77,11 @@ internal static class ValueRule
         return argument;
     }
 
-    /// <summary>Refuses <c>-</c> where a command writes a file or a folder, and cannot write to standard output instead.</summary>
+    /// <summary>Rejects <c>-</c> for a command that writes a file or a folder and cannot write to standard output instead.</summary>
     public static Option<string> AcceptOutputPath(this Option<string> option) =>
         option.Accept(static text => text != "-", "a path, not standard output");
 
-    /// <summary>Refuses everything but the ids of blobs and of objects.</summary>
+    /// <summary>Accepts only blob ids and object ids.</summary>
     public static Argument<T> AcceptBlobOrObjectId<T>(this Argument<T> argument)
     {
         const string Either = $"{BlobIdForm}, or {ObjectIdForm}";

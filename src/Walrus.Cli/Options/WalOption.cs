@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Walrus.Cli.Options;
 
-/// <summary>Options whose value is an amount of WAL, with up to nine decimals; commands work with FROST.</summary>
+/// <summary>Creates options whose value is an amount of WAL with up to nine decimals. Commands receive the amount in FROST.</summary>
 internal static class WalOption
 {
     /// <summary>The expected format of an amount.</summary>
@@ -15,19 +15,19 @@ internal static class WalOption
     public static Option<string> Create(string name, string description) =>
         new Option<string>(name) { Description = description, HelpName = "WAL" }.Accept(IsAmount, Form);
 
-    /// <summary>Whether a text is an amount.</summary>
+    /// <summary>Returns whether a string is a valid amount of WAL.</summary>
     public static bool IsAmount(string text) => TryParse(text, out _);
 
-    /// <summary>An amount, in FROST.</summary>
-    /// <exception cref="FormatException">The text is none.</exception>
+    /// <summary>Parses an amount of WAL and returns it in FROST.</summary>
+    /// <exception cref="FormatException">The string is not a valid amount.</exception>
     public static ulong ParseFrost(string text) =>
         TryParse(text, out ulong frost) ? frost : throw new FormatException($"'{text}' is not {Form}.");
 
-    /// <summary>The amount given, in FROST; null if none is.</summary>
+    /// <summary>Returns the option's amount in FROST, or null if it was not specified.</summary>
     public static ulong? Frost(this ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && TryParse(text, out ulong frost) ? frost : null;
 
-    /// <summary>An amount in the words of its user.</summary>
+    /// <summary>Formats an amount of FROST as WAL.</summary>
     public static string ToText(ulong frost) =>
         string.Create(CultureInfo.InvariantCulture, $"{frost / FrostPerWal}.{frost % FrostPerWal:D9}").TrimEnd('0').TrimEnd('.') + " WAL";
 

@@ -6,12 +6,12 @@ using Walrus.Core.Platforms;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>The surroundings of a command: it writes results to one stream and everything else to the other.</summary>
-/// <param name="output">Standard output: the result and nothing else.</param>
-/// <param name="error">Standard error: progress, warnings and errors.</param>
+/// <summary>A command's input and output. Results go to standard output, and everything else goes to standard error.</summary>
+/// <param name="output">Standard output, which receives only the result.</param>
+/// <param name="error">Standard error, which receives progress, warnings and errors.</param>
 /// <param name="errorIsTerminal">Whether <paramref name="error"/> is a terminal.</param>
-/// <param name="clock">Tells how long work takes.</param>
-/// <param name="bytes">Standard output for binary results; null where there is none.</param>
+/// <param name="clock">The clock for measuring elapsed time.</param>
+/// <param name="bytes">Standard output as a stream for binary results, or null if it is unavailable.</param>
 internal sealed class CommandConsole(
     TextWriter output, TextWriter error, bool errorIsTerminal, TimeProvider clock, Stream? bytes = null) : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class CommandConsole(
 
     public TextWriter Error { get; } = error;
 
-    /// <summary>Standard output as bytes. A command writes to this or to <see cref="Out"/>.</summary>
+    /// <summary>Standard output as a byte stream. A command writes either to this stream or to <see cref="Out"/>.</summary>
     public Stream Bytes { get; } = bytes ?? Stream.Null;
 
     public bool ErrorIsTerminal { get; } = errorIsTerminal;
@@ -31,16 +31,18 @@ internal sealed class CommandConsole(
 
     public TimeProvider Clock { get; } = clock;
 
-    /// <summary>Carries requests to gateways; null for sockets.</summary>
+    /// <summary>The handler for requests to gateways, or null to use sockets.</summary>
     public HttpMessageHandler? Network { get; init; }
 
-    /// <summary>Reads a line that the user types; null without a terminal.</summary>
+    /// <summary>Reads a line that the user types. This is null if there is no terminal.</summary>
     public Func<string?>? ReadAnswer { get; init; }
 
     /// <summary>Opens standard input.</summary>
     public Func<Stream> OpenInput { get; init; } = static () => Stream.Null;
 
-    /// <summary>The streams of this process. The console class would ask the terminal for its abilities, which takes time.</summary>
+    /// <summary>
+    /// Creates a console over this process's raw streams, because the Console class would spend time querying the terminal's capabilities.
+    /// </summary>
     public static CommandConsole OfProcess()
     {
         Stream output = Console.OpenStandardOutput();
@@ -57,7 +59,7 @@ internal sealed class CommandConsole(
         };
     }
 
-    /// <summary>Writes the result of a command, all of it before this returns.</summary>
+    /// <summary>Writes a command's result and flushes the output.</summary>
     public void Write(IReport report, bool asJson)
     {
         if (asJson)
@@ -75,10 +77,10 @@ internal sealed class CommandConsole(
     }
 }
 
-/// <summary>Reports as JSON. A class of its own, so that nothing of JSON is loaded before it is wanted.</summary>
+/// <summary>Formats reports as JSON. This is a separate class so that the JSON library is loaded only when needed.</summary>
 internal static class JsonText
 {
-    // For terminals and pipes, not for web pages: file names may be read as they are.
+    // The output goes to terminals and pipes rather than web pages, so relaxed escaping is safe and keeps file names readable.
     private static readonly JsonWriterOptions Format = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static string Of(IReport report)

@@ -2,11 +2,11 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>Questions before something that cannot be undone.</summary>
+/// <summary>Prompts for confirmation before an irreversible action.</summary>
 internal static class Confirmation
 {
-    /// <summary>Whether the user agrees.</summary>
-    /// <exception cref="CommandFailedException">There is no terminal to ask at.</exception>
+    /// <summary>Asks a yes or no question, and returns whether the user agreed.</summary>
+    /// <exception cref="CommandFailedException">There is no terminal for the prompt.</exception>
     public static bool Ask(this CommandConsole console, string question)
     {
         if (console.ReadAnswer is not { } read)

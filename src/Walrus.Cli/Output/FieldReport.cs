@@ -4,24 +4,24 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>A result of named values: a JSON object, or lines of name and value. Values that are null are left out.</summary>
+/// <summary>A report of named values, written as a JSON object or as one line for each value. Null values are omitted.</summary>
 internal sealed class FieldReport : IReport
 {
     private readonly List<(string Name, object Value)> _fields = [];
 
-    /// <summary>Adds a text, if there is one.</summary>
+    /// <summary>Adds a string unless it is null.</summary>
     public FieldReport Add(string name, string? value) => AddValue(name, value);
 
-    /// <summary>Adds a whole number, if there is one.</summary>
+    /// <summary>Adds an integer unless it is null.</summary>
     public FieldReport Add(string name, long? value) => AddValue(name, value);
 
-    /// <summary>Adds a measured number, if there is one.</summary>
+    /// <summary>Adds a number, rounded to three decimals, unless it is null.</summary>
     public FieldReport Add(string name, double? value) => AddValue(name, value is { } number ? Math.Round(number, 3) : null);
 
-    /// <summary>Adds texts, even if there are none.</summary>
+    /// <summary>Adds a list of strings, even if it is empty.</summary>
     public FieldReport Add(string name, IReadOnlyList<string> values) => AddValue(name, values);
 
-    /// <summary>Adds a nested object, if there is one. It is for JSON only.</summary>
+    /// <summary>Adds a nested object unless it is null. Nested objects are supported only in JSON.</summary>
     public FieldReport AddObject(string name, FieldReport? value) => AddValue(name, value);
 
     /// <inheritdoc/>
@@ -45,7 +45,7 @@ internal sealed class FieldReport : IReport
         json.WriteEndObject();
     }
 
-    /// <summary>Writes the values into the object that is open.</summary>
+    /// <summary>Writes the values to the current JSON object.</summary>
     public void WriteFields(Utf8JsonWriter json)
     {
         foreach ((string name, object value) in _fields)

@@ -5,13 +5,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>Sizes and times as people read them.</summary>
+/// <summary>Formats sizes and times in a human-readable form.</summary>
 internal static class HumanText
 {
     private const ulong FewFrost = 100_000;
     private static readonly string[] Units = ["bytes", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-    /// <summary>A size with three digits or so: <c>1.5 MiB</c>.</summary>
+    /// <summary>Formats a size with about three significant digits, such as <c>1.5 MiB</c>.</summary>
     public static string Size(ulong bytes)
     {
         int unit = 0;
@@ -22,21 +22,21 @@ internal static class HumanText
         return $"{size.ToString(format, CultureInfo.InvariantCulture)} {Units[unit]}";
     }
 
-    /// <summary>An amount of WAL; a very small one in FROST, of which a WAL has 10^9.</summary>
+    /// <summary>Formats an amount as WAL, or as FROST if it is very small. One WAL is 10^9 FROST.</summary>
     public static string Wal(ulong frost) =>
         frost < FewFrost ? string.Create(CultureInfo.InvariantCulture, $"{frost} FROST") : WalOption.ToText(frost);
 
-    /// <summary>A number of things: <c>1 file</c>, <c>2 files</c>.</summary>
+    /// <summary>Formats a count with a singular or plural noun, such as <c>1 file</c> or <c>2 files</c>.</summary>
     public static string Count(int count, string thing) =>
         string.Create(CultureInfo.InvariantCulture, $"{count} {thing}{(count == 1 ? "" : "s")}");
 
-    /// <summary>A time to the minute, in UTC.</summary>
+    /// <summary>Formats a time in UTC, to the minute.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>About when an epoch begins, and its number: until then a blob is stored whose end it is.</summary>
+    /// <summary>Formats an epoch's estimated start time and its number. A blob with this end epoch is stored until that time.</summary>
     public static string Start(NetworkDetails network, Epoch epoch) => $"{Time(network.EstimateStart(epoch))}, epoch {epoch}";
 
-    /// <summary>A duration in its largest units: <c>1 h 30 min</c>.</summary>
+    /// <summary>Formats a duration using its two largest units, such as <c>1 h 30 min</c>.</summary>
     public static string Duration(TimeSpan duration)
     {
         (long Count, string Unit)[] parts =

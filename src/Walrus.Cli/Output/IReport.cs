@@ -5,7 +5,7 @@ namespace Walrus.Cli.Output;
 /// <summary>The result of a command, as text and as JSON.</summary>
 internal interface IReport
 {
-    /// <summary>Writes what a person, or a pipe, wants to know.</summary>
+    /// <summary>Writes the result as plain text.</summary>
     void WriteText(TextWriter output);
 
     /// <summary>Writes one JSON value.</summary>

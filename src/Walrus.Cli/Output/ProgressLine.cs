@@ -3,12 +3,13 @@ using System.Globalization;
 namespace Walrus.Cli.Output;
 
 /// <summary>
-/// One line on the terminal that says how far long work is, and is gone when the work ends. Threads report at the same time.
+/// Shows the progress of a long operation on one terminal line, and erases the line when the operation ends. Multiple threads may report
+/// progress concurrently.
 /// </summary>
 internal sealed class ProgressLine : IProgress<long>, IDisposable
 {
     private const int MaxWidth = 79;
-    // Work that is done by then needs no progress.
+    // No progress is shown for work that finishes within this time.
     private static readonly TimeSpan InitialDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -36,17 +37,19 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
         _amount = amount ?? (static bytes => HumanText.Size((ulong)bytes));
     }
 
-    /// <summary>A progress line at a terminal; otherwise nothing.</summary>
+    /// <summary>Starts a progress line, or returns null if standard error is not a terminal.</summary>
     public static ProgressLine? Start(CommandConsole console, string label, long total) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false) : null;
 
-    /// <summary>The same for things that are counted.</summary>
+    /// <summary>Starts a progress line that counts items instead of bytes.</summary>
     public static ProgressLine? StartCount(CommandConsole console, string label, long total, string thing) =>
         console.ErrorIsTerminal
             ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing))
             : null;
 
-    /// <summary>The same for uploads. After the last byte, the storage nodes still have to confirm the blob.</summary>
+    /// <summary>
+    /// Starts a progress line for an upload. After the last byte is sent, the storage nodes still have to confirm the blob.
+    /// </summary>
     public static ProgressLine? StartUpload(CommandConsole console, string label, long total) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: true) : null;
 
@@ -57,7 +60,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
         {
             _furthest = Math.Max(_furthest, value);
             TimeSpan elapsed = _clock.GetElapsedTime(_start);
-            // Once it is shown it must not stay short of the end.
+            // Once the line is visible, always show the final update, regardless of the interval.
             if (elapsed < _next && !(_furthest >= _total && (_width > 0 || _isUpload)))
                 return;
             _next = elapsed + Interval;
@@ -76,7 +79,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
         }
     }
 
-    /// <summary>Shows a text in one line of a narrow terminal: a line that wraps could not be taken away.</summary>
+    /// <summary>Shows text truncated to fit a narrow terminal, because a line that wraps cannot be erased.</summary>
     private void Show(string rest)
     {
         int room = Math.Max(0, MaxWidth - rest.Length);

@@ -2,8 +2,8 @@ using System.Text.Json;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>A result whose two forms have little in common.</summary>
-/// <param name="text">Writes what a person wants to know.</param>
+/// <summary>A report with separate callbacks for its text and JSON forms.</summary>
+/// <param name="text">Writes the result as plain text.</param>
 /// <param name="json">Writes one JSON value.</param>
 internal sealed class Report(Action<TextWriter> text, Action<Utf8JsonWriter> json) : IReport
 {

@@ -5,7 +5,8 @@ using Walrus.Client.Http;
 namespace Walrus.Cli.Output;
 
 /// <summary>
-/// Writes a line of JSON for each HTTP request of a command. The gateway receives the trace id, so its own traces can be found by it.
+/// Writes a line of JSON for each HTTP request of a command. The trace id is sent to the gateway, so it can be used to find the gateway's
+/// own traces.
 /// </summary>
 internal sealed class RequestTrace : IDisposable
 {
@@ -14,7 +15,7 @@ internal sealed class RequestTrace : IDisposable
     private readonly StreamWriter _file;
     private readonly ActivityListener _listener;
 
-    /// <summary>Traces from now on into a file, which is replaced.</summary>
+    /// <summary>Starts tracing to a file, and overwrites the file if it exists.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public RequestTrace(string path)
     {

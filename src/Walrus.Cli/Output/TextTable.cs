@@ -2,7 +2,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>Rows of text whose columns line up.</summary>
+/// <summary>A text table with aligned columns.</summary>
 /// <param name="header">The names of the columns.</param>
 internal sealed class TextTable(params string[] header)
 {

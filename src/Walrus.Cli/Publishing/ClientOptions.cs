@@ -10,19 +10,19 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary>What a command does with an account.</summary>
+/// <summary>Specifies how a command uses an account.</summary>
 internal enum AccountUse
 {
-    /// <summary>It needs one only to pay for reading.</summary>
+    /// <summary>The command needs an account only to pay for reads.</summary>
     Reads,
 
-    /// <summary>It stores through the gateway, for the account if there is one.</summary>
+    /// <summary>The command stores through the gateway, and the account owns the result if there is an account.</summary>
     MayOwn,
 
     Signs,
 }
 
-/// <summary>A client for the length of one command.</summary>
+/// <summary>A client for the duration of one command.</summary>
 internal sealed record ClientSession(WalrusClient Walrus, Gateway Gateway, WalrusAccount? Account)
 {
     public async Task<EpochCalendar> GetCalendarAsync(CancellationToken cancellationToken) =>
@@ -51,7 +51,7 @@ internal sealed class ClientOptions(AccountUse use)
     /// <summary>Whether the command may store blobs, for which a gateway can require tokens.</summary>
     public bool Stores { get; init; }
 
-    /// <summary>The options with which a command needs an account after all.</summary>
+    /// <summary>The options that make an account required.</summary>
     public Option[] NeedAccount { get; init; } = [];
 
     public Command Runs(Command command, CommandConsole console, Func<ClientSession, ParseResult, CancellationToken, Task<IReport>> work)
@@ -79,7 +79,7 @@ internal sealed class ClientOptions(AccountUse use)
     {
         ulong readLimit = parsed.Frost(_payUpTo) ?? 0;
         WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = readLimit };
-        // The library's warning names a method as the remedy. ShorteningNotice names a command instead.
+        // The library's warning suggests calling a method, so suppress it. ShorteningNotice suggests a command instead.
         options.OnWarning = static _ => { };
         if (Stores)
             options.UploadTokens = UploadTokens.Read(parsed, _token, console).Next;

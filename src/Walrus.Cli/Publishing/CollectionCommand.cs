@@ -9,7 +9,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>walrus download</c> and <c>walrus collection</c>: work on a published folder as a whole.</summary>
+/// <summary><c>walrus download</c> and <c>walrus collection</c>: operate on a whole published folder.</summary>
 internal static class CollectionCommand
 {
     public static Command Create(CommandConsole console) => new("collection", "Lists, checks, extends and deletes published folders.")
@@ -38,7 +38,7 @@ internal static class CollectionCommand
         });
     }
 
-    /// <summary>A report of rows: a table, or a JSON array.</summary>
+    /// <summary>Creates a report that writes the rows as a table or as a JSON array.</summary>
     public static Report Rows<T>(IReadOnlyList<T> rows, string[] header, Func<T, string[]> cells, Func<T, FieldReport> fields) => new(
         output =>
         {

@@ -5,12 +5,16 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary>Says what is left out, and refuses secrets. <see cref="PublishChecks"/> finds what will not work.</summary>
+/// <summary>
+/// Reports excluded files and rejects secrets. <see cref="PublishChecks"/> detects content that will not work once published.
+/// </summary>
 internal static class FolderChecks
 {
     private const int MaxNamed = 5;
 
-    /// <exception cref="CommandFailedException">There is nothing to publish, or a file holds a key and that was not allowed.</exception>
+    /// <exception cref="CommandFailedException">
+    /// There is nothing to publish, or a file contains a key and secrets are not allowed.
+    /// </exception>
     public static void Run(FolderScan scan, bool allowsSecrets, CommandConsole console)
     {
         if (scan.LeftOut.Count > 0)
@@ -27,7 +31,7 @@ internal static class FolderChecks
     }
 }
 
-/// <summary>Prints the first warnings of a kind that can be very many.</summary>
+/// <summary>Prints only the first few warnings from a source that can produce very many.</summary>
 internal sealed class LimitedWarnings(CommandConsole console)
 {
     private const int Limit = 20;

@@ -54,7 +54,7 @@ internal static class KeepCommand
     public static TimeSpan? DurationOf(ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && Quantity.TryParseDuration(text, out TimeSpan duration) ? duration : null;
 
-    /// <summary>Asks at a terminal. A script has said what it wants by naming a duration.</summary>
+    /// <summary>Asks for confirmation if there is a terminal. In a script, specifying a duration counts as consent.</summary>
     public static void RequireConsent(CommandConsole console, bool isGiven)
     {
         console.Error.WriteLine(Caution);
@@ -68,7 +68,10 @@ internal static class KeepCommand
         return $"Keeping it until {HumanText.Time(plan.UntilDate)} costs {HumanText.Wal(plan.Cost)} at today's price.{copies}";
     }
 
-    /// <summary>A site stands for its current collection. A name is one of the account's own, but an id can be anyone's.</summary>
+    /// <summary>
+    /// Resolves the target to a blob id. A site resolves to its current collection. A site name must belong to the account, but a site id
+    /// may belong to anyone.
+    /// </summary>
     private static async Task<BlobId> ResolveAsync(WalrusClient walrus, string target, CancellationToken cancellationToken)
     {
         if (BlobId.TryParse(target, out BlobId blob))

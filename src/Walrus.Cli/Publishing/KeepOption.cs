@@ -6,7 +6,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>--keep DURATION|same</c> and <c>--max-cost</c> of the commands that give a site a new version.</summary>
+/// <summary>The <c>--keep DURATION|same</c> and <c>--max-cost</c> options of the commands that give a site a new version.</summary>
 internal sealed class KeepOption
 {
     private const string Same = "same";
@@ -21,8 +21,8 @@ internal sealed class KeepOption
     public Option<string> MaxCost { get; } =
         WalOption.Create("--max-cost", "With --keep: fail if the estimated cost to the account is higher than this.");
 
-    /// <summary>The epoch until which the user wants the new version kept; null without the option.</summary>
-    /// <exception cref="CommandFailedException">The user asks for the same date, but there is no reliable one.</exception>
+    /// <summary>Returns the epoch until which the user wants to keep the new version, or null if the option was not specified.</summary>
+    /// <exception cref="CommandFailedException">The user specified <c>same</c>, but the site has no reliable end date.</exception>
     public async Task<Epoch?> FindEndAsync(ClientSession session, WalrusSite? site, ParseResult parsed, CancellationToken cancellationToken)
     {
         bool hasLimit = parsed.GetValue(MaxCost) is not null;
@@ -54,7 +54,10 @@ internal sealed class KeepOption
         }
     }
 
-    /// <summary>Anyone can fund a small version for centuries. That must not commit the owner to the same for a large one.</summary>
+    /// <summary>
+    /// Rejects an implausibly distant date. Anyone can fund a small version for centuries, and that must not commit the owner to funding a
+    /// large version for as long.
+    /// </summary>
     private static async Task RequirePlausibleAsync(ClientSession session, Epoch end, CancellationToken cancellationToken)
     {
         if (end <= await session.Walrus.Collections.GetEpochAfterAsync(TimeSpan.FromDays(366 * PlausibleYears), cancellationToken))

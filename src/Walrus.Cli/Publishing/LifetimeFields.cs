@@ -24,7 +24,10 @@ internal static class LifetimeFields
         .Add("keptUntil", status.Kept is { } kept ? Iso(kept.Until) : null)
         .Add("funds", status.Kept is null ? null : long.CreateSaturating(status.Kept.Funds));
 
-    /// <summary>What is gone ends in the current epoch, as in a <see cref="CollectionStatus"/>.</summary>
+    /// <summary>
+    /// Adds a lifespan to a JSON report. An expired or deleted collection is reported as ending in the current epoch, as in a
+    /// <see cref="CollectionStatus"/>.
+    /// </summary>
     public static FieldReport AddLifespanJson(this FieldReport report, Lifespan? lifespan, EpochCalendar calendar)
     {
         if (lifespan is null)

@@ -138,7 +138,7 @@ internal sealed class PublishCommand(CommandConsole console)
             Progress = uploading,
         };
         Publication plan;
-        // They wait until the progress line has ended.
+        // Collect the warnings, and print them after the progress line has ended.
         List<string> warnings = [];
         using (var hashing = ProgressLine.Start(console, "Reading", scan.Size))
             plan = await session.Walrus.Collections.PlanAsync(scan.Files, options, hashing, warnings.Add, cancellationToken);
@@ -151,7 +151,7 @@ internal sealed class PublishCommand(CommandConsole console)
         console.Error.WriteLine(PriceOf(plan));
         if (options.KeepUntil is not null)
             KeepCommand.RequireConsent(console, parsed.Has(_yes));
-        // A site cannot move without WAL, and that should show before the upload.
+        // Updating a site requires WAL, so check the balance before the upload.
         if (siteName is not null)
             await session.Walrus.Account.RequireBalanceAsync(1, cancellationToken);
         PublishedCollection published = await plan.RunAsync(cancellationToken);
@@ -178,7 +178,9 @@ internal sealed class PublishCommand(CommandConsole console)
         return new Report(Describe(published, url, site, gatewayUrl).WriteText, json.WriteJson);
     }
 
-    /// <summary>It lies outside the folder, which may be read-only, or be replaced by each build.</summary>
+    /// <summary>
+    /// Returns the default state file. It is outside the published folder, which may be read-only or replaced by each build.
+    /// </summary>
     private string? FindStateFile(FolderScan scan, NetworkDetails network, WalrusAccount? account)
     {
         string data =
@@ -212,7 +214,7 @@ internal sealed class TransferLine(CommandConsole console, string label) : IProg
         _line?.Report(value.Bytes);
     }
 
-    /// <summary>Ends the line, so that it cannot overwrite what is printed next.</summary>
+    /// <summary>Ends the progress line, so that it cannot overwrite later output.</summary>
     public void Finish()
     {
         _line?.Dispose();

@@ -7,7 +7,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary>Says that a new version shortens a kept site's life, and offers to keep that version too.</summary>
+/// <summary>Warns that a new version shortens a kept site's lifetime, and offers to keep that version too.</summary>
 internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
 {
     private string Remedy
@@ -19,10 +19,13 @@ internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
         }
     }
 
-    /// <summary>Null unless the move that returned this site has shortened its life.</summary>
+    /// <summary>Returns a notice if moving the site shortened its lifetime, and null otherwise.</summary>
     public static ShorteningNotice? Of(WalrusSite? moved) => moved?.Shortened is { } shortened ? new(moved, shortened) : null;
 
-    /// <summary>Only a person who has not chosen a date is asked. <c>--yes</c> skips the question, and never accepts it.</summary>
+    /// <summary>
+    /// Returns whether to prompt the user, which happens only in an interactive session without a chosen date. <c>--yes</c> skips the offer
+    /// and never accepts it.
+    /// </summary>
     public static bool MayOffer(CommandConsole console, ParseResult parsed, KeepOption keep, Option<string> yes) =>
         console.ReadAnswer is not null && parsed.GetValue(keep.Option) is null && !parsed.Has(yes) && !parsed.Has(SharedOptions.Json);
 
@@ -37,7 +40,7 @@ internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
         $"Warning: site {site.Label} is kept until {HumanText.Time(change.PreviousEnd)}, "
         + $"but this version would expire on {HumanText.Time(change.End)}. To keep it as long, use --keep same.");
 
-    /// <summary>Warns after a move. Returns null unless the user then has the new version kept.</summary>
+    /// <summary>Prints the warning after a move. Returns null unless the user accepts the offer to keep the new version.</summary>
     public async Task<AcceptedOffer?> WarnAsync(
         CommandConsole console, WalrusClient walrus, bool mayOffer, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>walrus site</c>: stable addresses that the account moves from one collection to the next.</summary>
+/// <summary><c>walrus site</c>: manages sites, which are stable addresses that the account moves from one collection to the next.</summary>
 internal static class SiteCommand
 {
     public const string NameOrId = $"a site's id, or a name of {SitePointer.NameForm}";
@@ -24,8 +24,10 @@ internal static class SiteCommand
 
     public static bool IsNameOrId(string text) => SitePointer.IsName(text) || (text.Length == IdLength && ObjectId.TryParse(text, out _));
 
-    /// <summary>The account's site with this name or id; null for a name that is free.</summary>
-    /// <exception cref="CommandFailedException">Several sites have the name, or the id is not of the account's sites.</exception>
+    /// <summary>Finds the account's site with the given name or id. Returns null if the name is not in use.</summary>
+    /// <exception cref="CommandFailedException">
+    /// Several sites have the name, or the id does not belong to one of the account's sites.
+    /// </exception>
     public static async Task<WalrusSite?> FindAsync(WalrusClient walrus, string nameOrId, CancellationToken cancellationToken)
     {
         ObjectId? id = SitePointer.IsName(nameOrId) ? null : ObjectId.Parse(nameOrId);

@@ -6,7 +6,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>walrus site move</c> and <c>walrus site rollback</c>. An instance creates one of them.</summary>
+/// <summary><c>walrus site move</c> and <c>walrus site rollback</c>. Each instance creates one of the two commands.</summary>
 internal sealed class SiteMoveCommand(CommandConsole console)
 {
     private readonly Argument<string> _site = SiteCommand.Site();
@@ -38,7 +38,7 @@ internal sealed class SiteMoveCommand(CommandConsole console)
         });
     }
 
-    /// <summary>Keeps the collection first, so that a failure leaves the site as it was.</summary>
+    /// <summary>Moves a site. The collection is funded first, so that a failure leaves the site unchanged.</summary>
     private async Task<IReport> MoveAsync(
         ClientSession session, WalrusSite? site, BlobId collection, ParseResult parsed, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary>A site as the commands show it.</summary>
+/// <summary>The details of a site that the commands display.</summary>
 internal sealed record SiteRow(WalrusSite Site, Uri Url, Lifespan? Lifespan, EpochCalendar Calendar)
 {
     public static string[] Header => ["NAME", "URL", "COLLECTION ID", "SITE ID", "STORED UNTIL"];

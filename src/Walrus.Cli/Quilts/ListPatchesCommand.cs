@@ -10,7 +10,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary><c>walrus list-patches-in-quilt QUILT_ID</c>: the files of a quilt.</summary>
+/// <summary><c>walrus list-patches-in-quilt QUILT_ID</c>: lists the files in a quilt.</summary>
 internal static class ListPatchesCommand
 {
     public static Command Create(CommandConsole console)

@@ -9,7 +9,9 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary>A whole quilt from a gateway, checked against its id, of which files are then read without the network.</summary>
+/// <summary>
+/// A local copy of a quilt that was downloaded from a gateway and verified against its id. Its files are read without the network.
+/// </summary>
 internal sealed class QuiltCopy : IDisposable
 {
     private readonly FileStream _file;
@@ -29,7 +31,7 @@ internal sealed class QuiltCopy : IDisposable
     public QuiltIndex Index { get; }
 
     /// <summary>Fetches a quilt.</summary>
-    /// <exception cref="CommandFailedException">The gateway sends another blob, or one that is not a quilt.</exception>
+    /// <exception cref="CommandFailedException">The gateway returned a different blob, or a blob that is not a quilt.</exception>
     public static async Task<QuiltCopy> FetchAsync(
         BlobId quilt, BlobReading reading, LedgerInfo network, CancellationToken cancellationToken)
     {
@@ -57,8 +59,8 @@ internal sealed class QuiltCopy : IDisposable
         }
     }
 
-    /// <summary>The file in some columns.</summary>
-    /// <exception cref="CommandFailedException">There is none.</exception>
+    /// <summary>Reads the file that occupies the given columns.</summary>
+    /// <exception cref="CommandFailedException">The columns do not contain a file.</exception>
     public QuiltPatchData Read(QuiltColumns columns)
     {
         try

@@ -7,29 +7,31 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary>A file that is to be packed, as a user named it.</summary>
-/// <param name="Path">Where it is.</param>
-/// <param name="Identifier">Its name in the quilt.</param>
-/// <param name="Given">What else the user says of it.</param>
+/// <summary>A file that the user wants to pack into a quilt.</summary>
+/// <param name="Path">The file's path.</param>
+/// <param name="Identifier">The file's name in the quilt.</param>
+/// <param name="Given">The tags that the user specified.</param>
 internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Given)
 {
     private const string Form =
         """Expected {"path":"FILE","identifier":"NAME","tags":{"KEY":"VALUE"}}; identifier and tags are optional.""";
 
-    /// <summary>The tags that the user gave; the content type defaults to that of the file name.</summary>
+    /// <summary>The file's tags. Unless the user specified a content type, one is derived from the file name.</summary>
     public QuiltTags Tags => Given.Entries.Any(static tag => tag.Key.Equals(FileTypes.Tag, StringComparison.OrdinalIgnoreCase))
         || (FileTypes.Find(Identifier) ?? FileTypes.Find(Path)) is not { } type
         ? Given
         : new QuiltTags([.. Given.Entries, new(FileTypes.Tag, type)]);
 
-    /// <summary>Files by their names, and all files of folders by their paths below the folder.</summary>
+    /// <summary>
+    /// Creates entries for files and folders. A file is identified by its name, and a file in a folder by its relative path.
+    /// </summary>
     public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, CommandConsole console) =>
         paths.SelectMany(path => Directory.Exists(path)
             ? FolderFiles.List(path, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
             : [new QuiltEntry(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
 
-    /// <summary>A file described in JSON.</summary>
-    /// <exception cref="CommandFailedException">The text is something else.</exception>
+    /// <summary>Parses an entry from JSON.</summary>
+    /// <exception cref="CommandFailedException">The string is not a valid entry.</exception>
     public static QuiltEntry FromJson(string text)
     {
         try
@@ -49,7 +51,7 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
         }
     }
 
-    // Values that are not text are kept as their JSON, as publishers do.
+    // Values that are not strings are stored as raw JSON, which matches the behavior of publishers.
     private static QuiltTags ReadTags(JsonElement tags) => new(tags.EnumerateObject().Select(static tag =>
         KeyValuePair.Create(tag.Name, tag.Value.ValueKind == JsonValueKind.String ? tag.Value.GetString()! : tag.Value.GetRawText())));
 
@@ -57,13 +59,13 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
         System.IO.Path.GetRelativePath(folder, file).Replace(System.IO.Path.DirectorySeparatorChar, '/');
 }
 
-/// <summary>The files of a folder and of those below it.</summary>
+/// <summary>Enumerates the files in a folder and its subfolders.</summary>
 internal static class FolderFiles
 {
     private static readonly EnumerationOptions Everything =
         new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
 
-    /// <summary>Lists the files. Links to folders are left out, with a warning: they may lead back to where they are.</summary>
+    /// <summary>Lists the files. Links to folders are skipped with a warning, because they could form a cycle.</summary>
     public static IEnumerable<string> List(string folder, CommandConsole console)
     {
         FileSystemEnumerable<(string Path, bool IsFolder)> entries = new(

@@ -5,7 +5,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary>Which files of which quilts a user wants.</summary>
+/// <summary>The options that select which files to read from which quilts.</summary>
 internal sealed class QuiltSelection
 {
     private readonly Option<string> _quilt =
@@ -37,11 +37,11 @@ internal sealed class QuiltSelection
         });
     }
 
-    /// <summary>The quilts, each once.</summary>
+    /// <summary>Returns the distinct quilts that the options refer to.</summary>
     public IEnumerable<BlobId> QuiltsOf(ParseResult parsed) =>
         parsed.GetValue(_quilt) is { } quilt ? [BlobId.Parse(quilt)] : Patches(parsed).Select(static patch => patch.Quilt).Distinct();
 
-    /// <summary>Where the wanted files of one quilt lie.</summary>
+    /// <summary>Returns the columns of the selected files in one quilt.</summary>
     /// <exception cref="CommandFailedException">The quilt has no such file.</exception>
     public IReadOnlyList<QuiltColumns> FilesOf(ParseResult parsed, BlobId quilt, QuiltIndex index)
     {

@@ -13,7 +13,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary><c>walrus read-quilt</c>: files of quilts, into a folder or to standard output.</summary>
+/// <summary><c>walrus read-quilt</c>: writes files from quilts to a folder or to standard output.</summary>
 internal static class ReadQuiltCommand
 {
     public static Command Create(CommandConsole console)
@@ -95,8 +95,8 @@ internal static class QuiltFolder
 {
     private const int PieceBytes = 1 << 20;
 
-    /// <summary>Writes all files, or none if one has a name that leads out of the folder.</summary>
-    /// <exception cref="CommandFailedException">One has.</exception>
+    /// <summary>Writes all the files, or none of them if any identifier points outside the folder.</summary>
+    /// <exception cref="CommandFailedException">An identifier points outside the folder.</exception>
     public static void Write(string folder, IReadOnlyList<QuiltPatchData> files)
     {
         string[] paths = [.. files.Select(file => PathOf(folder, file.Identifier))];

@@ -17,10 +17,10 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary><c>walrus store-quilt</c>: packs many small files into one blob, of which each can be read alone.</summary>
+/// <summary><c>walrus store-quilt</c>: packs many small files into one blob, from which each file can be read individually.</summary>
 internal static class StoreQuiltCommand
 {
-    // By this attribute clients tell quilts from other blobs.
+    // Clients use this attribute to distinguish quilts from other blobs.
     private static readonly (string Name, string Value) Mark = ("_walrusBlobType", "quilt");
 
     public static Command Create(CommandConsole console)
@@ -79,7 +79,10 @@ internal static class StoreQuiltCommand
         }
     }
 
-    /// <summary>Marks the blob object as a quilt. A shared one has no owner to do that later, so that it is shared only then.</summary>
+    /// <summary>
+    /// Marks the blob object as a quilt, and then shares it if requested. Sharing comes last, because a shared object has no owner who
+    /// could mark it.
+    /// </summary>
     private static async Task<ObjectId?> MarkAsync(
         AccountSession session, StoreReceipt receipt, bool share, CommandConsole console, CancellationToken cancellationToken)
     {
@@ -122,7 +125,7 @@ internal static class StoreQuiltCommand
             json.WriteEndObject();
         });
 
-    /// <summary>The gateway's answer, with the shared object that was made after it.</summary>
+    /// <summary>Writes the gateway's response, and adds the shared object if the blob was shared afterwards.</summary>
     private static void WriteReceipt(Utf8JsonWriter json, StoreReceipt receipt, ObjectId? sharedLater)
     {
         if (sharedLater is not { } shared)

@@ -4,9 +4,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Scripting;
 
-/// <summary>
-/// <c>walrus completion</c>: lets a shell complete commands and options. The shell asks the command itself what may follow.
-/// </summary>
+/// <summary><c>walrus completion</c>: prints a shell completion script. The script calls the CLI to get the suggestions.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

@@ -5,8 +5,8 @@ using Walrus.Cli.Options;
 namespace Walrus.Cli.Scripting;
 
 /// <summary>
-/// Turns a command in JSON into a command line: names in camelCase become those of commands, options and arguments, and
-/// the fields around the command are options as well.
+/// Converts a JSON command to command-line arguments. Its camelCase names map to commands, options and arguments, and any fields next to
+/// the command are also treated as options.
 /// </summary>
 internal static class JsonArguments
 {
@@ -54,7 +54,7 @@ internal static class JsonArguments
         }
         else if (field.Name == CommandField && command.Arguments.Count == 1)
         {
-            // Here it is an argument, there a command: {"info":{"command":"epoch"}}.
+            // This is an argument in our CLI, but a subcommand in the official CLI: {"info":{"command":"epoch"}}.
             arguments.AddRange(field.Value.ValueKind == JsonValueKind.Object
                 ? field.Value.EnumerateObject().Select(static chosen => chosen.Name)
                 : ValuesOf(field.Value));

@@ -4,7 +4,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Scripting;
 
-/// <summary><c>walrus json</c>: a command line written as JSON, for programs that would otherwise have to quote arguments.</summary>
+/// <summary><c>walrus json</c>: runs a command that is written as JSON, so that calling programs do not have to quote arguments.</summary>
 internal static class JsonCommand
 {
     private const string Example = """walrus json '{"command":{"store":{"files":["a.txt"],"epochs":5}}}'""";

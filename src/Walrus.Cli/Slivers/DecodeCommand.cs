@@ -50,7 +50,7 @@ internal static class DecodeCommand
             .Add("out", path);
     }
 
-    // Primary slivers first: it takes fewer of them.
+    // Try the primary slivers first, because decoding needs fewer of them.
     private static List<Sliver> Choose(SliverFolder folder, CommandConsole console, CancellationToken cancellationToken)
     {
         Dictionary<Axis, int> sound = [];

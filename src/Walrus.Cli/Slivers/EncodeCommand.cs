@@ -10,7 +10,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary><c>walrus encode FILE</c>: encodes a file without a network, into a folder if one is given.</summary>
+/// <summary><c>walrus encode FILE</c>: encodes a file without a network, and optionally writes the slivers to a folder.</summary>
 internal static class EncodeCommand
 {
     public static Command Create(CommandConsole console)
@@ -47,7 +47,7 @@ internal static class EncodeCommand
         .Add("all_secondary_data_sha256", digests?.AllSecondaryData)
         .Add("all_pairs_bcs_sha256", digests?.AllPairsBcs);
 
-    /// <summary>One file on its way.</summary>
+    /// <summary>The encoding of one file.</summary>
     private sealed record Encoding(BlobEncoder Encoder, IBlobSource Source, CommandConsole Console, CancellationToken CancellationToken)
     {
         public VerifiedBlobMetadata ToNowhere()
@@ -56,7 +56,7 @@ internal static class EncodeCommand
             return Encoder.ComputeMetadata(Source, Work.Options(progress, CancellationToken));
         }
 
-        // The metadata come last: a folder without them was not finished.
+        // The metadata is written last, so a folder without it is incomplete.
         public VerifiedBlobMetadata ToFolder(string folder)
         {
             RedStuffParameters parameters = Encoder.Parameters;

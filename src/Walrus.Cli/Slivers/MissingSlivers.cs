@@ -3,12 +3,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary>Says which slivers a folder lacks.</summary>
+/// <summary>Describes which slivers are missing from a folder.</summary>
 internal static class MissingSlivers
 {
     private const int MaxRanges = 40;
 
-    /// <summary>The failure of a folder with too few slivers, <paramref name="sound"/> giving how many of each axis are good.</summary>
+    /// <summary>
+    /// Creates the error for a folder with too few slivers. <paramref name="sound"/> returns the number of valid slivers on an axis.
+    /// </summary>
     public static CommandFailedException Explain(SliverFolder folder, Func<Axis, int> sound)
     {
         StringBuilder text = new();
@@ -29,7 +31,7 @@ internal static class MissingSlivers
             text.ToString(), $"Add {primaryWanted} more primary slivers, or {secondaryWanted} more secondary ones.");
     }
 
-    /// <summary>Ascending numbers with runs written as ranges, cut when there are many.</summary>
+    /// <summary>Formats ascending numbers as a list of ranges, which is truncated if it is long.</summary>
     internal static string Ranges(int[] numbers)
     {
         List<string> ranges = [];

@@ -4,25 +4,25 @@ using Walrus.Core.Files;
 namespace Walrus.Cli.Slivers;
 
 /// <summary>
-/// A file that is written under another name beside its own, and takes its own name, and place, when it is finished. A link stays and leads
-/// to it; the new file keeps the permissions of the one it replaces.
+/// An output file that is written under a temporary name in the same folder, and renamed when it is finished. If the path is a symbolic
+/// link, the link's target is replaced. The new file keeps the permissions of the file that it replaces.
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
-    // Here Unix has names for what processes have open.
+    // On Unix, paths in these folders refer to a process's open files.
     private static readonly string[] InputFiles = ["/proc/", "/dev/fd/"];
 
     private readonly string _path;
     private readonly string _temporaryPath;
     private readonly FileStream _stream;
 
-    /// <summary>Begins the file that will be <paramref name="path"/>.</summary>
-    /// <exception cref="CommandFailedException">The name belongs to something other than a regular file.</exception>
+    /// <summary>Starts writing a file that will be moved to <paramref name="path"/>.</summary>
+    /// <exception cref="CommandFailedException">The path refers to something other than a regular file.</exception>
     public OutputFile(string path)
     {
         if (IsNameOfOpenFile(path))
             throw new CommandFailedException($"'{path}' is not a regular file: it is an open file descriptor.", "Choose another name.");
-        // The library would resolve a bare name against the root folder.
+        // Pass the full path, because ResolveLinkTarget would resolve a bare file name against the root folder.
         _path = new FileInfo(path).LinkTarget is null
             ? path
             : File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)!.FullName;
@@ -38,13 +38,13 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    /// <summary>The file, to be written by position.</summary>
+    /// <summary>The file's handle, for writes at specific offsets.</summary>
     public SafeFileHandle Handle => _stream.SafeFileHandle;
 
-    /// <summary>The file, to be written from its beginning on. It is closed with this object.</summary>
+    /// <summary>The file's stream, for sequential writes. It is closed when this object is disposed.</summary>
     public Stream Stream => _stream;
 
-    /// <summary>Gives the file its name, and returns when both are on the disk.</summary>
+    /// <summary>Moves the file to its final name, and returns once the data and the name are durable.</summary>
     public void Finish()
     {
         _stream.Flush(flushToDisk: true);
@@ -53,7 +53,7 @@ internal sealed class OutputFile : IDisposable
         DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(_path))!);
     }
 
-    /// <summary>Removes what was not finished.</summary>
+    /// <summary>Closes the file, and deletes it if it was not finished.</summary>
     public void Dispose()
     {
         _stream.Dispose();
@@ -69,12 +69,12 @@ internal sealed class OutputFile : IDisposable
         UnixFileMode mode = File.GetUnixFileMode(model);
         options.UnixCreateMode = mode;
         FileStream file = new(path, options);
-        // The system takes away what it takes from every new file.
+        // Set the mode again, because the umask is applied when the file is created.
         File.SetUnixFileMode(file.SafeFileHandle, mode);
         return file;
     }
 
-    // A device or a pipe must not be replaced by a file. It shows by having no length to set.
+    // A device or a pipe must not be replaced by a file. Setting the length fails for both, which identifies them.
     private static void RequirePlainFile(string path)
     {
         if (Directory.Exists(path))
@@ -92,7 +92,7 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    // Nor must /dev/stdout, whatever it leads to.
+    // Paths such as /dev/stdout must not be replaced either, even if they point to a regular file.
     private static bool IsNameOfOpenFile(string path) =>
         new[] { Path.GetFullPath(path), new FileInfo(path).LinkTarget }.Any(static name =>
             name is not null && InputFiles.Any(folder => name.StartsWith(folder, StringComparison.Ordinal)));

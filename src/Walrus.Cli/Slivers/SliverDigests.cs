@@ -5,17 +5,17 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary>SHA-256 over all slivers of a blob, to compare two implementations.</summary>
-/// <param name="AllPrimaryData">Over the data of the primary slivers, in the order of their indices.</param>
-/// <param name="AllSecondaryData">Over the data of the secondary slivers, in the order of their indices.</param>
-/// <param name="AllPairsBcs">Over the BCS forms of primary and secondary sliver, pair by pair.</param>
+/// <summary>SHA-256 digests of all slivers of a blob, for comparing two implementations.</summary>
+/// <param name="AllPrimaryData">The digest of the primary slivers' data, in index order.</param>
+/// <param name="AllSecondaryData">The digest of the secondary slivers' data, in index order.</param>
+/// <param name="AllPairsBcs">The digest of the BCS encoding of each pair's primary and secondary sliver.</param>
 internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryData, string AllPairsBcs)
 {
-    // A batch of slivers at a time: blobs that expand to less are encoded once, others as often as it takes.
+    // Slivers are produced in batches of this size. A blob whose slivers exceed one batch is encoded multiple times.
     private const long BatchBytes = 128L << 20;
 
     /// <summary>
-    /// Encodes a blob, without hashing it, to take the digests; about <paramref name="batchBytes"/> of slivers at a time.
+    /// Computes the digests by encoding the blob without its Merkle hashes, about <paramref name="batchBytes"/> of slivers at a time.
     /// </summary>
     public static SliverDigests Compute(BlobEncoder encoder, IBlobSource source, EncodingOptions options, long batchBytes = BatchBytes)
     {
@@ -32,7 +32,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
             digests.AppendPairs(batch);
         }
 
-        // Secondary slivers count from the last pair down; the last batch is still there.
+        // Secondary slivers are numbered from the last pair backwards. The last batch is still loaded, so it is reused.
         foreach (int first in starts.Reverse())
         {
             if (batch.Pairs.Start.Value != first)
@@ -90,8 +90,8 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
 }
 
 /// <summary>
-/// Keeps the slivers of some neighbouring pairs in memory, of other ones later in the same memory: to go through all slivers of a
-/// blob in order without ever holding them all.
+/// A reusable buffer for the slivers of a range of pairs. It allows processing all slivers of a blob in order without holding them all in
+/// memory.
 /// </summary>
 internal sealed class SliverFileBatch : ISliverSink
 {
@@ -106,10 +106,10 @@ internal sealed class SliverFileBatch : ISliverSink
         byte[] NewSliver(Axis axis) => GC.AllocateUninitializedArray<byte>(parameters.SliverLength(axis, blobSize));
     }
 
-    /// <summary>The pairs whose slivers are kept now.</summary>
+    /// <summary>The pairs whose slivers are currently loaded.</summary>
     public Range Pairs { get; private set; }
 
-    /// <summary>Encodes the slivers of the pairs from <paramref name="first"/> to before <paramref name="end"/>.</summary>
+    /// <summary>Encodes the slivers of the pairs from <paramref name="first"/> (inclusive) to <paramref name="end"/> (exclusive).</summary>
     public void Load(BlobEncoder encoder, IBlobSource source, int first, int end, EncodingOptions options)
     {
         Pairs = first..end;
@@ -120,7 +120,7 @@ internal sealed class SliverFileBatch : ISliverSink
     public void Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) =>
         bytes.CopyTo(Data(pair, axis).AsSpan(offset));
 
-    /// <summary>The data of a sliver of a pair that is kept now.</summary>
+    /// <summary>Returns the data of a sliver whose pair is currently loaded.</summary>
     public byte[] Data(SliverPairIndex pair, Axis axis) =>
         (axis == Axis.Primary ? _primary : _secondary)[pair.Value - Pairs.Start.Value];
 }

@@ -4,21 +4,21 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Cli.Slivers;
 
 /// <summary>
-/// The file of one sliver while it is written. Pieces of long symbols are short and follow one another: they are gathered to runs, of
-/// which there are a few, as several threads work on neighbouring stretches at a time.
+/// Writes the file of one sliver. Long symbols arrive as short consecutive pieces, which are buffered into runs. There are several runs,
+/// because multiple threads work on neighboring ranges at the same time.
 /// </summary>
-/// <param name="handle">The file, which this closes.</param>
-/// <param name="start">Where the sliver's data begin in the file.</param>
+/// <param name="handle">The file's handle, which this object closes.</param>
+/// <param name="start">The offset of the sliver's data in the file.</param>
 internal sealed class SliverFile(SafeFileHandle handle, int start) : IDisposable
 {
-    /// <summary>Bytes that are written at once, unless a piece is larger.</summary>
+    /// <summary>The size of a write buffer in bytes. Larger pieces are written directly.</summary>
     public const int RunSize = 16 * 1024;
 
     private const int MaxRuns = 4;
 
     private readonly List<Run> _runs = new(1);
 
-    /// <summary>Takes data bytes for their place in the sliver.</summary>
+    /// <summary>Writes data at the given offset in the sliver.</summary>
     public void Write(int offset, ReadOnlySpan<byte> bytes)
     {
         lock (_runs)
@@ -37,7 +37,7 @@ internal sealed class SliverFile(SafeFileHandle handle, int start) : IDisposable
         }
     }
 
-    /// <summary>Writes what is left; the file is complete afterwards.</summary>
+    /// <summary>Flushes the buffered data, which completes the file.</summary>
     public void Complete()
     {
         foreach (Run run in _runs)
@@ -85,7 +85,7 @@ internal sealed class SliverFile(SafeFileHandle handle, int start) : IDisposable
         run.Length = 0;
     }
 
-    /// <summary>Consecutive bytes that were not written yet.</summary>
+    /// <summary>A run of consecutive bytes that have not been written yet.</summary>
     private sealed class Run(byte[] bytes)
     {
         public byte[] Bytes => bytes;

@@ -8,7 +8,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary>A folder with the metadata of a blob and some of its slivers, none of which is trusted.</summary>
+/// <summary>A folder with a blob's metadata and some of its slivers. The contents are untrusted.</summary>
 internal sealed class SliverFolder
 {
     private static readonly int MaxMetadataLength = 16 + RedStuffParameters.MaxShards * SliverPairMetadata.BcsLength;
@@ -21,16 +21,16 @@ internal sealed class SliverFolder
         Metadata = metadata;
     }
 
-    /// <summary>The metadata that say which blob it is.</summary>
+    /// <summary>The metadata that identifies the blob.</summary>
     public VerifiedBlobMetadata Metadata { get; }
 
-    /// <summary>Files of slivers that were refused, each with the reason.</summary>
+    /// <summary>The sliver files that were rejected, each with the reason.</summary>
     public List<(string Name, string Reason)> Refused { get; } = [];
 
     /// <summary>Opens a folder by reading the metadata.</summary>
     /// <exception cref="CommandFailedException">There is no such folder, or it has no metadata.</exception>
-    /// <exception cref="BcsException">The metadata are damaged.</exception>
-    /// <exception cref="InvalidMetadataException">The metadata are of a network of other shards.</exception>
+    /// <exception cref="BcsException">The metadata is corrupt.</exception>
+    /// <exception cref="InvalidMetadataException">The metadata is for a network with a different number of shards.</exception>
     public static SliverFolder Open(string path, RedStuffParameters parameters)
     {
         if (!Directory.Exists(path))
@@ -56,7 +56,7 @@ internal sealed class SliverFolder
         return new SliverFolder(path, VerifiedBlobMetadata.Verify(metadata.ComputeBlobId(), metadata, parameters));
     }
 
-    /// <summary>Slivers of one axis that match the metadata: as many as decoding takes, or all there are. The lowest come first.</summary>
+    /// <summary>Reads the valid slivers of one axis in index order, until there are enough for decoding or no more are available.</summary>
     public List<Sliver> ReadSound(Axis axis, EncodingOptions options)
     {
         int required = Required(axis);
@@ -84,18 +84,18 @@ internal sealed class SliverFolder
         return sound;
     }
 
-    /// <summary>How many slivers of an axis decoding takes.</summary>
+    /// <summary>Returns the number of slivers of an axis that decoding needs.</summary>
     public int Required(Axis axis) => Metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
 
-    /// <summary>The slivers of an axis that there are files of.</summary>
+    /// <summary>Lists the slivers of an axis whose files exist.</summary>
     public IEnumerable<SliverIndex> Present(Axis axis) => All().Where(index => File.Exists(PathOf(index, axis)));
 
-    /// <summary>The slivers of an axis that there are no files of.</summary>
+    /// <summary>Lists the slivers of an axis whose files are missing.</summary>
     public IEnumerable<SliverIndex> Missing(Axis axis) => All().Where(index => !File.Exists(PathOf(index, axis)));
 
     private IEnumerable<SliverIndex> All() => Enumerable.Range(0, Metadata.Parameters.Shards).Select(i => new SliverIndex(i));
 
-    // One bad file must not keep the others from being used: it is refused, whatever is wrong with it.
+    // A bad file must not prevent the others from being used, so any error only rejects that file.
     private Sliver? TryRead(SliverIndex index, Axis axis)
     {
         try

@@ -6,12 +6,12 @@ using Walrus.Core.Parameters;
 namespace Walrus.Cli.Slivers;
 
 /// <summary>
-/// Writes every sliver of a blob to a file of its own, by position, as the encoder hands the pieces out. All files stay open
-/// until the end: two for each shard. They are complete after <see cref="Complete"/> only.
+/// Writes each sliver of a blob to its own file as the encoder produces the pieces. Two files for each shard stay open until the end. The
+/// files are complete only after <see cref="Complete"/> is called.
 /// </summary>
 internal sealed class SliverFolderSink : ISliverSink, IDisposable
 {
-    // EMFILE, the same number on every Unix.
+    // EMFILE, which has the same value on every Unix.
     private const int TooManyOpenFiles = 24;
 
     private readonly SliverFile[] _primary;
@@ -23,9 +23,11 @@ internal sealed class SliverFolderSink : ISliverSink, IDisposable
         _secondary = new SliverFile[parameters.Shards];
     }
 
-    /// <summary>Creates the files in <paramref name="folder"/>, which exists; files of the same names are replaced.</summary>
+    /// <summary>
+    /// Creates the files in <paramref name="folder"/>, which must exist. Existing files with the same names are overwritten.
+    /// </summary>
     /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
-    /// <exception cref="CommandFailedException">The system does not let a process open that many files.</exception>
+    /// <exception cref="CommandFailedException">The process is not allowed to open that many files.</exception>
     public static SliverFolderSink Create(string folder, RedStuffParameters parameters, long blobSize)
     {
         SliverFolderSink sink = new(parameters);
@@ -51,7 +53,7 @@ internal sealed class SliverFolderSink : ISliverSink, IDisposable
     public void Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) =>
         (axis == Axis.Primary ? _primary : _secondary)[pair.Value].Write(offset, bytes);
 
-    /// <summary>Writes what is still in memory.</summary>
+    /// <summary>Flushes the buffered data of all files.</summary>
     public void Complete()
     {
         foreach (SliverFile file in _primary.Concat(_secondary))
@@ -76,7 +78,7 @@ internal sealed class SliverFolderSink : ISliverSink, IDisposable
         return new SliverFile(file, header.Length);
     }
 
-    // The system says no more than that there are too many; a user wants to know how many it takes.
+    // The system error says only that there are too many open files, so tell the user how many are needed.
     private static SafeFileHandle Open(string path, int shards)
     {
         try

@@ -3,14 +3,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary>The file of one sliver: its name, and the header and trailer around the data in its BCS form (data plane 7.3).</summary>
+/// <summary>Defines a sliver file's name, and the header and trailer around the data in its BCS encoding (data plane 7.3).</summary>
 internal static class SliverFormat
 {
     public const string MetadataName = "metadata.bcs";
 
     public static string NameOf(SliverPairIndex pair, Axis axis) => $"pair-{pair}.{(axis == Axis.Primary ? "primary" : "secondary")}.bcs";
 
-    /// <summary>The prefix of the data: its length.</summary>
+    /// <summary>Returns the header, which contains the length of the data.</summary>
     public static byte[] Header(int dataLength)
     {
         BcsWriter writer = new(8);
@@ -18,7 +18,7 @@ internal static class SliverFormat
         return writer.ToArray();
     }
 
-    /// <summary>The suffix of the data: symbol size and index.</summary>
+    /// <summary>Returns the trailer, which contains the symbol size and the sliver index.</summary>
     public static byte[] Trailer(int symbolSize, SliverIndex index)
     {
         BcsWriter writer = new(4);

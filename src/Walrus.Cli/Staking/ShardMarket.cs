@@ -7,7 +7,9 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Cli.Staking;
 
-/// <summary>The registered nodes with their stakes, and the shards that other stakes would give them by the ledger's rule.</summary>
+/// <summary>
+/// The registered nodes and their stakes. It applies the ledger's apportionment rule to predict how stake changes affect the shards.
+/// </summary>
 internal sealed class ShardMarket(StakingBody body)
 {
     public const ulong OneWal = 1_000_000_000;
@@ -18,11 +20,11 @@ internal sealed class ShardMarket(StakingBody body)
 
     public IReadOnlyList<RegisteredNodeBody> Nodes => body.Nodes;
 
-    /// <summary>When changes of stake take effect: <c>in about 3 h, when epoch 8 begins</c>.</summary>
+    /// <summary>Describes when stake changes take effect, such as <c>in about 3 h, when epoch 8 begins</c>.</summary>
     public string When => $"in about {HumanText.Duration(TimeSpan.FromSeconds(Math.Ceiling(body.EffectiveInMs / 1000.0)))}, "
         + $"when epoch {body.EffectiveEpoch} begins";
 
-    /// <summary>Null if the gateway runs a release that does not list the nodes.</summary>
+    /// <summary>Reads the nodes from the gateway. Returns null if the gateway runs a release that does not list them.</summary>
     public static async Task<ShardMarket?> FindAsync(LedgerClient ledger, CancellationToken cancellationToken)
     {
         try
@@ -35,7 +37,7 @@ internal sealed class ShardMarket(StakingBody body)
         }
     }
 
-    /// <summary>The shards of each node with stake, after the next selection.</summary>
+    /// <summary>Predicts the number of shards that each staked node will have after the next selection.</summary>
     public Dictionary<ObjectId, int> Forecast()
     {
         RegisteredNodeBody[] staked = [.. body.Nodes.Where(static node => node.Stake > 0 && node.IsAbsent != true)];
@@ -43,7 +45,10 @@ internal sealed class ShardMarket(StakingBody body)
         return staked.Zip(shards).ToDictionary(static pair => pair.First.Id, static pair => pair.Second);
     }
 
-    /// <summary>The shards of a node if it had this stake, and were not absent. An unknown id is a new node.</summary>
+    /// <summary>
+    /// Returns the number of shards that a node would have with the given stake if it were not absent. An unknown id is treated as a new
+    /// node.
+    /// </summary>
     public int ShardsWith(ObjectId node, ulong stake)
     {
         List<(ObjectId Id, ulong Stake)> stakes =
@@ -59,10 +64,14 @@ internal sealed class ShardMarket(StakingBody body)
         return index < 0 ? 0 : Apportion([.. stakes.Select(static entry => entry.Stake)])[index];
     }
 
-    /// <summary>The shards that all WAL would give a node; the ledger may cap each node's share.</summary>
+    /// <summary>
+    /// Returns the number of shards that a node would get if all WAL were staked with it. The ledger may cap each node's share.
+    /// </summary>
     public int MaxShardsOf(ObjectId node) => ShardsWith(node, Supply);
 
-    /// <summary>The least stake, in whole WAL, with which a node gets so many shards; null if no stake does, because of the cap.</summary>
+    /// <summary>
+    /// Returns the minimum stake, rounded up to whole WAL, that gives a node the given number of shards, or null if that exceeds the cap.
+    /// </summary>
     public ulong? MinStakeFor(ObjectId node, int shards)
     {
         if (MaxShardsOf(node) < shards)
@@ -77,7 +86,9 @@ internal sealed class ShardMarket(StakingBody body)
         return enough * OneWal;
     }
 
-    /// <summary>Says what a stake that was just added to a node earns it, and what its next shard costs.</summary>
+    /// <summary>
+    /// Describes how many shards a node gains from a stake that was just added, and how much more stake its next shard needs.
+    /// </summary>
     public string DescribeGain(RegisteredNodeBody node, ulong added)
     {
         if (node.IsAbsent == true)

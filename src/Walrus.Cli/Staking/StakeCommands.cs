@@ -15,7 +15,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Staking;
 
-/// <summary>The commands for WAL that an account stakes with storage nodes.</summary>
+/// <summary>The commands for staking an account's WAL with storage nodes.</summary>
 internal static class StakeCommands
 {
     public static Command CreateStake(CommandConsole console)
@@ -98,7 +98,9 @@ internal static class StakeCommands
             return ToReport(stakes);
         });
 
-    /// <summary>Stake buys shards only in proportion to all other stake, so a small one earns none.</summary>
+    /// <summary>
+    /// Describes the shards that the new stakes earn. Shards are assigned in proportion to the total stake, so a small stake earns none.
+    /// </summary>
     private static async Task<string[]> DescribeGainsAsync(LedgerClient ledger, WalStaked[] staked, CancellationToken cancellationToken)
     {
         if (await ShardMarket.FindAsync(ledger, cancellationToken) is not { } market)

@@ -6,8 +6,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Staking;
 
-/// <summary>Which stakes a command is about: those of an option, or of its arguments, as in the official command.</summary>
-/// <param name="startsWithNode">Whether the first argument is a storage node, whose only stake need not be named.</param>
+/// <summary>
+/// Selects the stakes that a command operates on, either with an option or, as in the official CLI, with positional arguments.
+/// </summary>
+/// <param name="startsWithNode">
+/// Whether the first argument is a storage node. If the account has only one stake with that node, the stake can be omitted.
+/// </param>
 internal sealed class StakeSelection(bool startsWithNode)
 {
     /// <summary>The ledger API's name for a stake.</summary>
@@ -41,7 +45,7 @@ internal sealed class StakeSelection(bool startsWithNode)
         return command;
     }
 
-    /// <summary>The stakes.</summary>
+    /// <summary>Returns the ids of the selected stakes.</summary>
     /// <exception cref="CommandFailedException">The account has no stake with the node, or more than one.</exception>
     public async Task<ObjectId[]> FindAsync(ParseResult parsed, AccountSession session, CancellationToken cancellationToken)
     {

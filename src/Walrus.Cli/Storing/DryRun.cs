@@ -10,15 +10,15 @@ using Walrus.Ledger.Accounting;
 namespace Walrus.Cli.Storing;
 
 /// <summary>The size and cost of storing a blob.</summary>
-/// <param name="Path">The file as it was named.</param>
-/// <param name="BlobId">Its blob id.</param>
-/// <param name="Size">Its bytes.</param>
-/// <param name="EncodedSize">Bytes that the network would keep.</param>
-/// <param name="Cost">FROST for storing and writing.</param>
-/// <param name="Fee">About what the store's transactions would pay now, in FROST; null where they are free.</param>
+/// <param name="Path">The path as the user entered it.</param>
+/// <param name="BlobId">The file's blob id.</param>
+/// <param name="Size">The file's size in bytes.</param>
+/// <param name="EncodedSize">The number of bytes that the network would store.</param>
+/// <param name="Cost">The cost of storage and writing, in FROST.</param>
+/// <param name="Fee">The estimated transaction fees in FROST, or null if the network charges none.</param>
 internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong EncodedSize, ulong Cost, ulong? Fee)
 {
-    /// <summary>Computes it. Nothing is sent.</summary>
+    /// <summary>Computes the size and cost without sending anything.</summary>
     public static DryRun Of(string path, IBlobSource source, LedgerInfo network, uint epochs, CommandConsole console)
     {
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", source.Length);

@@ -9,8 +9,8 @@ namespace Walrus.Cli.Storing;
 /// <summary>The result for one file: a receipt, or a failure.</summary>
 internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFailedException? Failure)
 {
-    /// <summary>The report of a command that stored all its files.</summary>
-    /// <exception cref="CommandFailedException">Some were not stored. The others are reported then.</exception>
+    /// <summary>Returns the report if all files were stored.</summary>
+    /// <exception cref="CommandFailedException">Some files were not stored. The stored files are printed first.</exception>
     public static IReport Report(
         IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer, CommandConsole console, bool asJson)
     {
@@ -32,7 +32,7 @@ internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFa
             $"{failed.Length} of {outcomes.Count} files were not stored.", "Run the command again with these files only.");
     }
 
-    /// <summary>The lines that describe a stored blob to people.</summary>
+    /// <summary>Adds the human-readable description of a stored blob to a report.</summary>
     public static FieldReport Describe(FieldReport lines, StoreReceipt receipt, NetworkDetails network, string payer) => lines
         .Add("blob id", receipt.BlobId.ToString())
         .Add(receipt.SharedObject is null ? "object id" : "shared object id", (receipt.SharedObject ?? receipt.Object)?.ToString())

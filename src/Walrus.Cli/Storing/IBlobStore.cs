@@ -6,7 +6,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>A way for blobs into the network.</summary>
+/// <summary>A method of storing blobs on the network.</summary>
 internal interface IBlobStore : IDisposable
 {
     /// <summary>The payer as shown to the user.</summary>
@@ -26,7 +26,7 @@ internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, Command
     public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
-        // One attempt: the user has one token for each file, and a second run of the command reuses what the first paid for.
+        // Make only one attempt, because the user has one token for each file. Running the command again reuses what was paid for.
         using WalrusClient walrus =
             new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
         return await walrus.PublishAsync(source, order, key: null, cancellationToken);

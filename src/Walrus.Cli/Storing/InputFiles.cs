@@ -5,14 +5,14 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>Files that are to be stored, all open before the first is paid for: a wrong name among them costs nothing.</summary>
+/// <summary>The files to store. All of them are opened before anything is paid for, so a mistyped name costs nothing.</summary>
 internal sealed class InputFiles : IDisposable
 {
     private readonly List<BlobFile> _files = [];
     private readonly IReadOnlyList<string> _paths;
 
-    /// <summary>Opens files.</summary>
-    /// <exception cref="CommandFailedException">One is missing, or is a folder.</exception>
+    /// <summary>Opens the files.</summary>
+    /// <exception cref="CommandFailedException">A path does not exist or is a folder.</exception>
     public InputFiles(IReadOnlyList<string> paths, CommandConsole console)
     {
         _paths = paths;
@@ -33,14 +33,14 @@ internal sealed class InputFiles : IDisposable
         }
     }
 
-    /// <summary>The files with the names that they were given by.</summary>
+    /// <summary>The files, with their paths as the user entered them.</summary>
     public IEnumerable<(string Path, IBlobSource Source)> All => _paths.Zip(_files, static (path, file) => (path, file.Source));
 
-    /// <summary>Bytes of all files.</summary>
+    /// <summary>The total size of the files in bytes.</summary>
     public long Size => _files.Sum(static file => file.Source.Length);
 
-    /// <summary>Refuses files that are too large for one blob.</summary>
-    /// <exception cref="CommandFailedException">One is.</exception>
+    /// <summary>Checks that each file fits in one blob.</summary>
+    /// <exception cref="CommandFailedException">A file is too large.</exception>
     public void RequireFit(RedStuffParameters parameters)
     {
         foreach ((string path, IBlobSource source) in All)

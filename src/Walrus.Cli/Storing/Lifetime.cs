@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>How long to store: a number of epochs, or until a time or an epoch.</summary>
+/// <summary>The options that specify how long to store a blob: for a number of epochs, until a time, or until an epoch.</summary>
 internal sealed class Lifetime
 {
     private const string MaxKeyword = "max";
@@ -26,7 +26,7 @@ internal sealed class Lifetime
 
     private readonly Option<string> _end = NumberOption.Create("--end-epoch", "E", "Store until this epoch begins.", 1, uint.MaxValue);
 
-    /// <summary>Gives a command the options, of which it takes one.</summary>
+    /// <summary>Adds the mutually exclusive options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Options.Add(_epochs);
@@ -39,8 +39,8 @@ internal sealed class Lifetime
         });
     }
 
-    /// <summary>The number of epochs from the current one on.</summary>
-    /// <exception cref="CommandFailedException">The network does not store for so long, or the time is over.</exception>
+    /// <summary>Returns the number of epochs to store for, including the current epoch.</summary>
+    /// <exception cref="CommandFailedException">The lifetime exceeds the network's maximum, or ends in the past.</exception>
     public uint EpochsFrom(ParseResult parsed, NetworkDetails network)
     {
         if (parsed.GetValue(_time) is { } time && TryTime(time, out DateTimeOffset earliest))

@@ -8,19 +8,19 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>Receipts for blobs that the account stored itself, in the form that gateways give them (HTTP API 5.1).</summary>
+/// <summary>Creates receipts for blobs that the account stored itself, in the format that gateways return (HTTP API 5.1).</summary>
 internal static class RelayReceipt
 {
-    /// <summary>The receipt for a new blob object.</summary>
-    /// <param name="blob">The object.</param>
-    /// <param name="shared">The public object that holds it, if there is one.</param>
-    /// <param name="cost">FROST that the account paid.</param>
-    /// <param name="epochs">Lifetime that was bought; null if the object was registered before.</param>
+    /// <summary>Creates the receipt for a new blob object.</summary>
+    /// <param name="blob">The blob object.</param>
+    /// <param name="shared">The shared object that wraps the blob object, if there is one.</param>
+    /// <param name="cost">The amount that the account paid, in FROST.</param>
+    /// <param name="epochs">The number of epochs that were bought, or null if the object was already registered.</param>
     public static StoreReceipt OfBlob(LedgerBlob blob, ObjectId? shared, ulong cost, uint? epochs) => new(
         blob.BlobId, blob.Id, shared, blob.Storage.End, cost,
         ToJson(new(NewlyCreated: new(BlobBody.Of(blob), OperationOf(blob.Storage.Size, epochs), cost, shared))));
 
-    /// <summary>The receipt where a permanent copy lasts as long, and nothing was done.</summary>
+    /// <summary>Creates the receipt for a store that was skipped because an existing permanent copy lasts long enough.</summary>
     public static StoreReceipt OfCopy(BlobId blob, BlobStatus.Permanent copy) => new(
         blob, null, null, copy.EndEpoch, 0,
         ToJson(new(AlreadyCertified: new(blob, null, new(copy.StatusEvent.TxDigest, copy.StatusEvent.EventSeq), copy.EndEpoch.Value))));

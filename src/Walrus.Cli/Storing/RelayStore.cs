@@ -16,14 +16,14 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Cli.Storing;
 
 /// <summary>
-/// Stores through an upload relay: the account registers the blob and certifies it, the relay brings it to the storage nodes.
+/// Stores blobs through an upload relay. The account registers and certifies each blob, and the relay sends it to the storage nodes.
 /// </summary>
-/// <param name="url">The relay.</param>
-/// <param name="gateway">Carries the transactions.</param>
-/// <param name="account">Pays and signs; disposed with this.</param>
-/// <param name="maxFee">The highest fee of each transaction; null for the network's default.</param>
-/// <param name="network">The network.</param>
-/// <param name="console">Shows progress.</param>
+/// <param name="url">The relay's URL.</param>
+/// <param name="gateway">The gateway that submits the transactions.</param>
+/// <param name="account">The account that pays and signs. It is disposed with this object.</param>
+/// <param name="maxFee">The maximum fee for each transaction, or null to use the network's default.</param>
+/// <param name="network">The network's details.</param>
+/// <param name="console">The console that shows progress.</param>
 internal sealed class RelayStore(
     Uri url, Gateway gateway, Ed25519Account account, ulong? maxFee, NetworkDetails network, CommandConsole console) : IBlobStore
 {
@@ -32,14 +32,14 @@ internal sealed class RelayStore(
     private readonly Gateway _relay = new(url, console.Network);
     private readonly AccountSession _session = new(gateway, account, maxFee);
 
-    /// <summary>Whether to register a blob again that the account has registered and not stored.</summary>
+    /// <summary>Whether to register a blob again even if the account has an unused registration for it.</summary>
     public bool IgnoresResources { get; init; }
 
     /// <inheritdoc/>
     public string Payer => "the account";
 
-    /// <summary>Refuses a relay that wants a tip, before anything is paid for.</summary>
-    /// <exception cref="CommandFailedException">It does, or it does not answer.</exception>
+    /// <summary>Checks that the relay does not require a tip, before anything is paid for.</summary>
+    /// <exception cref="CommandFailedException">The relay requires a tip or does not respond.</exception>
     public async Task RequireFreeAsync(CancellationToken cancellationToken)
     {
         try
@@ -102,7 +102,7 @@ internal sealed class RelayStore(
         return new BlobEncoder(Gateway.ParametersOf(network.Info)).ComputeMetadata(source, Work.Options(progress, cancellationToken));
     }
 
-    /// <summary>A permanent copy that lasts as long, of any owner.</summary>
+    /// <summary>Finds a permanent copy, from any owner, that lasts at least as long as requested.</summary>
     private async Task<BlobStatus.Permanent?> FindPermanentAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
         using NodeConnections nodes = new(console, network.Info, NodeTimeout);
@@ -114,7 +114,9 @@ internal sealed class RelayStore(
         return await new HolderProbe(nodes.Clients).IsReadableAsync(blob, permanent, network.Info, cancellationToken) ? copy : null;
     }
 
-    /// <summary>An object of the account that was registered by an earlier try, and lasts as long.</summary>
+    /// <summary>
+    /// Finds an uncertified object that the account registered in an earlier attempt and that lasts at least as long as requested.
+    /// </summary>
     private async Task<Registered?> FindRegisteredAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
         await foreach (LedgerBlob found in _session.Owned.GetBlobsAsync(blob, cancellationToken))

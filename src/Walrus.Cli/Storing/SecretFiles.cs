@@ -11,8 +11,8 @@ internal static class SecretFiles
 
     private const int MaxNamed = 3;
 
-    /// <summary>Opens files. It refuses those that hold keys, and warns of those that often hold secrets.</summary>
-    /// <exception cref="CommandFailedException">One holds a key, or is missing.</exception>
+    /// <summary>Opens files, rejects any that contain keys, and warns about files that commonly contain secrets.</summary>
+    /// <exception cref="CommandFailedException">A file contains a key or is missing.</exception>
     public static InputFiles OpenChecked(string[] paths, CommandConsole console)
     {
         InputFiles files = Open(paths, console);
@@ -36,14 +36,14 @@ internal static class SecretFiles
         }
         catch (IOException)
         {
-            // A running server locks some files of its folder. That the folder holds keys matters more.
+            // A running server locks some files in its folder. If the folder contains keys, report that instead of the lock error.
             using InputFiles keys = new([.. paths.Where(static path => Path.GetExtension(path) == ".key")], console);
             Check(keys, console);
             throw;
         }
     }
 
-    /// <exception cref="CommandFailedException">A path is given.</exception>
+    /// <exception cref="CommandFailedException">The list of secret files is not empty.</exception>
     public static void RequireNone(string[] secret)
     {
         if (secret.Length == 0)
@@ -62,7 +62,9 @@ internal static class SecretFiles
             console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
     }
 
-    /// <summary>The path of a <c>.env</c> file, or of the <c>.git</c> folder that a file is in; null for others.</summary>
+    /// <summary>
+    /// Returns the path of a <c>.env</c> file, or of the <c>.git</c> folder that contains a file. Returns null for other files.
+    /// </summary>
     private static string? FindSuspect(string path)
     {
         string[] names = path.Split(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);

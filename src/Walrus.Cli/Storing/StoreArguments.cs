@@ -10,7 +10,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>How to store, for files and quilts alike.</summary>
+/// <summary>The options that are common to storing files and quilts.</summary>
 internal sealed class StoreArguments
 {
     private readonly Lifetime _lifetime = new();
@@ -45,7 +45,7 @@ internal sealed class StoreArguments
     }
 
     /// <summary>Opens the files to store.</summary>
-    /// <exception cref="CommandFailedException">One is missing, or holds a key and that was not allowed.</exception>
+    /// <exception cref="CommandFailedException">A file is missing, or contains a key and secrets are not allowed.</exception>
     public InputFiles Open(ParseResult parsed, string[] paths, CommandConsole console) =>
         parsed.Has(_allowSecrets) ? new InputFiles(paths, console) : SecretFiles.OpenChecked(paths, console);
 
@@ -53,19 +53,22 @@ internal sealed class StoreArguments
 
     public bool IsShared(ParseResult parsed) => parsed.Has(_share);
 
-    /// <summary>The number of epochs from the current one on.</summary>
+    /// <summary>Returns the number of epochs to store for, including the current epoch.</summary>
     public uint EpochsFrom(ParseResult parsed, NetworkDetails network) => _lifetime.EpochsFrom(parsed, network);
 
-    /// <summary>The account that will own the blob object; null if none is named or found: then the gateway keeps it.</summary>
-    /// <exception cref="CommandFailedException">It has no key file.</exception>
+    /// <summary>
+    /// Returns the account that will own the blob object, or null if none is specified or found, in which case the gateway keeps the
+    /// object.
+    /// </summary>
+    /// <exception cref="CommandFailedException">The account's key file does not exist.</exception>
     public Ed25519Account? FindOwner(ParseResult parsed) => AccountKey.Find(parsed, _wallet);
 
     /// <summary>The payer as shown to the user, with a note when it also owns the blob.</summary>
     public string PayerOf(ParseResult parsed, IBlobStore store, Ed25519Account? owner) =>
         owner is null && !IsShared(parsed) ? $"{store.Payer}, which owns the blob; to own it yourself, use {_wallet.Name}" : store.Payer;
 
-    /// <summary>Where to store: through the gateway, which pays, or through a relay, where the account pays.</summary>
-    /// <exception cref="CommandFailedException">The account has no key file, or the relay does not work for it.</exception>
+    /// <summary>Opens a store that uses either the gateway, which pays, or a relay, in which case the account pays.</summary>
+    /// <exception cref="CommandFailedException">The account has no key file, or the relay cannot be used.</exception>
     public async Task<IBlobStore> OpenStoreAsync(
         ParseResult parsed, Gateway gateway, NetworkDetails network, CommandConsole console, CancellationToken cancellationToken)
     {
@@ -87,7 +90,7 @@ internal sealed class StoreArguments
         }
     }
 
-    /// <summary>The order for the store. The blob object goes to an account, is public, or stays with the gateway.</summary>
+    /// <summary>Creates the store order. The blob object is sent to an account, is shared, or stays with the gateway.</summary>
     public StoreOrder ToOrder(ParseResult parsed, NetworkDetails network, Address? owner) => new(EpochsFrom(parsed, network))
     {
         Permanent = parsed.Has(_permanent),
@@ -135,6 +138,6 @@ internal sealed class RelayOptions
 
     public ulong? MaxFeeOf(ParseResult parsed) => parsed.Frost(_maxFee);
 
-    /// <summary>The relay to use, or null for none.</summary>
+    /// <summary>Returns the relay's URL, or null if no relay is used.</summary>
     public Uri? UrlOf(ParseResult parsed) => parsed.GetValue(_url) is { } text ? NetworkOptions.Find(text) : null;
 }

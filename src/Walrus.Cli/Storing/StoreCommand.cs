@@ -10,7 +10,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary><c>walrus store FILES…</c>: stores files for the account that will own them.</summary>
+/// <summary><c>walrus store FILES…</c>: stores files as blobs that the account owns.</summary>
 internal static class StoreCommand
 {
     public static Command Create(CommandConsole console)
@@ -53,7 +53,7 @@ internal static class StoreCommand
         });
     }
 
-    /// <summary>Stores one file. The others continue when it fails.</summary>
+    /// <summary>Stores one file. A failure is returned instead of thrown, so that the remaining files are still stored.</summary>
     private static async Task<FileOutcome> StoreAsync(
         IBlobStore store, string path, IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
@@ -68,7 +68,7 @@ internal static class StoreCommand
     }
 }
 
-/// <summary>The name and content type that each file is stored with.</summary>
+/// <summary>The options for the name and content type that each file is stored with.</summary>
 internal sealed class FileHeaderOptions
 {
     private readonly Option<string> _name = new Option<string>("--name")

@@ -10,7 +10,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.Tokens;
 
-/// <summary><c>walrus token</c>: lets others store through a gateway that asks for tokens, for those who know its secret.</summary>
+/// <summary><c>walrus token</c>: uses a gateway's secret to create upload tokens, which let others store through that gateway.</summary>
 internal sealed class TokenCommand
 {
     private const string DefaultLife = "1h";
@@ -68,7 +68,7 @@ internal sealed class TokenCommand
         return command;
     }
 
-    /// <summary>The secret as the gateway reads it: text, or hex after <c>0x</c>.</summary>
+    /// <summary>Reads the secret in the same way as the gateway: as UTF-8 text, or as hexadecimal if it starts with <c>0x</c>.</summary>
     private byte[] ReadSecret(ParseResult parsed, CommandConsole console)
     {
         string text = UploadTokens.ReadSecret(_secret, parsed.GetValue(_secret)!, console).Trim();

@@ -6,8 +6,8 @@ using Walrus.Client.Text;
 namespace Walrus.Cli.Tokens;
 
 /// <summary>
-/// Upload tokens for gateways that require them, each good for one file. They come from a file or the environment, because other users can
-/// read the command line of a process; no message repeats them.
+/// The upload tokens for a gateway that requires them. Each token is valid for one file. Tokens come from a file or the environment,
+/// because other users can read a process's command line, and they never appear in messages.
 /// </summary>
 internal sealed class UploadTokens
 {
@@ -28,8 +28,8 @@ internal sealed class UploadTokens
             HelpName = "FILE",
         };
 
-    /// <summary>The tokens of the file given, or of the environment, or none.</summary>
-    /// <exception cref="CommandFailedException">There is no such file, or it holds something else.</exception>
+    /// <summary>Reads the tokens from the specified file, or else from the environment. The result may be empty.</summary>
+    /// <exception cref="CommandFailedException">The file does not exist or does not contain valid tokens.</exception>
     public static UploadTokens Read(ParseResult parsed, Option<string> option, CommandConsole console)
     {
         string? file = parsed.GetValue(option);
@@ -51,12 +51,14 @@ internal sealed class UploadTokens
             return input.ReadToEnd();
         }
 
-        // It may be the secret itself.
+        // Do not include the value in the message, because it may be the secret itself.
         return File.Exists(file) ? TextFile.Read(file) : throw new CommandFailedException(
             $"The file given for {option.Name} does not exist.", "Expected the name of a file: other users can see a command line.");
     }
 
-    /// <summary>The token for the next file; the last one again when there are no more, and null without any.</summary>
+    /// <summary>
+    /// Returns the token for the next file. The last token is repeated when the others are used up. Returns null if there are no tokens.
+    /// </summary>
     public string? Next()
     {
         lock (_tokens)

@@ -4,18 +4,20 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>Executes the blocks of a ledger again, wherever they come from.</summary>
-/// <param name="audit">Begins with the ledger's genesis.</param>
-/// <param name="findHandover">What the outgoing committee signed at a change of the epoch, if it is there.</param>
+/// <summary>Replays a ledger's blocks from any source.</summary>
+/// <param name="audit">The audit, initialized with the ledger's genesis.</param>
+/// <param name="findHandover">
+/// Gets the hand-over that the outgoing committee signed at an epoch change, or null if it is unavailable.
+/// </param>
 internal sealed class AuditRun(LedgerAudit audit, Func<EpochTurn, Task<CommitteeHandover?>> findHandover)
 {
     /// <summary>The text of the progress line.</summary>
     public const string Label = "Checking the ledger";
 
-    // Enough to keep all processors busy, and few enough to show progress.
+    // A batch is large enough to keep all processors busy, and small enough for regular progress updates.
     private const int BlocksAtOnce = 64, BytesAtOnce = 4 << 20;
 
-    /// <summary>Executes all blocks and checks the last state.</summary>
+    /// <summary>Executes all blocks and checks the final state.</summary>
     public async Task<LedgerAuditReport> FinishAsync(IAsyncEnumerable<Block> blocks)
     {
         await foreach (Block[] some in GroupAsync(blocks))

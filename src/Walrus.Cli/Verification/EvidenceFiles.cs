@@ -10,7 +10,7 @@ internal static class EvidenceFiles
 
     public static Genesis ReadGenesis(string path) => Read(path, LedgerFiles.ReadGenesis);
 
-    /// <exception cref="CommandFailedException">The file does not exist, or holds something else.</exception>
+    /// <exception cref="CommandFailedException">The file does not exist or has the wrong content.</exception>
     public static T Read<T>(string path, Func<ReadOnlyMemory<byte>, T> read)
     {
         if (!File.Exists(path))

@@ -11,7 +11,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>A ledger in a server's data folder. Needs no lock and changes nothing: the server may be running.</summary>
+/// <summary>Verifies a ledger in a server's data folder. It takes no lock and changes nothing, so the server may be running.</summary>
 internal static class FolderLedger
 {
     private const string JournalFolder = "ledger";
@@ -28,7 +28,7 @@ internal static class FolderLedger
         await using ICheckpointStore checkpoints = Directory.Exists(checkpointFolder)
             ? new LocalCheckpointStore(checkpointFolder)
             : new MemoryCheckpointStore();
-        // Read before the journal: a running server keeps signing the blocks that it appends.
+        // Read the checkpoint before the journal, because a running server keeps appending and signing new blocks.
         byte[]? newest = await checkpoints.FindNewestAsync(cancellationToken);
         await using ILedgerJournal journal = new LocalLedgerJournal(journalFolder);
         if (await journal.FindAsync(0, cancellationToken) is not { } first

@@ -8,7 +8,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>A ledger that a gateway serves, up to the head that it has when the check begins.</summary>
+/// <summary>Verifies the ledger that a gateway serves, up to the head block at the start of the check.</summary>
 internal static class GatewayLedger
 {
     private const int FetchedAhead = 8;

@@ -2,10 +2,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>The genesis that the user trusts against the one that is there.</summary>
+/// <summary>Compares the genesis that the user trusts with the ledger's actual genesis.</summary>
 internal static class GenesisChoice
 {
-    /// <exception cref="CommandFailedException">They found different networks.</exception>
+    /// <exception cref="CommandFailedException">The two belong to different networks.</exception>
     public static void Require(Genesis found, Genesis? expected)
     {
         if (expected is not null && NetworkId.Of(expected) != NetworkId.Of(found))

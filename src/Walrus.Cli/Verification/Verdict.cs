@@ -3,7 +3,9 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>The result of a verification: what holds in words, then the facts. JSON has only the facts.</summary>
+/// <summary>
+/// The result of a verification. The text form has a summary followed by the details, and the JSON form has only the details.
+/// </summary>
 internal sealed class Verdict(string words, IReport facts) : IReport
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary><c>walrus verify challenge FILE</c>: why each shard was paid or not after an epoch's challenge.</summary>
+/// <summary><c>walrus verify challenge FILE</c>: explains why each shard was or was not paid after an epoch's challenge.</summary>
 internal static class VerifyChallengeCommand
 {
     public static Command Create(CommandConsole console)
@@ -31,7 +31,7 @@ internal static class VerifyChallengeCommand
 
     private static void RequireNetwork(ChallengeTranscript transcript, Genesis genesis)
     {
-        // The genesis cannot tell whether the network has switched to ordering by the committee, which needs no chain.
+        // Allow an empty chain end, because the network may have switched since its genesis to committee ordering, which needs no chain.
         bool chainFits = transcript.ChallengeChainEnd == genesis.ChallengeChainEnd || transcript.ChallengeChainEnd == default;
         if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || !chainFits)
             throw new CommandFailedException(

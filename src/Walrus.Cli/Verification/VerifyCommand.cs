@@ -3,7 +3,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary><c>walrus verify</c>: checks that trust nothing but a genesis.</summary>
+/// <summary><c>walrus verify</c>: the verification commands, which trust only a genesis.</summary>
 internal static class VerifyCommand
 {
     public static Command Create(CommandConsole console) => new(

@@ -10,7 +10,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary><c>walrus verify ledger DIR|URL</c>: executes a whole ledger again and holds it against what its committees signed.</summary>
+/// <summary>
+/// <c>walrus verify ledger DIR|URL</c>: replays a whole ledger and compares it with the checkpoints that its committees signed.
+/// </summary>
 internal static class VerifyLedgerCommand
 {
     public static Command Create(CommandConsole console)

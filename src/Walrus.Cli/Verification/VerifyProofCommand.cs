@@ -11,7 +11,7 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary><c>walrus verify proof FILE</c>: whether a proof shows that a blob is certified.</summary>
+/// <summary><c>walrus verify proof FILE</c>: checks that a proof shows that a blob is certified.</summary>
 internal static class VerifyProofCommand
 {
     public static Command Create(CommandConsole console)

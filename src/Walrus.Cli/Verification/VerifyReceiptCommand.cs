@@ -13,9 +13,7 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>
-/// <c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It works offline.
-/// </summary>
+/// <summary><c>walrus verify receipt FILE</c>: checks offline that the blobs in the receipt of a locked S3 version are permanent.</summary>
 internal static class VerifyReceiptCommand
 {
     private const string Forged = "The receipt is not valid: it is forged or damaged.";
@@ -35,7 +33,9 @@ internal static class VerifyReceiptCommand
         return command;
     }
 
-    /// <summary>The names are the server's word, so the report keeps them apart from what is proven.</summary>
+    /// <summary>
+    /// Verifies a receipt. The object's names are only claimed by the server, so the report separates them from the proven facts.
+    /// </summary>
     private static Verdict Verify(S3ReceiptBody receipt, Genesis genesis)
     {
         var client = LightClient.FromGenesis(genesis);
@@ -44,7 +44,7 @@ internal static class VerifyReceiptCommand
         foreach (string blob in named.Except(proven.Select(static blob => blob.Statement.BlobId.ToString())))
             throw new CommandFailedException($"The receipt has no proof of the blob {blob}.", Forged);
 
-        // The epoch of a proof may have ended right after it.
+        // Assume the worst case, in which a proof's epoch ended immediately after the proof was made.
         long atLeast = proven.Min(blob => long.CreateSaturating(
             blob.Statement.Time.ToUnixTimeMilliseconds() + (blob.End.Value - blob.Statement.Epoch.Value - 1.0) * genesis.EpochDurationMs));
         DateTimeOffset until = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(atLeast, LastTime));
@@ -67,7 +67,7 @@ internal static class VerifyReceiptCommand
 
     private static long LastTime => DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>A deletable copy that ends later says nothing about the permanent one, so this reads the permanent end itself.</summary>
+    /// <summary>Verifies one proof and returns the end epoch of the permanent copy, ignoring any deletable copy that ends later.</summary>
     private static (AvailabilityStatement, Epoch) Verify(byte[] bytes, LightClient client)
     {
         try
