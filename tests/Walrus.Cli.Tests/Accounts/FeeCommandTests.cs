@@ -49,7 +49,7 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         await network.AssertConservedAsync();
     }
 
-    /// <summary>Stores a file, whose reported cost must be its storage and the fees that the ledger burned meanwhile.</summary>
+    /// <summary>Stores a file, and asserts that the reported cost equals the storage cost plus the fees that the ledger burned.</summary>
     private static async Task<string> StoreAsync(LiveNetwork live, string file, string wallet, ulong storage, params string[] way)
     {
         WalrusNetwork network = await live.GetAsync();

@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 
 namespace Walrus.Cli.Tests.Accounts;
 
-/// <summary>WAL of an account: how much there is, and how it comes and goes.</summary>
+/// <summary>Tests the commands that show, receive and send an account's WAL.</summary>
 public sealed class WalCommandTests(LiveNetwork network) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

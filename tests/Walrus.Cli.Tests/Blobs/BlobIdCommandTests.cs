@@ -88,7 +88,7 @@ public sealed class BlobIdCommandTests
     [Fact]
     public void What_a_read_gives_counts_and_not_the_length_that_a_file_names()
     {
-        // Linux says that this file is empty.
+        // Linux reports a length of zero for this file.
         if (!File.Exists("/proc/version"))
             return;
         using TemporaryFolder folder = new();

@@ -5,7 +5,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Configuration;
 
-/// <summary>Options of the official command that every subcommand takes.</summary>
+/// <summary>Tests the official CLI's global options, which every subcommand accepts.</summary>
 public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -62,7 +62,10 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
 
     private string Write(string text) => _folder.Write("client_config.yaml", Encoding.UTF8.GetBytes(text));
 
-    /// <summary>What a process with a variable of its own says. It fails before it would reach for a network.</summary>
+    /// <summary>
+    /// Runs the CLI as a process with an environment variable set, and returns its error output. The command fails before it accesses a
+    /// network.
+    /// </summary>
     private static async Task<string> FailAsync(string variable, string value, params string[] arguments)
     {
         ProcessStartInfo start =

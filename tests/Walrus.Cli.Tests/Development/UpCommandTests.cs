@@ -7,7 +7,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Development;
 
-/// <summary><c>walrus up</c> as users run it: a process that runs another one.</summary>
+/// <summary>Tests <c>walrus up</c> as a real process that starts the server as a child process.</summary>
 public sealed class UpCommandTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -54,7 +54,7 @@ public sealed class UpCommandTests : IDisposable
             WorkingDirectory = _folder.Path,
         })!;
 
-    /// <summary>Reads the indented object that a command prints before it goes on.</summary>
+    /// <summary>Reads the indented JSON object that a command prints while it keeps running.</summary>
     private static async Task<JsonElement> ReadObjectAsync(StreamReader output, CancellationToken cancellation)
     {
         List<string> lines = [];

@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Information;
 
-/// <summary>The commands that ask the storage nodes themselves.</summary>
+/// <summary>Tests the commands that query the storage nodes directly.</summary>
 public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -3,7 +3,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Nodes;
 
-/// <summary>The life of a storage node on the ledger, from its operator's terminal.</summary>
+/// <summary>Tests the commands that manage a storage node's lifecycle on the ledger.</summary>
 public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -90,7 +90,9 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
             .AssertFails(1, "has voted for this already (EDuplicateVote)");
     }
 
-    /// <summary>Registers a node whose account is given the WAL that the first try asks for.</summary>
+    /// <summary>
+    /// Registers a node. The first attempt fails for lack of WAL, so this funds the account from the error message and retries.
+    /// </summary>
     private async Task<(string Node, string Wallet)> RegisterAsync(string name)
     {
         string keys = _folder.Of(name);

@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Nodes;
 
-/// <summary>An operator's everyday work on a network of four nodes and 60 shards, with three more servers that wait to join.</summary>
+/// <summary>Tests routine operator tasks on a network of four nodes and 60 shards, with three more servers waiting to join.</summary>
 public sealed class NodeOperationTests : IAsyncDisposable
 {
     private readonly LiveNetwork _live = new(new WalrusNetworkOptions { Nodes = 4, Newcomers = 3, Shards = 60 });
@@ -45,7 +45,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Equal([10, 10, 10, 10, 10, 10, 0], Weights(network));
 
-        // After the selection, changes count an epoch later.
+        // Changes that are made after the committee selection take effect one epoch later.
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Cancel);
         Assert.Contains("when epoch 4 begins", await DoAsync("retire", "node-0", "--yes"), StringComparison.Ordinal);
         Assert.Contains("KiB will move", await DoAsync("retire", "node-4", "--yes"), StringComparison.Ordinal);

@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Nodes;
 
-/// <summary>What the command says and does about releases, and about the rules for an open network.</summary>
+/// <summary>Tests how the CLI handles node releases and the rules for an open network.</summary>
 public sealed class OpenNetworkTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -3,7 +3,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Objects;
 
-/// <summary>What an owner does with stored blobs.</summary>
+/// <summary>Tests the commands with which an owner manages stored blobs.</summary>
 public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -4,7 +4,9 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Publishing;
 
-/// <summary>The TypeScript client runs the same vectors. Some have names that only Linux can save.</summary>
+/// <summary>
+/// Runs the publishing vectors, which the TypeScript client also runs. Some contain file names that are valid only on Linux.
+/// </summary>
 [LinuxOnly]
 public sealed class PublishCheckTests(LiveNetwork live) : IDisposable
 {

@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Publishing;
 
-/// <summary>The network's blobs hold about 1 MB, so a few megabytes make several packs.</summary>
+/// <summary>Tests publishing on a network whose maximum blob size is about 1 MB, so that a few megabytes produce several packs.</summary>
 public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -68,7 +68,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal(Text(first, "collectionId"), Text(same, "collectionId"));
         Assert.Equal((0, 0), (Number(same, "cost"), Number(same, "uploadedBytes")));
 
-        // Blobs under 1 MiB are sent again, and here all are. The ledger still charges for them once.
+        // Blobs under 1 MiB are always sent again, which applies to all of these blobs. The ledger still charges for them only once.
         Write("z.txt", [2]);
         JsonElement second = await PublishAsync("--epochs", "9");
         Assert.Equal(Number(first, "endEpoch") + 7, Number(second, "endEpoch"));
@@ -311,7 +311,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [Fact]
     public async Task Every_byte_that_a_gateway_changes_is_refused()
     {
-        // Long names push the pages out of the root, so there are three kinds of blobs.
+        // The long names force the manifest pages out of the root blob, so there are three kinds of blobs.
         WalrusClient honest = (await live.GetAsync()).Walrus;
         byte[] content = Bytes(100);
         string folder = string.Join('/', Enumerable.Repeat(new string('n', 200), 4));
@@ -392,7 +392,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         [.. Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(folder, path).Replace('\\', '/')).Order()];
 
-    /// <summary>Bytes that no other test stores.</summary>
+    /// <summary>Returns random bytes that are unique to the current test.</summary>
     private static byte[] Bytes(int length)
     {
         byte[] bytes = new byte[length];
@@ -428,7 +428,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
                 : base.SendAsync(request, cancellationToken);
     }
 
-    /// <summary>Changes or loses the answers of a gateway, after it has done its work.</summary>
+    /// <summary>Modifies or drops a gateway's responses after the gateway has processed the request.</summary>
     private sealed class Meddler(HttpMessageHandler gateway, Func<HttpRequestMessage, byte[], byte[]> change) : DelegatingHandler(gateway)
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

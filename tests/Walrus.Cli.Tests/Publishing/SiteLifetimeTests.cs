@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Publishing;
 
-/// <summary>An epoch lasts an hour, so 30 days are far more than the network sells ahead.</summary>
+/// <summary>Tests site lifetimes. An epoch lasts one hour, so 30 days is far longer than the maximum storage period.</summary>
 public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
 {
     private const string Offer = "Keep this version now?";
@@ -170,7 +170,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     [Fact]
     public async Task A_list_reads_only_ten_unverified_collections()
     {
-        // The site vouches for its last two versions.
+        // The last two versions count as verified, because the site refers to them.
         for (int version = 0; version < 13; version++)
             await PublishKeptSiteAsync();
         string[] states = [.. (await JsonAsync(["collection", "list"])).EnumerateArray().Select(static row => Text(row, "state"))];

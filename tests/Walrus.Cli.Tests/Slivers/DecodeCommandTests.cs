@@ -197,7 +197,7 @@ public sealed class DecodeCommandTests
         public void Replace(string name, Func<byte[], byte[]> change) =>
             File.WriteAllBytes(PathOf(name), change(File.ReadAllBytes(PathOf(name))));
 
-        /// <summary>Nothing stands where the blob would, nor beside it.</summary>
+        /// <summary>Asserts that neither the output file nor a temporary file exists.</summary>
         public void AssertNoOutput() => Assert.Equal(["blob"], Directory.GetFiles(_folder.Path).Select(System.IO.Path.GetFileName));
 
         /// <inheritdoc/>

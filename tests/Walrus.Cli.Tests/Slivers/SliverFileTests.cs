@@ -23,7 +23,7 @@ public sealed class SliverFileTests
             pieces.Add((offset, length));
         }
 
-        // Runs of neighbouring pieces from several stretches at a time, as threads write them.
+        // Shuffle runs of adjacent pieces, to imitate several threads that write different ranges at the same time.
         (int Offset, int Length)[] order = [.. pieces.Chunk(5).OrderBy(_ => random.Next(0, 8)).SelectMany(chunk => chunk)];
         using TemporaryFolder folder = new();
         string path = Path.Combine(folder.Path, "sliver");

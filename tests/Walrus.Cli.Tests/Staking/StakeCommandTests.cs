@@ -19,7 +19,7 @@ public sealed class StakeCommandTests(LiveNetwork network)
         CliRun list = await network.RunAsync("list-staked-wal", "--wallet", wallet);
         list.AssertDone();
         Assert.Contains("1.5 WAL", list.Out, StringComparison.Ordinal);
-        // It does not count yet, so that it can be taken back at once.
+        // The stake is not active yet, so it can be withdrawn immediately.
         (await network.RunAsync("request-withdraw-stake", "--staked-wal-ids", id, "--wallet", wallet))
             .AssertFails(1, "the stake is not active yet (EWithdrawDirectly)", "walrus withdraw-stake");
         Assert.Equal(

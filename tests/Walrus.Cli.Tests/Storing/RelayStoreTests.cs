@@ -4,7 +4,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Storing;
 
-/// <summary>Storing through an upload relay, where the account registers, pays and certifies.</summary>
+/// <summary>Tests storing through an upload relay, where the account registers, pays and certifies.</summary>
 public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
 {
     private const string Relay = "http://relay.test";
@@ -118,7 +118,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     private static JsonElement CreatedOf(JsonElement result) =>
         (result.ValueKind == JsonValueKind.Array ? result[0] : result).GetProperty("blobStoreResult").GetProperty("newlyCreated");
 
-    /// <summary>A relay that answers one path in its own way.</summary>
+    /// <summary>A relay that returns a fixed response for one path.</summary>
     private sealed class ChangedRelay(HttpMessageHandler inner, string path, HttpStatusCode code, string answer) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>

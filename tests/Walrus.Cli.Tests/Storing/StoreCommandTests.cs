@@ -126,7 +126,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
             DateTimeOffset.FromUnixTimeMilliseconds((long)live.Ledger.Read(static machine => machine.EpochStatus.StartMs!.Value));
         string time = start.AddMinutes(100).ToString("O", CultureInfo.InvariantCulture);
         Assert.Equal(now + 53, await EndAsync("--epochs", "max"));
-        // Seven days are more than the 53 epochs of an hour that this network sells.
+        // The default of seven days exceeds this network's maximum of 53 one-hour epochs.
         Assert.Equal(now + 53, await EndAsync());
         Assert.Equal(now + 4, await EndAsync("--end-epoch", $"{now + 4}"));
         Assert.Equal(now + 2, await EndAsync("--earliest-expiry-time", time));
@@ -210,7 +210,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     private static JsonElement BlobOf(JsonElement result) =>
         result.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject");
 
-    /// <summary>Refuses blobs of one length, and passes on everything else.</summary>
+    /// <summary>Rejects blobs of one length, and forwards all other requests.</summary>
     private sealed class PickyGateway(HttpMessageHandler inner, long refusedLength) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>

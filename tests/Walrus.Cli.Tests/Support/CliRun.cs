@@ -4,28 +4,30 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>One command line that ran to its end in this process.</summary>
+/// <summary>The result of running a command line in this process.</summary>
 public sealed record CliRun(int ExitCode, string Out, string Error)
 {
-    /// <summary>Runs a command line, with nobody watching and no gateway in reach.</summary>
+    /// <summary>Runs a command line without a terminal and without a reachable gateway.</summary>
     public static CliRun Of(params string[] arguments) => Of(errorIsTerminal: false, TimeProvider.System, arguments);
 
-    /// <summary>Runs a command line for which a gateway answers, whatever its address.</summary>
+    /// <summary>Runs a command line, and sends all its requests to the given handler regardless of the URL.</summary>
     public static CliRun Of(HttpMessageHandler gateway, params string[] arguments) =>
         Of(errorIsTerminal: false, TimeProvider.System, gateway, null, arguments);
 
-    /// <summary>Runs a command line at which somebody answers questions; nobody does if the answer is null.</summary>
+    /// <summary>Runs a command line and gives the same answer to every prompt. A null answer means that there is no terminal.</summary>
     public static CliRun Of(HttpMessageHandler gateway, string? answer, string[] arguments) =>
         Of(errorIsTerminal: false, TimeProvider.System, gateway, answer, arguments);
 
-    /// <summary>Runs a command line that reads <paramref name="input"/>.</summary>
+    /// <summary>Runs a command line with <paramref name="input"/> as standard input.</summary>
     public static CliRun OfInput(string input, params string[] arguments) =>
         Of(errorIsTerminal: false, TimeProvider.System, TestGateway.Unreachable, null, arguments, input);
 
     public static CliRun Of(bool errorIsTerminal, TimeProvider clock, params string[] arguments) =>
         Of(errorIsTerminal, clock, TestGateway.Unreachable, null, arguments);
 
-    /// <summary>Runs a command line for which a gateway answers, and whose progress somebody watches.</summary>
+    /// <summary>
+    /// Runs a command line against the given handler, with standard error treated as a terminal so that progress is shown.
+    /// </summary>
     public static CliRun OfWatched(HttpMessageHandler gateway, params string[] arguments) =>
         Of(errorIsTerminal: true, TimeProvider.System, gateway, null, arguments);
 
@@ -44,10 +46,10 @@ public sealed record CliRun(int ExitCode, string Out, string Error)
         return new CliRun(exitCode, output.ToString(), error.ToString()) { Bytes = bytes.ToArray() };
     }
 
-    /// <summary>What it wrote to standard output as bytes.</summary>
+    /// <summary>The binary data that the command wrote to standard output.</summary>
     public byte[] Bytes { get; private init; } = [];
 
-    /// <summary>The JSON of a command that must have succeeded without a word on standard error.</summary>
+    /// <summary>Asserts that the command succeeded without writing to standard error, and returns its JSON output.</summary>
     public JsonElement Json()
     {
         AssertDone();
@@ -60,7 +62,9 @@ public sealed record CliRun(int ExitCode, string Out, string Error)
         Assert.Equal(0, ExitCode);
     }
 
-    /// <summary>Requires a failure that says all of <paramref name="words"/> and leaves standard output clean.</summary>
+    /// <summary>
+    /// Asserts that the command failed with an error that contains all of <paramref name="words"/>, and wrote nothing to standard output.
+    /// </summary>
     public void AssertFails(int exitCode, params string[] words)
     {
         Assert.Equal(exitCode, ExitCode);
@@ -69,7 +73,7 @@ public sealed record CliRun(int ExitCode, string Out, string Error)
         Assert.All(words, word => Assert.Contains(word, Error, StringComparison.Ordinal));
     }
 
-    /// <summary>The same for a command that warned before it failed.</summary>
+    /// <summary>Asserts that the command printed a warning and then failed.</summary>
     public void AssertFailsAfterWarning(params string[] words)
     {
         Assert.StartsWith("Warning: ", Error, StringComparison.Ordinal);

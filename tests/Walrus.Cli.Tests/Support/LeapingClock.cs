@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>A second passes whenever somebody looks.</summary>
+/// <summary>A clock that advances by one second each time it is read.</summary>
 internal sealed class LeapingClock : TimeProvider
 {
     private long _seconds;

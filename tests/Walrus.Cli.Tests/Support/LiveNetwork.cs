@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>A whole network for the commands that talk to one; started by the first test that asks for it.</summary>
+/// <summary>A complete network for testing commands that need one. It is started by the first test that uses it.</summary>
 public sealed class LiveNetwork : IAsyncDisposable
 {
     public const int Shards = 7;
@@ -23,12 +23,12 @@ public sealed class LiveNetwork : IAsyncDisposable
 
     public LiveNetwork() : this(new WalrusNetworkOptions { Nodes = 4, Shards = Shards }) { }
 
-    /// <summary>A network for one test, which may change it.</summary>
+    /// <summary>Creates a separate network for one test, which may modify it.</summary>
     internal LiveNetwork(WalrusNetworkOptions options) => _network = new(() => WalrusNetwork.StartAsync(options with { Seed = Seed }));
 
     public Task<WalrusNetwork> GetAsync() => _network.Value;
 
-    /// <summary>The key file of a new account with this much WAL.</summary>
+    /// <summary>Creates an account with the given amount of WAL, and returns its key file.</summary>
     public async Task<string> CreateWalletAsync(ulong wal = 100)
     {
         WalrusNetwork network = await GetAsync();
@@ -41,7 +41,7 @@ public sealed class LiveNetwork : IAsyncDisposable
         return _folder.Write($"{key[1]}.account.key", Encoding.ASCII.GetBytes(Convert.ToBase64String(key)));
     }
 
-    /// <summary>The key file of a storage node's account, as the operator has it.</summary>
+    /// <summary>Writes the key file of a storage node's account, and returns its path.</summary>
     public string FindNodeWallet(string name)
     {
         KeyRing keys = new(_folder.Path, Seed);
@@ -49,7 +49,7 @@ public sealed class LiveNetwork : IAsyncDisposable
         return keys.AccountFile(name)!;
     }
 
-    /// <summary>The folder with the key files of the treasury and of the first seven nodes.</summary>
+    /// <summary>Writes the key files of the treasury and the first seven nodes, and returns their folder.</summary>
     public string WriteKeys()
     {
         KeyRing keys = new(_folder.Path, Seed);
@@ -66,15 +66,15 @@ public sealed class LiveNetwork : IAsyncDisposable
     /// <summary>Runs a command line against the network.</summary>
     public Task<CliRun> RunAsync(params string[] arguments) => RunAsync(answer: null, arguments);
 
-    /// <summary>Runs a command line at which somebody sits and answers.</summary>
+    /// <summary>Runs a command line and gives the same answer to every prompt.</summary>
     internal async Task<CliRun> RunAsync(string? answer, string[] arguments)
     {
         using HttpMessageHandler way = await CreateHandlerAsync();
-        // A command blocks its thread to the end.
+        // A command blocks its thread until it finishes.
         return await Task.Run(() => CliRun.Of(way, answer, arguments));
     }
 
-    /// <summary>Reaches the gateway under every name but those of the storage nodes.</summary>
+    /// <summary>Creates a handler that routes storage node host names to the nodes, and all other requests to the gateway.</summary>
     internal async Task<HttpMessageHandler> CreateHandlerAsync()
     {
         WalrusNetwork network = await GetAsync();

@@ -2,7 +2,7 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>The known blobs that encode in a moment.</summary>
+/// <summary>The test vectors that are small enough to encode quickly.</summary>
 internal static class SmallVectors
 {
     private const int MostShards = 31;
@@ -13,10 +13,10 @@ internal static class SmallVectors
     public static IEnumerable<BlobCase> All =>
         Full.Concat(VectorFile.Load<BlobFile>("blobs.json").Cases.Where(blob => blob.NShards <= MostShards && blob.Size <= MostBytes));
 
-    /// <summary>A blob of few bytes on a public network.</summary>
+    /// <summary>A small blob that is encoded for the shard count of the public networks.</summary>
     public static BlobCase OfPublicNetwork =>
         VectorFile.Load<BlobFile>("blobs.json").Cases.First(blob => blob.NShards == 1000 && blob.Size == 1000);
 
-    /// <summary>The bytes of a case as a file.</summary>
+    /// <summary>Writes a test vector's bytes to a file.</summary>
     public static string Write(this TemporaryFolder folder, BlobCase blob) => folder.Write("blob.bin", blob.Generator.Bytes(blob.Size));
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>A folder that is gone when the test ends.</summary>
+/// <summary>A temporary folder that is deleted when the test ends.</summary>
 public sealed class TemporaryFolder : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("walrus-cli-");
@@ -9,7 +9,7 @@ public sealed class TemporaryFolder : IDisposable
 
     public string Of(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Writes a file and gives its path.</summary>
+    /// <summary>Writes a file and returns its path.</summary>
     public string Write(string name, byte[] bytes)
     {
         File.WriteAllBytes(Of(name), bytes);

@@ -4,22 +4,22 @@ using Walrus.Client.Http;
 
 namespace Walrus.Cli.Tests.Support;
 
-/// <summary>A gateway in memory that gives the answers of the test, and none to HEAD but the status.</summary>
+/// <summary>An in-memory gateway that returns the responses that the test configured. Responses to HEAD requests have no body.</summary>
 internal sealed class TestGateway : HttpMessageHandler
 {
     private readonly Dictionary<string, (HttpStatusCode Code, byte[] Json)> _answers = [];
 
-    /// <summary>No gateway at all.</summary>
+    /// <summary>A handler that fails every request with a connection error.</summary>
     public static HttpMessageHandler Unreachable { get; } = new Silence();
 
-    /// <summary>Method and path of each request, in order.</summary>
+    /// <summary>The method and path of each request, in order.</summary>
     public List<string> Requests { get; } = [];
 
-    /// <summary>What the ledger API says of a network.</summary>
+    /// <summary>Returns the ledger API's info response for a network.</summary>
     public static string Info(int shards, int maxEpochsAhead) =>
         $$$"""{"networkId":"0x{{{new string('1', 64)}}}","epoch":1,"epochState":"active","nShards":{{{shards}}},"maxEpochsAhead":{{{maxEpochsAhead}}},"prices":{"storagePricePerUnit":"1","writePricePerUnit":"1"},"head":{"height":1},"committee":{"members":[]}}""";
 
-    /// <summary>The same with the times that commands need which store.</summary>
+    /// <summary>Returns the info response with the additional time fields that the store commands need.</summary>
     public static string Details(int shards, int maxEpochsAhead) =>
         Info(shards, maxEpochsAhead).Replace(
             "\"head\":{\"height\":1}", "\"epochDurationMs\":86400000,\"head\":{\"height\":1,\"time\":\"2026-01-01T00:00:00Z\"}",

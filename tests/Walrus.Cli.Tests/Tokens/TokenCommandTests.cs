@@ -63,7 +63,7 @@ public sealed class TokenCommandTests : IDisposable
 
     private string SecretFile() => _folder.Write("secret", Encoding.ASCII.GetBytes(Secret + "\n"));
 
-    /// <summary>A gateway that refuses every store for its token.</summary>
+    /// <summary>A gateway that rejects the token of every store request.</summary>
     private sealed class GuardedGateway : HttpMessageHandler
     {
         public List<string> Requests { get; } = [];
