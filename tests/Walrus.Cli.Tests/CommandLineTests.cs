@@ -26,7 +26,7 @@ public sealed class CommandLineTests
     [InlineData("bench encode --n-shards 10 --size 1 --repeat 0")]
     [InlineData("bench encode --n-shards 10 --size 1 --threads 0")]
     [InlineData("bench nonsense --n-shards 10 --size 1")]
-    public void Wrong_usage_says_where_help_is(string arguments) =>
+    public void Usage_errors_point_to_the_help(string arguments) =>
         CliRun.Of(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)).AssertFails(2, "--help' shows how to use it.");
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class CommandLineTests
     [InlineData("blob-id --n-shard 7 file", "There is no option '--n-shard'. Did you mean '--n-shards'?")]
     [InlineData("info --urll http://a", "There is no option '--urll'. Did you mean '--url'?")]
     [InlineData("store -- --epoch", "There is no file '--epoch'.")]
-    public void A_misspelled_name_is_the_only_error(string arguments, string error)
+    public void A_misspelled_name_produces_a_single_error(string arguments, string error)
     {
         CliRun run = CliRun.Of(arguments.Split(' '));
         run.AssertFails(2);
@@ -49,7 +49,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_command_within_another_is_named_in_full()
+    public void The_help_hint_uses_the_full_subcommand_name()
     {
         CliRun.Of("read-balance").AssertFails(2, "Choose a command: show, deposit, close, withdraw.", "'walrus read-balance --help'");
         CliRun.Of("read-balance", "deposit").AssertFails(2, "'walrus read-balance deposit --help'");
@@ -61,14 +61,14 @@ public sealed class CommandLineTests
     [InlineData("--wallet none --json read-balance show", 1)]
     [InlineData("--wallet=none --url http://a list-blobs", 1)]
     [InlineData("--url http://a blob-id -- file", 1)]
-    public void Some_options_may_stand_before_the_command(string arguments, int exitCode) =>
+    public void Global_options_can_precede_the_command(string arguments, int exitCode) =>
         CliRun.Of(arguments.Split(' ')).AssertFails(exitCode);
 
     [Theory]
     [InlineData]
     [InlineData("--json")]
     [InlineData("--wallet", "none")]
-    public void Without_a_command_the_commands_are_shown_where_errors_are(params string[] arguments)
+    public void The_command_list_is_printed_to_standard_error_if_no_command_is_given(params string[] arguments)
     {
         CliRun run = CliRun.Of(arguments);
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
@@ -76,7 +76,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void Help_lists_the_commands_there_are()
+    public void Help_lists_all_commands()
     {
         CliRun run = CliRun.Of("--help");
         run.AssertDone();
@@ -104,7 +104,7 @@ public sealed class CommandLineTests
     [InlineData("encode", "--digests")]
     [InlineData("decode", "--out")]
     [InlineData("bench", "--repeat")]
-    public void Every_command_explains_itself(string command, string option)
+    public void Command_help_lists_the_options(string command, string option)
     {
         CliRun run = CliRun.Of(command, "--help");
         run.AssertDone();
@@ -113,7 +113,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_damaged_key_file_is_named()
+    public void A_corrupt_key_file_is_named_in_the_error()
     {
         using TemporaryFolder keys = new();
         string damaged = keys.Write("gateway.account.key", "AAAA"u8.ToArray());
@@ -123,7 +123,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void A_genesis_file_that_exists_is_kept()
+    public void An_existing_genesis_file_is_not_overwritten()
     {
         using TemporaryFolder folder = new();
         string existing = folder.Write("genesis", [1, 2, 3]);
@@ -133,9 +133,9 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void Faults_of_the_program_are_not_explained_away() => Assert.Null(Failure.Explain(new InvalidOperationException()));
+    public void Unexpected_exceptions_are_not_converted_to_user_errors() => Assert.Null(Failure.Explain(new InvalidOperationException()));
 
     [Fact]
-    public void Interruption_is_no_success() =>
+    public void Cancellation_is_reported_as_an_interruption() =>
         Assert.Contains("Interrupted", Failure.Explain(new OperationCanceledException())!.Message, StringComparison.Ordinal);
 }

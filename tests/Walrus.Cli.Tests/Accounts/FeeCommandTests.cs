@@ -14,7 +14,7 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_network_without_fees_shows_none_and_refuses_a_highest_fee()
+    public async Task A_network_without_fees_shows_no_fee_and_rejects_max_fee()
     {
         string wallet = await free.CreateWalletAsync();
 

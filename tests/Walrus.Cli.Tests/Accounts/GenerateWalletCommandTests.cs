@@ -24,7 +24,7 @@ public sealed class GenerateWalletCommandTests(LiveNetwork network) : IDisposabl
     }
 
     [Fact]
-    public async Task The_official_name_and_flags_make_one_with_WAL()
+    public async Task The_official_command_name_and_faucet_flags_create_a_funded_wallet()
     {
         string wallet = _folder.Of("client.yaml");
         CliRun made = await network.RunAsync(
@@ -39,7 +39,7 @@ public sealed class GenerateWalletCommandTests(LiveNetwork network) : IDisposabl
     }
 
     [Fact]
-    public void A_key_file_is_never_replaced()
+    public void An_existing_key_file_is_not_overwritten()
     {
         string existing = _folder.Write("wallet.key", [1]);
         CliRun.Of("generate-wallet", "--path", existing).AssertFails(1, "exists", "Choose another name");

@@ -32,11 +32,11 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
     [InlineData("0x12")]
     [InlineData("12")]
     [InlineData("0x123456789012345678901234567890123456789012345678901234567890123")]
-    public void An_address_that_lost_digits_gets_nothing(string address) =>
+    public void Sending_to_a_truncated_address_is_rejected(string address) =>
         CliRun.Of("send-wal", "--to", address, "--amount", "1").AssertFails(2, $"Invalid value '{address}' for --to");
 
     [Fact]
-    public async Task A_gateway_without_a_faucet_says_who_can_help()
+    public async Task Get_wal_suggests_send_wal_if_the_gateway_has_no_faucet()
     {
         using TestGateway gateway = new();
         gateway.Answer(

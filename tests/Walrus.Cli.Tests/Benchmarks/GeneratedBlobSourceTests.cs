@@ -6,7 +6,7 @@ namespace Walrus.Cli.Tests.Benchmarks;
 public sealed class GeneratedBlobSourceTests
 {
     [Fact]
-    public void A_piece_is_the_same_however_it_is_read() =>
+    public void Split_reads_return_the_same_bytes_as_a_single_read() =>
         Gen.Select(Gen.Long[0, 1L << 40], Gen.Int[0, 200_000], Gen.Double[0, 1]).ForAll(
             (offset, count, cut) =>
             {
@@ -21,7 +21,7 @@ public sealed class GeneratedBlobSourceTests
             iter: 50);
 
     [Fact]
-    public void Nothing_lies_outside()
+    public void Reading_out_of_range_throws()
     {
         GeneratedBlobSource source = new(10);
         Assert.Throws<ArgumentOutOfRangeException>(() => source.Read(-1, new byte[1]));

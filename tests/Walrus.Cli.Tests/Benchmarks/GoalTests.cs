@@ -13,11 +13,11 @@ public sealed class GoalTests
     [InlineData(1.96, 1.8, 1.95, "aim")]
     [InlineData(1.9, 1.8, 1.95, "floor")]
     [InlineData(1.7, 1.8, 1.95, "missed")]
-    public void A_figure_is_compared_in_the_direction_of_its_goal(double value, double floor, double aim, string reached) =>
+    public void Goals_are_evaluated_correctly_whether_lower_or_higher_is_better(double value, double floor, double aim, string reached) =>
         Assert.Equal(reached, new Goal("row", value, floor, aim).Reached);
 
     [Fact]
-    public void Every_row_is_measured_by_a_command_that_exists_and_stands_in_the_table()
+    public void Every_goal_is_measured_and_appears_in_the_table()
     {
         FakeRunner runner = new();
         Goal[] goals = [.. new GoalMeasurements(runner, "small").Measure()];

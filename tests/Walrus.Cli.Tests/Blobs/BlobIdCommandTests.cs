@@ -23,7 +23,7 @@ public sealed class BlobIdCommandTests
 
     [Fact]
     [Trait("Category", "Vectors")]
-    public void Without_shards_it_is_the_id_on_the_public_networks()
+    public void The_shard_count_defaults_to_that_of_the_public_networks()
     {
         using TemporaryFolder folder = new();
         BlobCase blob = SmallVectors.OfPublicNetwork;
@@ -33,7 +33,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void A_gateway_tells_the_shards_of_its_network()
+    public void The_shard_count_is_read_from_the_given_gateway()
     {
         using TemporaryFolder folder = new();
         using TestGateway gateway = new();
@@ -46,7 +46,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void The_gateway_that_store_would_use_is_asked_when_none_is_named()
+    public void The_default_gateway_is_queried_if_no_URL_is_given()
     {
         using TemporaryFolder folder = new();
         using TestGateway gateway = new();
@@ -86,7 +86,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void What_a_read_gives_counts_and_not_the_length_that_a_file_names()
+    public void A_file_that_reports_the_wrong_length_is_read_completely()
     {
         // Linux reports a length of zero for this file.
         if (!File.Exists("/proc/version"))
@@ -99,7 +99,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void A_dash_is_standard_input()
+    public void A_dash_reads_from_standard_input()
     {
         using TemporaryFolder folder = new();
         string file = folder.Write("file", "from a pipe"u8.ToArray());
@@ -109,7 +109,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void A_file_whose_name_starts_with_at_is_a_file()
+    public void A_name_starting_with_an_at_sign_is_not_treated_as_a_response_file()
     {
         using TemporaryFolder folder = new();
         string path = folder.Write("@list", [1, 2, 3]);
@@ -118,7 +118,7 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
-    public void What_cannot_be_read_is_said()
+    public void A_missing_file_or_a_folder_produces_a_helpful_error()
     {
         using TemporaryFolder folder = new();
         CliRun.Of("blob-id", folder.Of("nothing")).AssertFails(1, "There is no file", "nothing", "Check the path");
@@ -131,7 +131,7 @@ public sealed class BlobIdCommandTests
     [InlineData(200_000_000, "301 shards can hold it: --n-shards 301")]
     [InlineData(2_000_000_000, "1000 shards can hold it: --n-shards 1000")]
     [InlineData(14_600_000_000, "Split the file")]
-    public void A_blob_that_is_too_large_is_told_how_many_shards_hold_it(long size, string advice)
+    public void The_error_for_an_oversized_blob_suggests_a_sufficient_shard_count(long size, string advice)
     {
         using TemporaryFolder folder = new();
         string path = folder.Of("sparse");

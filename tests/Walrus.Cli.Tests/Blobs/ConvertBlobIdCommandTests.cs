@@ -9,7 +9,7 @@ public sealed class ConvertBlobIdCommandTests
 {
     [Fact]
     [Trait("Category", "Vectors")]
-    public void Every_known_number_is_its_blob_id()
+    public void Every_test_vector_converts_to_its_blob_id()
     {
         foreach (IdCase expected in VectorFile.Load<IdFile>("ids.json").Cases)
         {
@@ -25,12 +25,12 @@ public sealed class ConvertBlobIdCommandTests
     [InlineData("")]
     [InlineData("0x12")]
     [InlineData("1.5")]
-    public void What_is_no_number_is_wrong_usage(string text) =>
+    public void A_value_that_is_not_a_decimal_integer_is_a_usage_error(string text) =>
         CliRun.Of("convert-blob-id", text)
             .AssertFails(2, $"Invalid value '{text}' for DECIMAL: expected a whole number below 2^256.", "walrus convert-blob-id --help");
 
     [Fact]
-    public void The_largest_number_is_2_to_the_256_less_1()
+    public void Only_numbers_below_2_to_the_256_are_accepted()
     {
         BigInteger end = BigInteger.One << 256;
         Assert.Equal(new string('_', 42) + "8", CliRun.Of("convert-blob-id", (end - 1).ToString()).Out.Trim());

@@ -34,14 +34,14 @@ public sealed class ClientConfigurationTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_key_file_lies_beside_the_configuration()
+    public void The_key_file_path_is_relative_to_the_configuration_file()
     {
         ClientConfiguration read = ClientConfiguration.Read(Write(OneBlock), context: null);
         Assert.Equal((new Uri("http://first.test:31415"), _folder.Of("keys/alice.key")), (read.Gateway!, read.KeyFile));
     }
 
     [Fact]
-    public void A_context_is_the_one_named_or_the_default()
+    public void The_named_context_is_used_or_else_the_default_context()
     {
         string file = Write(Several);
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
@@ -56,7 +56,7 @@ public sealed class ClientConfigurationTests : IDisposable
     [InlineData("# nothing\n")]
     [InlineData("wallet_config:\nrpc_urls: []")]
     [InlineData("wallet_config: ~\nrpc_urls: null")]
-    public void What_it_does_not_name_is_chosen_elsewhere(string text) =>
+    public void Missing_or_empty_settings_are_read_as_null(string text) =>
         Assert.Equal(new ClientConfiguration(null, null), ClientConfiguration.Read(Write(text), context: null));
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class ClientConfigurationTests : IDisposable
     [InlineData("wallet_config: [a]", null, "expected a text for wallet_config", "Correct the file")]
     [InlineData("a: b: c", null, "is not a client configuration", "Correct the file")]
     [InlineData("a: 1\na: 2", null, "is not a client configuration", "Correct the file")]
-    public void Mistakes_are_named(string text, string? context, string reason, string next)
+    public void An_invalid_configuration_produces_a_helpful_error(string text, string? context, string reason, string next)
     {
         string file = Write(text);
         CommandFailedException failed = Assert.Throws<CommandFailedException>(() => ClientConfiguration.Read(file, context));

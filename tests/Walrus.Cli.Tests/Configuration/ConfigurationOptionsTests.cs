@@ -13,7 +13,7 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_account_comes_from_the_configuration_wherever_it_is_named()
+    public async Task The_configuration_can_be_given_before_or_after_the_command_or_in_JSON()
     {
         string config = Write(
             $"contexts: {{ test: {{ wallet_config: '{await network.CreateWalletAsync(wal: 3)}', rpc_urls: [http://gateway.test] }} }}");
@@ -28,7 +28,7 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task An_option_wins_over_the_configuration()
+    public async Task An_option_overrides_the_configuration()
     {
         string config = Write("wallet_config: missing.key");
         (await network.RunAsync("balance", "--config", config)).AssertFails(1, $"There is no key file '{_folder.Of("missing.key")}'.");
@@ -36,7 +36,7 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_variable_wins_over_the_configuration()
+    public async Task An_environment_variable_overrides_the_configuration()
     {
         string config = Write("wallet_config: missing.key\nrpc_urls: [http://gateway.test]");
         Assert.Contains(
@@ -48,11 +48,11 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public void Commands_without_a_use_for_them_take_them_too() =>
+    public void Global_options_are_accepted_by_commands_that_do_not_use_them() =>
         CliRun.Of("--wallet", "any", "--config", "any", "convert-blob-id", "5", "--gas-budget", "7", "--encoding-type", "rs2").AssertDone();
 
     [Fact]
-    public void Wrong_values_are_refused()
+    public void Invalid_global_option_values_are_rejected()
     {
         CliRun.Of("info", "--gas-budget", "much").AssertFails(2, "Invalid value 'much' for --gas-budget");
         CliRun.Of("info", "--trace-cli", "otlp").AssertFails(2, "Invalid value 'otlp' for --trace-cli: expected file=PATH.");

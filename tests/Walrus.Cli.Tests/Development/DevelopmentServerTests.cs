@@ -10,7 +10,7 @@ public sealed class DevelopmentServerTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_server_is_beside_the_command_or_in_the_same_build()
+    public void The_server_is_found_next_to_the_CLI_or_in_the_same_build_output()
     {
         string command = _folder.Of("src/Walrus.Cli/bin/Release/net10.0"), built = _folder.Of("src/Walrus.Server/bin/Release/net10.0");
         Directory.CreateDirectory(command);
@@ -26,7 +26,7 @@ public sealed class DevelopmentServerTests : IDisposable
     [Theory]
     [InlineData(false, @"export WALRUS_WALLET='{0}it'\''s ’.key'", "eval \"$(walrus s3 env --url http://127.0.0.1:1)\"")]
     [InlineData(true, "$env:WALRUS_WALLET = '{0}it''s ’’.key'", "--url http://127.0.0.1:1 --shell powershell | Invoke-Expression")]
-    public void The_next_steps_are_written_for_the_shell(bool forPowerShell, string wallet, string s3)
+    public void The_next_steps_use_the_syntax_and_quoting_of_the_shell(bool forPowerShell, string wallet, string s3)
     {
         string folder = _folder.Path + Path.DirectorySeparatorChar;
         ServerBanner banner = new();
@@ -40,6 +40,6 @@ public sealed class DevelopmentServerTests : IDisposable
     }
 
     [Fact]
-    public void A_server_that_is_not_there_is_named() =>
+    public void A_missing_server_executable_is_named_in_the_error() =>
         CliRun.Of("up", "--server", _folder.Of("none")).AssertFails(1, $"There is no file '{_folder.Of("none")}'.");
 }

@@ -18,7 +18,7 @@ public sealed class UpCommandTests : IDisposable
 
     [Fact]
     [LinuxOnly]
-    public async Task A_network_starts_stores_and_ends_with_the_command()
+    public async Task Up_starts_a_working_network_and_stops_it_on_termination()
     {
         int port = FreePorts.Take(), s3 = FreePorts.Take();
         using Process up = Start(

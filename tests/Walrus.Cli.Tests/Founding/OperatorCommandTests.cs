@@ -19,7 +19,7 @@ public sealed class OperatorCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Public_files_give_one_genesis_with_equal_shares_in_any_order()
+    public void Operator_files_produce_the_same_genesis_with_equal_shares_in_any_order()
     {
         string[] files = [Init("a"), Init("b"), Init("c")];
 
@@ -36,7 +36,7 @@ public sealed class OperatorCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_wrong_or_repeated_file_is_refused()
+    public void An_invalid_or_duplicate_operator_file_is_rejected()
     {
         (string a, string b) = (Init("a"), Init("b"));
         Assemble("genesis", [a, a]).AssertFails(1, "Two operators have the name a");
@@ -66,7 +66,7 @@ public sealed class OperatorCommandTests : IDisposable
     [Theory]
     [InlineData("walrus-cloud/genesis-feature/1..")]
     [InlineData("walrus/stake/1..................")]
-    public void An_operator_cannot_smuggle_a_mark_into_the_genesis(string mark)
+    public void An_operator_file_with_a_reserved_address_is_rejected(string mark)
     {
         string file = Init("a");
         JsonNode forged = JsonNode.Parse(File.ReadAllText(file))!;
@@ -76,7 +76,7 @@ public sealed class OperatorCommandTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_new_key_or_the_operator_permits_a_vote_without_a_record()
+    public void A_voting_permit_is_written_only_for_a_new_key_or_by_allow_voting()
     {
         string file = Init("a"), permit = Path.Combine(_folder.Of("a"), "a.may-vote");
         Assert.True(File.Exists(permit));

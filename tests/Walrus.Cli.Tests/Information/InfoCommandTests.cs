@@ -27,7 +27,7 @@ public sealed class InfoCommandTests(LiveNetwork network)
     }
 
     [Fact]
-    public async Task A_section_alone_is_its_inner_object()
+    public async Task A_single_section_is_printed_without_a_wrapper_object()
     {
         Assert.Equal(["nShards", "nNodes"], NamesOf((await network.RunAsync("info", "storage", "--json")).Json()));
         Assert.Equal("WAL", (await network.RunAsync("info", "coin", "--json")).Json().GetProperty("coinType").GetString());
@@ -36,7 +36,7 @@ public sealed class InfoCommandTests(LiveNetwork network)
     }
 
     [Fact]
-    public async Task People_get_words_and_units()
+    public async Task Text_output_uses_readable_labels_and_units()
     {
         CliRun usual = await network.RunAsync("info");
         usual.AssertDone();

@@ -12,7 +12,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_status_of_a_blob_follows_its_life()
+    public async Task Blob_status_reports_missing_deletable_and_permanent_blobs()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "what of it?"u8.ToArray());
@@ -32,7 +32,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public void A_status_is_of_a_file_or_of_a_blob()
+    public void Blob_status_requires_a_blob_and_a_valid_timeout()
     {
         CliRun.Of("blob-status").AssertFails(2, "Use one of ID, --blob-id and --file.");
         CliRun.Of("blob-status", "--blob-id", new string('A', 43), "--timeout", "soon")
@@ -40,7 +40,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Health_is_that_of_the_committee_or_of_some_nodes()
+    public async Task Health_queries_the_whole_committee_or_the_selected_nodes()
     {
         WalrusNetwork live = await network.GetAsync();
         foreach (WalrusTestNode node in live.Nodes)
@@ -67,7 +67,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_does_not_answer_is_shown_as_such()
+    public async Task Health_shows_no_response_for_an_unreachable_node()
     {
         string[] ask = ["health", "--node-urls", "http://node-9.test"];
         CliRun text = await network.RunAsync(ask);

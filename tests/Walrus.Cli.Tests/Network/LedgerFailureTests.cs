@@ -14,7 +14,7 @@ public sealed class LedgerFailureTests
     [InlineData(Reason.EChannelClosing, "is closed", "read-balance withdraw")]
     [InlineData(Reason.EChannelNotClosed, "cannot be withdrawn yet", "read-balance close")]
     [InlineData("EReasonOfTomorrow", "does not allow this", "try again later")]
-    public void A_reason_comes_with_its_meaning_and_a_way_out(string reason, string meaning, string next)
+    public void Each_abort_reason_has_an_explanation_and_a_remedy(string reason, string meaning, string next)
     {
         CommandFailedException failed = LedgerFailure.Explain(new TransactionAbortedException(reason));
         Assert.Contains(meaning, failed.Message, StringComparison.Ordinal);

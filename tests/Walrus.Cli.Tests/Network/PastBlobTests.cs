@@ -18,7 +18,7 @@ public sealed class PastBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blob_that_ended_says_when_and_how()
+    public async Task Read_and_status_report_when_a_blob_expired_or_was_deleted()
     {
         string wallet = await _network.CreateWalletAsync();
         string expiring = await StoreAsync("one epoch", "--wallet", wallet, "--epochs", "1"),

@@ -10,7 +10,7 @@ public sealed class ReadCommandTests
     private static readonly string Blob = new('A', 43);
 
     [Fact]
-    public void What_is_missing_or_malformed_is_wrong_usage()
+    public void Missing_or_malformed_arguments_are_usage_errors()
     {
         CliRun.Of("read").AssertFails(2, "BLOB_ID");
         CliRun.Of("read", "b").AssertFails(2, "Invalid value 'b' for BLOB_ID: expected a blob id");
@@ -29,7 +29,7 @@ public sealed class ReadCommandTests
         CliRun.Of("read", start + new string('A', 41)).AssertFails(1, "cannot be reached");
 
     [Fact]
-    public void Who_pays_needs_a_key_and_who_only_reads_does_not()
+    public void A_key_file_is_required_only_for_paid_reads()
     {
         using TemporaryFolder folder = new();
         CliRun.Of("read", Blob, "--pay-up-to", "18446744073.709551615", "--wallet", folder.Of("none"))
@@ -39,7 +39,7 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
-    public void A_file_is_not_begun_when_there_is_nothing_to_read()
+    public void A_failed_read_leaves_no_output_file()
     {
         using TemporaryFolder folder = new();
         CliRun.Of("read", Blob, "--out", folder.Of("blob")).AssertFails(1, "cannot be reached");
@@ -48,7 +48,7 @@ public sealed class ReadCommandTests
 
     [Fact]
     [LinuxOnly]
-    public void A_name_of_an_open_file_is_not_replaced()
+    public void An_output_path_that_refers_to_an_open_file_descriptor_is_rejected()
     {
         using TemporaryFolder folder = new();
         string link = folder.Of("like-dev-stdout");
@@ -60,7 +60,7 @@ public sealed class ReadCommandTests
     [Fact]
     [LinuxOnly]
     [UnsupportedOSPlatform("windows")]
-    public void A_file_that_is_replaced_keeps_its_mode_and_its_link()
+    public void Replacing_a_file_preserves_its_mode_and_symbolic_link()
     {
         using TemporaryFolder folder = new();
         string file = folder.Write("secret", "before"u8.ToArray()), link = folder.Of("link");
@@ -82,7 +82,7 @@ public sealed class ReadCommandTests
 
     [Fact]
     [LinuxOnly]
-    public void A_link_in_the_current_folder_leads_to_a_file_in_it()
+    public void A_relative_link_in_the_current_folder_is_resolved_against_that_folder()
     {
         string link = Path.GetRandomFileName(), target = Path.GetRandomFileName();
         File.CreateSymbolicLink(link, target);
@@ -100,7 +100,7 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
-    public void A_refused_read_gives_the_reason_of_the_gateway_and_nothing_about_payments()
+    public void A_rejected_read_shows_the_gateways_reason_without_payment_advice()
     {
         using TestGateway gateway = new();
         ErrorEnvelope unknown = new(ErrorStatus.NotFound, "BLOB_NOT_FOUND", ErrorDomains.Daemon, "no blob of this id is stored");

@@ -36,7 +36,7 @@ public sealed class RealNetworkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Commands_work_and_refusals_are_explained()
+    public async Task Valid_commands_succeed_and_rejected_commands_explain_the_reason()
     {
         CliRun id = await RunAsync("blob-id", _folder.Write("file", Bytes), "--url", "http://gateway.test");
         id.AssertDone();

@@ -9,7 +9,7 @@ public sealed class RegisterCommandTests
     private static readonly string Root = new('5', 64);
 
     [Fact]
-    public void What_is_missing_or_malformed_is_wrong_usage()
+    public void Missing_or_malformed_arguments_are_usage_errors()
     {
         CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1").AssertFails(2, "--epochs");
         CliRun.Of("register", "--blob-id", "b", "--root-hash", Root, "--size", "1", "--epochs", "1")
@@ -33,7 +33,7 @@ public sealed class RegisterCommandTests
     }
 
     [Fact]
-    public void A_gateway_that_claims_an_impossible_network_is_refused()
+    public void A_gateway_that_reports_an_invalid_shard_count_is_rejected()
     {
         using TemporaryFolder folder = new();
         using TestGateway gateway = new();
@@ -44,7 +44,7 @@ public sealed class RegisterCommandTests
     }
 
     [Fact]
-    public void A_key_file_that_is_not_there_or_not_one_is_named()
+    public void A_missing_or_invalid_key_file_produces_a_helpful_error()
     {
         using TemporaryFolder folder = new();
         CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", folder.Of("none"))

@@ -18,7 +18,7 @@ public sealed class StoreRefusalTests
     [InlineData(HttpStatusCode.Unauthorized, null, "that you may use")]
     [InlineData(HttpStatusCode.GatewayTimeout, "INSUFFICIENT_CONFIRMATIONS", "`walrus health`")]
     [InlineData(HttpStatusCode.InternalServerError, "INTERNAL_ERROR", "does not pay twice")]
-    public void Each_refusal_says_what_was_paid_and_what_to_do(HttpStatusCode code, string? reason, string next)
+    public void Each_store_error_includes_its_reason_and_a_remedy(HttpStatusCode code, string? reason, string next)
     {
         CommandFailedException failed = StoreRefusal.Explain(new StoreRefusedException(code, reason, null, "it went wrong."));
         Assert.Equal($"The blob was not stored: it went wrong{(reason is null ? "" : $" ({reason})")}.", failed.Message);
@@ -26,7 +26,7 @@ public sealed class StoreRefusalTests
     }
 
     [Fact]
-    public void A_gateway_that_has_no_room_now_may_have_later() =>
+    public void A_full_gateway_disk_suggests_retrying_later() =>
         Assert.StartsWith(
             "Try again in a few seconds.",
             StoreRefusal.Explain(

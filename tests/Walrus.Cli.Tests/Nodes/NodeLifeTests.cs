@@ -11,7 +11,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_node_registers_moves_votes_and_retires()
+    public async Task A_node_can_register_change_its_URL_and_votes_and_retire()
     {
         (string node, string wallet) = await RegisterAsync("newcomer");
         string[] same = ["--node-id", node, "--wallet", wallet, "--json"];
@@ -36,7 +36,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task What_a_node_cannot_do_is_explained()
+    public async Task Invalid_node_operations_produce_helpful_errors()
     {
         (string node, _) = await RegisterAsync("explained");
         string other = await network.CreateWalletAsync();
@@ -54,7 +54,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task An_operator_passes_on_who_collects_and_who_votes()
+    public async Task An_operator_can_delegate_commission_collection_and_voting()
     {
         (string node, string wallet) = await RegisterAsync("delegating");
         string other = await network.CreateWalletAsync();
@@ -77,7 +77,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_member_of_the_committee_votes_for_code()
+    public async Task A_committee_member_can_vote_for_an_upgrade_only_once()
     {
         string node = (await network.GetAsync()).Nodes[0].Id.ToString(), wallet = network.FindNodeWallet("node-0");
         string text = JsonSerializer.Serialize(new

@@ -16,7 +16,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _live.DisposeAsync();
 
     [Fact]
-    public async Task The_operator_of_all_nodes_changes_a_price_a_parameter_and_a_feature()
+    public async Task The_operator_of_all_nodes_can_change_a_price_a_parameter_and_a_feature()
     {
         WalrusNetwork network = await _live.GetAsync();
         (await RunAsync(["set-parameter", "ChallengeSkewMillis", "1"])).AssertFails(1, "takes 5 to 10000");
@@ -31,7 +31,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Nodes_join_with_equal_shares_even_when_the_treasury_runs_short_and_one_retires()
+    public async Task Added_nodes_get_equal_shares_despite_a_low_treasury_and_retired_nodes_lose_their_shards()
     {
         WalrusNetwork network = await _live.GetAsync();
         StoredBlob blob = await network.Client.StoreAsync(new byte[5000], epochs: 20);
@@ -64,11 +64,11 @@ public sealed class NodeOperationTests : IAsyncDisposable
     [InlineData(new[] { 20, -10, -10 }, "Up to 1.82 TiB will move, which takes about 11 hours at 50 MB/s.")]
     [InlineData(new[] { 5, 5, 5, 5, -10, -10 }, "Up to 1.82 TiB will move, which takes about 6 hours at 50 MB/s.")]
     [InlineData(new[] { 0, 0 }, "No data has to move.")]
-    public void The_busiest_node_decides_how_long_a_move_takes(int[] changes, string expected) =>
+    public void The_busiest_node_determines_the_estimated_move_time(int[] changes, string expected) =>
         Assert.Equal(expected, MoveEstimate.Describe(changes, bytesPerShard: 100e9));
 
     [Fact]
-    public async Task What_would_harm_the_network_is_refused_before_anything_changes()
+    public async Task Unsafe_node_operations_are_rejected_before_any_change_is_made()
     {
         WalrusNetwork network = await _live.GetAsync();
         string before = await network.Gateway.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), Cancel);
@@ -100,7 +100,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_status_follows_failures_and_a_dead_node_is_given_a_new_address()
+    public async Task Status_reflects_node_failures_and_a_dead_node_can_be_replaced()
     {
         WalrusNetwork network = await _live.GetAsync();
         await AssertStatusAsync(0, "Healthy", "Writes survive 1 more node failure, reads 2.");
@@ -128,7 +128,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stake_says_what_it_earns_and_the_named_price_buys_a_shard()
+    public async Task Stake_reports_the_shards_gained_and_the_exact_amount_needed_for_the_next_shard()
     {
         WalrusNetwork network = await _live.GetAsync();
         await network.Nodes[4].RegisterAsync(new(100, 2000, 0, 1L << 38));

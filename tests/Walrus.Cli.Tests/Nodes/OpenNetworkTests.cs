@@ -16,7 +16,7 @@ public sealed class OpenNetworkTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_feature_is_refused_with_the_names_of_the_members_that_lag_and_then_voted_in()
+    public async Task Enable_feature_lists_outdated_members_and_succeeds_once_they_upgrade()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, WithoutNewRules = true });
         WalrusNetwork network = await live.GetAsync();
@@ -33,7 +33,7 @@ public sealed class OpenNetworkTests
     }
 
     [Fact]
-    public async Task Operators_adopt_the_new_rules_with_one_command_that_is_safe_to_repeat()
+    public async Task Adopt_rules_votes_for_all_new_rules_and_is_safe_to_repeat()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, OpenNetwork = true, WithoutNewRules = true });
         WalrusNetwork network = await live.GetAsync();
@@ -58,7 +58,7 @@ public sealed class OpenNetworkTests
     }
 
     [Fact]
-    public async Task An_absent_node_is_named_and_no_stake_is_promised_its_shards()
+    public async Task An_absent_node_is_reported_and_staking_does_not_promise_it_shards()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, OpenNetwork = true });
         WalrusNetwork network = await live.GetAsync();
@@ -76,7 +76,7 @@ public sealed class OpenNetworkTests
     }
 
     [Fact]
-    public async Task The_forecast_of_the_command_has_no_cap_where_the_ledger_has_none()
+    public async Task The_shard_forecast_is_uncapped_on_an_open_network()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 7, Shards = 70, OpenNetwork = true });
         WalrusNetwork network = await live.GetAsync();
@@ -93,7 +93,7 @@ public sealed class OpenNetworkTests
     [InlineData("35", "", true, true)]
     [InlineData("35", "--development", false, false)]
     [InlineData("35", "--development --open-network", true, true)]
-    public void A_new_network_has_the_feature_unless_it_is_for_development(string shards, string flags, bool isOpen, bool warns)
+    public void A_new_network_is_open_by_default_unless_it_is_for_development(string shards, string flags, bool isOpen, bool warns)
     {
         using TemporaryFolder folder = new();
         string[] arguments = ["genesis", "--out", folder.Of("genesis"), "--keys", folder.Of("keys"), "--nodes", "4", "--n-shards", shards];

@@ -13,7 +13,7 @@ public sealed class RehearseCommandTests
     }
 
     [Fact]
-    public void A_node_that_is_not_there_is_named_by_the_gateway()
+    public void The_gateways_error_is_shown_for_an_unknown_node()
     {
         using TemporaryFolder folder = new();
         File.WriteAllText(folder.Of("token"), "a-token-of-this-test\n");
@@ -26,7 +26,7 @@ public sealed class RehearseCommandTests
     }
 
     [Fact]
-    public void The_report_lists_what_would_fail()
+    public void The_report_includes_the_blob_count_and_the_missing_blobs()
     {
         CliRun run = Rehearse("token", """{"blobs":2,"shards":3,"failing":[7],"lacking":["abc"]}""");
         Assert.Equal((2, "abc"), (run.Json().GetProperty("blobs").GetInt32(), run.Json().GetProperty("lacking")[0].GetString()));
@@ -46,7 +46,7 @@ public sealed class RehearseCommandTests
     [InlineData("token", "<html>", "not a rehearsal report")]
     [InlineData("token", "{}", "'blobs' is missing")]
     [InlineData("two\nlines", "{}", "one line of text")]
-    public void A_wrong_address_or_token_file_is_explained(string token, string? answer, string cause) =>
+    public void A_wrong_URL_or_invalid_token_file_produces_a_helpful_error(string token, string? answer, string cause) =>
         Rehearse(token, answer).AssertFails(1, cause);
 
     private static CliRun Rehearse(string token, string? answer)

@@ -11,7 +11,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Blobs_are_deleted_by_id_by_object_and_by_content()
+    public async Task Blobs_can_be_deleted_by_blob_id_object_id_or_file()
     {
         string wallet = await network.CreateWalletAsync();
         string[] files =
@@ -38,7 +38,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     [Theory]
     [InlineData("blobId")]
     [InlineData("id")]
-    public async Task Either_id_reads_shows_and_deletes_a_blob(string field)
+    public async Task Read_status_and_delete_accept_a_blob_id_or_an_object_id(string field)
     {
         string wallet = await network.CreateWalletAsync();
         string id = (await StoreAsync($"named by {field}", wallet)).GetProperty(field).GetString()!;
@@ -50,11 +50,11 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public void A_verified_read_does_not_take_the_gateways_word_for_an_object() =>
+    public void A_verified_read_rejects_an_object_id() =>
         CliRun.Of("read", "0x1", "--genesis", "genesis.json").AssertFails(2, "Use --genesis with a blob id");
 
     [Fact]
-    public async Task What_others_store_too_stays()
+    public async Task Delete_keeps_another_owners_copy()
     {
         string mine = await network.CreateWalletAsync(), other = await network.CreateWalletAsync();
         await StoreAsync("of two", other);
@@ -69,7 +69,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Deleting_asks_on_a_terminal_and_never_waits_without_one()
+    public async Task Delete_prompts_on_a_terminal_and_fails_without_one()
     {
         string wallet = await network.CreateWalletAsync();
         string blob = (await StoreAsync("ask first", wallet)).GetProperty("id").GetString()!;
@@ -82,7 +82,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task What_cannot_be_deleted_says_why()
+    public async Task Delete_explains_why_a_blob_cannot_be_deleted()
     {
         string wallet = await network.CreateWalletAsync();
         string blob = (await StoreAsync("stays", wallet, "--permanent")).GetProperty("id").GetString()!;
@@ -96,7 +96,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task More_epochs_are_bought()
+    public async Task Extend_adds_epochs_up_to_the_networks_maximum()
     {
         string wallet = await network.CreateWalletAsync();
         JsonElement blob = await StoreAsync("longer", wallet);
@@ -117,7 +117,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_shared_blob_lives_on_its_funds()
+    public async Task A_shared_blob_is_extended_from_its_own_funds()
     {
         string wallet = await network.CreateWalletAsync();
         string blob = (await StoreAsync("everybody's", wallet)).GetProperty("id").GetString()!;
@@ -159,7 +159,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Blob_objects_are_destroyed_while_the_network_keeps_the_blob()
+    public async Task Burning_a_blob_object_leaves_the_blob_readable()
     {
         string wallet = await network.CreateWalletAsync();
         JsonElement[] blobs = [await StoreAsync("burn one", wallet, "--permanent"), await StoreAsync("burn two", wallet)];
@@ -179,7 +179,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task An_account_without_WAL_sees_its_blobs()
+    public async Task An_account_without_WAL_can_list_its_blobs_but_not_delete_them()
     {
         string wallet = await network.CreateWalletAsync(wal: 0);
         string blob = (await StoreAsync("a gift", wallet)).GetProperty("id").GetString()!;

@@ -8,12 +8,12 @@ public sealed class FieldReportTests
         new FieldReport().Add("id", "ä\"b").Add("length", 5).Add("ms", 1.23456).Add("none", (string?)null).Add("names", ["x", "y"]);
 
     [Fact]
-    public void Json_names_every_value_that_there_is() => Assert.Equal(
+    public void Json_output_contains_every_non_null_value() => Assert.Equal(
         """{"id":"ä\"b","length":5,"ms":1.235,"names":["x","y"]}""",
         JsonText.Of(Report).ReplaceLineEndings("").Replace(" ", "", StringComparison.Ordinal));
 
     [Fact]
-    public void Text_is_a_line_for_each_value()
+    public void Text_output_has_one_line_for_each_value()
     {
         using StringWriter text = new();
         Report.WriteText(text);

@@ -25,5 +25,5 @@ public sealed class HumanTextTests
     [InlineData(2100, "2100 FROST")]
     [InlineData(100_000, "0.0001 WAL")]
     [InlineData(1_500_000_000, "1.5 WAL")]
-    public void Small_amounts_are_in_the_small_unit(ulong frost, string text) => Assert.Equal(text, HumanText.Wal(frost));
+    public void Small_amounts_are_shown_in_FROST(ulong frost, string text) => Assert.Equal(text, HumanText.Wal(frost));
 }

@@ -6,7 +6,7 @@ namespace Walrus.Cli.Tests.Output;
 public sealed class ProgressLineTests
 {
     [Fact]
-    public void Progress_is_shown_on_a_terminal_and_taken_away()
+    public void Progress_is_shown_on_a_terminal_and_erased_afterwards()
     {
         using TemporaryFolder folder = new();
         CliRun run =
@@ -18,7 +18,7 @@ public sealed class ProgressLineTests
     }
 
     [Fact]
-    public void Nothing_is_shown_when_nobody_watches()
+    public void Progress_is_not_shown_without_a_terminal()
     {
         using TemporaryFolder folder = new();
         CliRun run =
@@ -27,7 +27,7 @@ public sealed class ProgressLineTests
     }
 
     [Fact]
-    public void Reports_that_overtake_each_other_do_not_go_back()
+    public void Out_of_order_reports_do_not_move_progress_backwards()
     {
         using StringWriter output = new(), error = new();
         using CommandConsole console = new(output, error, errorIsTerminal: true, new LeapingClock());
@@ -38,7 +38,7 @@ public sealed class ProgressLineTests
     }
 
     [Fact]
-    public void A_long_name_does_not_wrap()
+    public void A_long_label_is_truncated_to_fit_on_one_line()
     {
         using StringWriter output = new(), error = new();
         using CommandConsole console = new(output, error, errorIsTerminal: true, new LeapingClock());

@@ -31,7 +31,7 @@ public sealed class PublishCheckTests(LiveNetwork live) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory, MemberData(nameof(Accepted))]
-    public async Task The_library_and_the_command_warn_alike(string name)
+    public async Task The_library_and_the_CLI_give_the_same_warnings(string name)
     {
         Folder folder = Write(name);
         List<string> warnings = [];
@@ -53,7 +53,7 @@ public sealed class PublishCheckTests(LiveNetwork live) : IDisposable
     }
 
     [Theory, MemberData(nameof(Refused))]
-    public async Task Both_refuse_and_the_library_needs_no_gateway_for_it(string name)
+    public async Task The_library_and_the_CLI_both_reject_an_invalid_folder_before_uploading(string name)
     {
         Folder folder = Write(name);
         using HttpClient http = new(TestGateway.Unreachable, disposeHandler: false) { BaseAddress = new Uri("http://gateway.invalid") };

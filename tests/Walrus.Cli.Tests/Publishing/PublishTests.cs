@@ -23,7 +23,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_folder_comes_back_equal_without_what_was_left_out()
+    public async Task A_published_folder_downloads_unchanged_except_for_ignored_files()
     {
         string[] kept = ["a b/100%#+.txt", "日本語/ファイル", ".well-known/x", "keep.log", "empty"];
         string[] left = [".git/HEAD", ".env.local", "debug.log", "cache/x", "a b/x.tmp"];
@@ -54,11 +54,11 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [InlineData("[!a-c]?", "bx", false)]
     [InlineData("\\#1", "#1", true)]
     [InlineData("#1", "#1", false)]
-    public void Ignore_rules_are_those_of_git(string pattern, string file, bool isIgnored) =>
+    public void Ignore_patterns_follow_gitignore_rules(string pattern, string file, bool isIgnored) =>
         Assert.Equal(isIgnored, new IgnoreRules([pattern]).Ignores(file, isFolder: false));
 
     [Fact]
-    public async Task A_second_version_sends_what_changed_and_deleting_the_first_spares_it()
+    public async Task A_second_version_uploads_only_changes_and_survives_deletion_of_the_first()
     {
         Write("a.bin", Bytes(2_000_000));
         Write("z.txt", [1]);
@@ -82,7 +82,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_removed_file_is_gone_with_its_version_unless_leftovers_are_allowed(bool allowsLeftovers)
+    public async Task A_removed_file_is_deleted_with_its_version_unless_leftovers_are_allowed(bool allowsLeftovers)
     {
         byte[] customers = "name,phone"u8.ToArray();
         Write("customers.csv", customers);
@@ -104,7 +104,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Deleting_names_the_files_that_a_kept_copy_still_holds()
+    public async Task Delete_lists_the_files_that_remain_in_a_kept_copy()
     {
         Write("kept.bin", Bytes(10));
         string id = Text(await PublishAsync(), "collectionId");
@@ -115,7 +115,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_blocked_collection_whose_packs_are_unknown_has_to_be_deleted_first()
+    public async Task A_blocked_collection_must_be_deleted_before_other_collections()
     {
         Write("a", Bytes(10));
         BlobId blocked = BlobId.Parse(Text(await PublishAsync(), "collectionId"));
@@ -131,7 +131,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_price_for_reads_is_named_before_anything_is_paid()
+    public async Task A_dry_run_warns_if_reads_have_a_price()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
         (await own.RunAsync("node", "set-votes", "node-0", "--read-price", "1000", "--keys", own.WriteKeys())).AssertDone();
@@ -142,7 +142,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_remote_gateway_that_reports_a_local_address_is_not_believed()
+    public async Task A_localhost_URL_from_a_remote_gateway_is_ignored()
     {
         const string Local = """{"url":"http://label.localhost:31415/"}""";
         using Meddler proxy = new(await live.CreateHandlerAsync(), (_, body) => Encoding.UTF8.GetBytes(Local.PadRight(body.Length)));
@@ -152,7 +152,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task An_interrupted_run_continues_and_pays_for_each_blob_once()
+    public async Task An_interrupted_publish_resumes_and_pays_for_each_blob_once()
     {
         Write("large.bin", Bytes(4_500_000));
         int stores = 0;
@@ -170,7 +170,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Without_an_account_a_run_continues_in_a_later_epoch()
+    public async Task A_publish_without_an_account_can_resume_in_a_later_epoch()
     {
         Write("large.bin", Bytes(4_500_000));
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
@@ -189,7 +189,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_gateway_cannot_choose_the_blobs_of_a_collection()
+    public async Task Publish_fails_if_the_gateway_returns_a_different_blob_id()
     {
         Write("a", Bytes(10));
         BlobId other = (await (await live.GetAsync()).Walrus.StoreAsync(Bytes(11))).BlobId;
@@ -201,7 +201,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_previous_version_that_lies_about_its_chunks_is_not_reused()
+    public async Task A_previous_version_with_false_chunk_hashes_is_not_reused()
     {
         byte[] wanted = Bytes(600_000), planted = [.. wanted.Reverse()];
         Write("app.js", wanted);
@@ -218,7 +218,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_changes_meanwhile_is_named()
+    public async Task Publish_fails_with_the_file_name_if_a_file_changes_during_the_upload()
     {
         int opened = 0;
         CollectionFile restless = new("log.txt", () => new MemoryStream([(byte)++opened]));
@@ -255,7 +255,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [Theory]
     [InlineData("AAcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcH")]
     [InlineData("suiprivkey1qqrswpc8qurswpc8qurswpc8qurswpc8qurswpc8qurswpc8qurswxzszc4")]
-    public async Task A_key_is_not_published_but_works_as_a_wallet(string key)
+    public async Task A_key_file_is_rejected_by_publish_and_accepted_as_a_wallet(string key)
     {
         Write("notes.txt", Encoding.ASCII.GetBytes($"{key}\n"));
         (await RunPublishAsync()).AssertFails(1, "secret keys in 'notes.txt'", "--allow-secrets");
@@ -290,7 +290,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Keeping_says_its_price_first_and_warns_of_low_funds()
+    public async Task Keep_shows_the_price_first_and_status_warns_of_low_funds()
     {
         Write("kept", Bytes(10));
         string id = Text(await PublishAsync(), "collectionId");
@@ -309,7 +309,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Every_byte_that_a_gateway_changes_is_refused()
+    public async Task Download_fails_if_the_gateway_changes_any_byte()
     {
         // The long names force the manifest pages out of the root blob, so there are three kinds of blobs.
         WalrusClient honest = (await live.GetAsync()).Walrus;
@@ -336,7 +336,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_download_continues_and_overwrites_nothing()
+    public async Task A_download_resumes_and_does_not_overwrite_existing_files()
     {
         Write("a", [1]);
         Write("large.bin", Bytes(3_000_000));

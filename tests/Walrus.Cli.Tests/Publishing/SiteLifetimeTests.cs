@@ -24,7 +24,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task An_update_that_shortens_a_kept_site_names_both_dates_and_a_remedy_that_works()
+    public async Task An_update_that_shortens_a_kept_site_warns_with_both_dates_and_a_working_remedy()
     {
         JsonElement first = await PublishKeptSiteAsync();
         Assert.False((await JsonAsync([.. Update, "--dry-run"])).TryGetProperty("shortened", out _));
@@ -74,7 +74,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Keep_same_carries_the_date_over_even_after_it_was_forgotten_once()
+    public async Task Keep_same_restores_the_date_even_after_one_update_omitted_it()
     {
         JsonElement first = await PublishKeptSiteAsync();
         Edit();
@@ -91,7 +91,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_rollback_warns_too_and_takes_keep_same()
+    public async Task A_rollback_also_warns_about_shortening_and_accepts_keep_same()
     {
         Edit();
         await JsonAsync(Update);
@@ -106,7 +106,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_request_that_cannot_be_met_spends_nothing()
+    public async Task An_invalid_keep_request_spends_nothing()
     {
         Edit();
         (await RunAsync([.. Update, "--keep", "same"])).AssertFails(1, "needs an existing site", "--keep 5y");
@@ -122,7 +122,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Lists_show_what_is_kept_with_its_real_date_after_the_first_copy_has_expired()
+    public async Task Lists_show_the_kept_date_after_the_original_copy_has_expired()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
         _live = own;
@@ -142,7 +142,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Anyone_keeps_a_site_by_its_id_and_lists_it_as_unverified()
+    public async Task Another_account_can_keep_a_site_by_id_and_sees_it_listed_as_unverified()
     {
         await PublishKeptSiteAsync();
         Edit();
@@ -155,7 +155,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_list_from_an_old_gateway_says_that_it_is_partial()
+    public async Task A_list_from_an_old_gateway_warns_that_it_may_be_incomplete()
     {
         await PublishKeptSiteAsync();
         _wallet = await _live.CreateWalletAsync();
@@ -178,7 +178,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Both_lists_notice_a_deleted_part()
+    public async Task Site_and_collection_lists_show_gone_if_a_pack_was_deleted()
     {
         Edit();
         string id = Text(await JsonAsync(Update), "collectionId");
@@ -199,7 +199,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Funds_from_a_stranger_do_not_decide_what_the_owner_locks()
+    public async Task Keep_same_requires_max_cost_if_a_third_party_funded_the_site_for_decades()
     {
         string id = Text(await PublishKeptSiteAsync(), "collectionId");
         CliRun gift = await _live.RunAsync("keep", id, "--for", "50y", "--json", "--wallet", await _live.CreateWalletAsync());
@@ -233,7 +233,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Lists_buy_no_reads_and_say_that_the_state_is_unknown()
+    public async Task Lists_report_an_unknown_state_instead_of_paying_for_reads()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
         _live = own;
@@ -250,7 +250,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task The_gateway_pages_through_what_an_account_has_kept()
+    public async Task The_gateway_paginates_the_collections_that_an_account_has_kept()
     {
         string[] kept = [Text(await PublishKeptSiteAsync(), "collectionId"), Text(await PublishKeptSiteAsync(), "collectionId")];
         using WalrusAccount account = WalrusAccount.FromFile(_wallet!);

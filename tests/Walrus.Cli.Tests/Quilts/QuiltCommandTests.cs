@@ -10,7 +10,7 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_folder_comes_back_as_it_was()
+    public async Task A_folder_round_trips_through_a_quilt()
     {
         string wallet = await network.CreateWalletAsync();
         string site = _folder.Of("site");
@@ -93,7 +93,7 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task What_is_not_a_quilt_says_so()
+    public async Task A_non_quilt_blob_or_invalid_arguments_produce_a_helpful_error()
     {
         string file = _folder.Write("file", "no quilt"u8.ToArray());
         string blob = (await network.RunAsync("store", file, "--json", "--wallet", await network.CreateWalletAsync())).Json()[0]
@@ -117,7 +117,7 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_type_that_the_user_gives_stays()
+    public async Task An_explicit_content_type_is_not_overridden()
     {
         string path = _folder.Write("page.html", "<p>"u8.ToArray());
         JsonElement dry = (await network.RunAsync(

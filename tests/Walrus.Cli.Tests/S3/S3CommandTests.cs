@@ -30,7 +30,7 @@ public sealed class S3CommandTests : IDisposable
 
     [Fact]
     [Needs(Tool.Shell)]
-    public async Task A_shell_gets_the_values_literally_and_nothing_else()
+    public async Task Env_exports_only_known_variables_and_quotes_their_values()
     {
         CliRun run = await S3Run.InShellAsync(
             _data.Path, """AWS_SESSION_TOKEN=old; eval "$(walrus s3 env --data .)"; printenv AWS_SECRET_ACCESS_KEY; echo "$AWS_DEFAULT_REGION$EXTRA$AWS_SESSION_TOKEN" """);
@@ -38,7 +38,7 @@ public sealed class S3CommandTests : IDisposable
     }
 
     [Fact]
-    public void PowerShell_and_JSON_have_their_own_quoting()
+    public void Env_quotes_values_correctly_for_PowerShell_and_JSON()
     {
         Assert.Contains(
             """$env:AWS_SECRET_ACCESS_KEY = 'it''s $(echo a) `echo b` "c" \ = ' + [char]0x2019 + ';'""",
@@ -49,7 +49,7 @@ public sealed class S3CommandTests : IDisposable
 
     [Fact]
     [Needs(Tool.Shell)]
-    public async Task No_variable_chooses_the_server() =>
+    public async Task Environment_variables_do_not_select_the_server() =>
         (await S3Run.InShellAsync(
             _data.Path, $"export AWS_ENDPOINT_URL={Url} WALRUS_URL={Url} AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; walrus s3 status"))
             .AssertFails(1, "There is no file 'data/s3.env'", "--endpoint-url");
@@ -58,7 +58,7 @@ public sealed class S3CommandTests : IDisposable
     [InlineData("AWS_ENDPOINT_URL=nonsense", "an invalid AWS_ENDPOINT_URL")]
     [InlineData("AWS_SECRET_ACCESS_KEY=", "no AWS_SECRET_ACCESS_KEY")]
     [InlineData("AWS_REGION=a\rb", "a control character in AWS_REGION")]
-    public void A_damaged_file_is_named(string line, string fault)
+    public void An_invalid_env_file_is_named_in_the_error(string line, string fault)
     {
         File.AppendAllText(_data.Of("s3.env"), line);
         CliRun.Of("s3", "env", "--data", _data.Path).AssertFails(1, $"s3.env' has {fault}");
@@ -70,13 +70,13 @@ public sealed class S3CommandTests : IDisposable
     [InlineData("s3 env --shell cmd", "sh or powershell")]
     [InlineData("s3 status --data a --url http://a", "only one of")]
     [InlineData("s3 status --endpoint-url http://a/bucket", "only a host and a port")]
-    public void Wrong_usage_is_explained(string arguments, string words) => CliRun.Of(arguments.Split(' ')).AssertFails(2, words);
+    public void Usage_errors_are_explained(string arguments, string words) => CliRun.Of(arguments.Split(' ')).AssertFails(2, words);
 
     [Theory]
     [InlineData("status", "--data")]
     [InlineData("restore", "--data")]
     [InlineData("env", "--url")]
-    public async Task A_server_that_refuses_resets_or_stays_silent_is_named(string command, string option)
+    public async Task A_refused_reset_or_timed_out_connection_is_reported_with_the_URL(string command, string option)
     {
         string[] arguments = [command, option, option == "--url" ? Url : _data.Path];
         (await S3Run.OfAsync(arguments)).AssertFails(1, $"{Url} failed", "refused");
@@ -92,7 +92,7 @@ public sealed class S3CommandTests : IDisposable
     [InlineData("bucket create photos", 200, "<html>", "unexpected content")]
     [InlineData("status", 307, "", "HTTP 307")]
     [InlineData("status", 403, "<Error><Code>AccessDenied</Code><Message>Not\nyou.</Message></Error>", @"AccessDenied: Not\nyou.")]
-    public async Task An_unexpected_answer_is_a_failure(string command, int status, string body, string words)
+    public async Task An_unexpected_response_fails_the_command(string command, int status, string body, string words)
     {
         _server.Listen();
         string answer = $"HTTP/1.1 {status} Status\r\nLocation: {Url}/other\r\nContent-Length: {body.Length}\r\n\r\n{body}";

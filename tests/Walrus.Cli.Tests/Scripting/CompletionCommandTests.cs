@@ -6,7 +6,7 @@ namespace Walrus.Cli.Tests.Scripting;
 public sealed class CompletionCommandTests
 {
     [Fact]
-    public void A_shell_learns_what_may_follow()
+    public void Completion_scripts_and_suggestions_are_printed()
     {
         Assert.Contains("complete -o default -F _walrus walrus", CliRun.Of("completion").Out, StringComparison.Ordinal);
         Assert.Contains("compdef _walrus walrus", CliRun.Of("completion", "zsh").Out, StringComparison.Ordinal);
@@ -20,7 +20,7 @@ public sealed class CompletionCommandTests
     [InlineData("--he", "--help")]
     [InlineData("hel", "")]
     [Needs(Tool.Shell)]
-    public async Task Bash_offers_what_begins_like_the_word(string word, string offered)
+    public async Task Bash_completion_filters_suggestions_by_prefix(string word, string offered)
     {
         string script = $$"""
             walrus() { printf '%s\n' store store-quilt --help; }

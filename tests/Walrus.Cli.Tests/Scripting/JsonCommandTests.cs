@@ -10,7 +10,7 @@ public sealed class JsonCommandTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_command_in_JSON_does_what_its_command_line_does()
+    public async Task A_JSON_command_behaves_like_the_equivalent_command_line()
     {
         string file = _folder.Write("-odd name", [5, 6]);
         string wallet = await network.CreateWalletAsync();
@@ -37,7 +37,7 @@ public sealed class JsonCommandTests(LiveNetwork network) : IDisposable
     [InlineData("""{"command":{"info":{"section":"epoch"}}}""")]
     [InlineData("""{"command":{"info":{"command":"epoch"}}}""")]
     [InlineData("""{"command":{"info":{"command":{"epoch":null}}}}""")]
-    public async Task A_section_may_be_a_command(string text) =>
+    public async Task An_info_section_can_be_given_as_a_subcommand(string text) =>
         Assert.True((await network.RunAsync("json", text)).Json().TryGetProperty("currentEpoch", out _));
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class JsonCommandTests(LiveNetwork network) : IDisposable
     [InlineData("{}", "expected an object with a 'command'")]
     [InlineData("""{"command":{"fly":{}}}""", "there is no command 'fly'")]
     [InlineData("""{"command":{"blobId":{"file":"a","speed":3}}}""", "'blob-id' has no field 'speed'")]
-    public void Other_text_is_explained(string text, string reason) =>
+    public void An_invalid_JSON_command_produces_a_helpful_error(string text, string reason) =>
         CliRun.Of("json", text).AssertFails(1, "This is not a command in JSON", reason, "For example: walrus json");
 
     private static string JsonText(Action<Utf8JsonWriter> writeFields)

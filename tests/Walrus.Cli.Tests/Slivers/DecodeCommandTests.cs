@@ -9,7 +9,7 @@ namespace Walrus.Cli.Tests.Slivers;
 public sealed class DecodeCommandTests
 {
     [Fact]
-    public void Any_slivers_of_one_axis_that_are_enough_give_the_blob() =>
+    public void Any_sufficient_subset_of_slivers_on_one_axis_decodes_the_blob() =>
         Gen.Select(Gen.Int[4, 16], Gen.Byte.Array[0, 3000], Gen.Bool, Gen.UInt).ForAll(
             (shards, bytes, primary, seed) =>
             {
@@ -25,7 +25,7 @@ public sealed class DecodeCommandTests
             iter: 30);
 
     [Fact]
-    public void Damaged_slivers_are_refused_and_others_used()
+    public void Corrupt_slivers_are_rejected_and_the_remaining_slivers_are_used()
     {
         byte[] bytes = [.. Enumerable.Range(0, 1000).Select(i => (byte)i)];
         using EncodedFolder folder = new(10, bytes);
@@ -42,7 +42,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void With_too_few_of_each_axis_it_names_what_is_missing()
+    public void The_error_lists_the_missing_slivers_if_neither_axis_has_enough()
     {
         using EncodedFolder folder = new(10, [1, 2, 3]);
         foreach (int pair in (int[])[0, 1, 2, 4, 5, 6, 7])
@@ -57,7 +57,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void Slivers_of_another_blob_do_not_count()
+    public void Slivers_of_another_blob_are_rejected()
     {
         using EncodedFolder folder = new(7, [.. Enumerable.Repeat((byte)1, 30)]), other = new(7, [.. Enumerable.Repeat((byte)2, 30)]);
         File.Copy(other.PathOf("metadata.bcs"), folder.PathOf("metadata.bcs"), overwrite: true);
@@ -66,7 +66,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void Other_shards_than_those_of_the_blob_are_named()
+    public void A_wrong_shard_count_produces_an_error_with_the_correct_count()
     {
         using EncodedFolder folder = new(10, [1]);
         CliRun.Of("decode", folder.Path, "--n-shards", "7", "--out", folder.OutputPath)
@@ -74,7 +74,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void Metadata_are_needed_and_checked()
+    public void Missing_or_corrupt_metadata_is_rejected()
     {
         using EncodedFolder folder = new(10, [1]);
         folder.Replace("metadata.bcs", file => [.. file, 0]);
@@ -89,7 +89,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void Metadata_are_fuzzed_without_a_crash() =>
+    public void Fuzzed_metadata_does_not_cause_a_crash() =>
         Gen.Select(Gen.Int[0, 700], Gen.Byte, Gen.Int[0, 20]).Array[1, 5].ForAll(
             changes =>
             {
@@ -101,7 +101,7 @@ public sealed class DecodeCommandTests
             iter: 40);
 
     [Fact]
-    public void A_file_in_the_way_is_replaced_only_by_a_blob()
+    public void An_existing_output_file_is_replaced_only_if_decoding_succeeds()
     {
         using EncodedFolder folder = new(10, [1, 2, 3]);
         File.WriteAllBytes(folder.OutputPath, [9]);
@@ -124,7 +124,7 @@ public sealed class DecodeCommandTests
     }
 
     [Fact]
-    public void Json_has_its_fields()
+    public void Json_output_has_the_expected_fields()
     {
         using EncodedFolder folder = new(10, [1, 2, 3]);
         JsonElement json = folder.Decode("--json").Json();

@@ -33,7 +33,7 @@ public sealed class EncodeCommandTests
 
     [Fact]
     [Trait("Category", "Vectors")]
-    public void Files_hold_the_known_bytes()
+    public void Sliver_files_match_the_test_vectors()
     {
         using TemporaryFolder folder = new();
         foreach (BlobCase blob in SmallVectors.Full)
@@ -52,7 +52,7 @@ public sealed class EncodeCommandTests
     }
 
     [Fact]
-    public void Digests_are_printed_on_request_alone()
+    public void Digests_are_printed_only_on_request()
     {
         using TemporaryFolder folder = new();
         string path = folder.Write("blob", [1, 2, 3]);
@@ -87,7 +87,7 @@ public sealed class EncodeCommandTests
     }
 
     [Fact]
-    public void A_folder_without_room_for_the_blob_is_left_as_it_is()
+    public void An_oversized_blob_leaves_the_output_folder_unchanged()
     {
         using TemporaryFolder folder = new();
         string slivers = folder.Of("slivers");
@@ -97,7 +97,7 @@ public sealed class EncodeCommandTests
     }
 
     [Fact]
-    public void A_folder_that_cannot_be_made_is_said()
+    public void An_output_folder_that_cannot_be_created_is_named_in_the_error()
     {
         using TemporaryFolder folder = new();
         string path = folder.Write("blob", [1]);

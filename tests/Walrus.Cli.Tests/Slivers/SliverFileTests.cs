@@ -10,7 +10,7 @@ public sealed class SliverFileTests
     [InlineData(2, 1000)]
     [InlineData(3, 17_000)]
     [InlineData(4, 40_000)]
-    public void Pieces_in_any_order_make_the_sliver(int seed, int largest)
+    public void Pieces_written_in_any_order_produce_the_complete_sliver(int seed, int largest)
     {
         const int Start = 3;
         Random random = new(seed);

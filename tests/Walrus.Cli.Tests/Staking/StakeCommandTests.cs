@@ -7,7 +7,7 @@ namespace Walrus.Cli.Tests.Staking;
 public sealed class StakeCommandTests(LiveNetwork network)
 {
     [Fact]
-    public async Task Stake_comes_and_goes()
+    public async Task Stakes_can_be_created_listed_and_withdrawn()
     {
         string wallet = await network.CreateWalletAsync();
         WalrusNetwork live = await network.GetAsync();
@@ -38,7 +38,7 @@ public sealed class StakeCommandTests(LiveNetwork network)
     }
 
     [Fact]
-    public async Task Bad_stakes_are_explained()
+    public async Task Invalid_stakes_produce_helpful_errors()
     {
         string node = (await network.GetAsync()).Nodes[0].Id.ToString();
         (await network.RunAsync("stake", "--node-ids", node, "--amounts", "0.5", "--wallet", await network.CreateWalletAsync()))

@@ -14,7 +14,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_account_pays_for_what_the_relay_uploads()
+    public async Task The_account_pays_for_a_store_through_a_relay()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "through a relay"u8.ToArray());
@@ -32,7 +32,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_permanent_copy_costs_nothing_unless_another_is_forced()
+    public async Task An_existing_permanent_copy_is_reused_unless_forced()
     {
         string wallet = await network.CreateWalletAsync();
         string[] store =
@@ -51,7 +51,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_blob_that_was_paid_for_and_not_stored_is_not_paid_for_again()
+    public async Task Retrying_a_failed_upload_reuses_the_paid_registration()
     {
         string wallet = await network.CreateWalletAsync();
         string[] store = ["store", _folder.Write("file", "twice"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet, "--json"];
@@ -72,7 +72,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_relay_that_cannot_serve_is_found_out_before_anything_is_spent()
+    public async Task An_unusable_relay_is_detected_before_anything_is_spent()
     {
         string wallet = await network.CreateWalletAsync();
         string[] store = ["store", _folder.Write("file", "early"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet];
@@ -89,7 +89,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task An_account_without_enough_WAL_is_told_so()
+    public async Task An_account_without_WAL_gets_a_helpful_error()
     {
         string wallet = await network.CreateWalletAsync(wal: 0);
         (await network.RunAsync("store", _folder.Write("file", "poor"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet))
@@ -97,7 +97,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_quilt_goes_the_same_way()
+    public async Task A_quilt_can_be_stored_through_a_relay()
     {
         string wallet = await network.CreateWalletAsync();
         string[] store =

@@ -13,7 +13,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Every_kind_of_key_is_refused_before_the_gateway_is_asked()
+    public void Every_kind_of_key_is_rejected_before_the_gateway_is_contacted()
     {
         using var tls = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string[] secrets =
@@ -56,7 +56,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [InlineData("node rehearse 0 --admin-token-file KEY --url http://127.0.0.1:9", "--admin-token-file does not exist")]
     [InlineData("info --url http://ann:a/KEY@walrus.test", "http://***@walrus.test")]
     [InlineData("info --url ftp://ann:KEY@walrus.test", "ftp://***@walrus.test")]
-    public void No_error_repeats_a_secret(string line, string words)
+    public void Error_messages_do_not_echo_secrets(string line, string words)
     {
         string error = CliRun.Of(line.Replace("KEY", Key, StringComparison.Ordinal).Split(' ')).Error;
         Assert.Contains(words, error, StringComparison.Ordinal);
@@ -68,7 +68,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [InlineData("cluster genesis --out -")]
     [InlineData("operator init --out -")]
     [InlineData("s3 receipt photos/a --out -")]
-    public void Nothing_is_written_to_a_file_named_dash(string line) => CliRun.Of(line.Split(' ')).AssertFails(2, "not standard output");
+    public void A_dash_is_rejected_as_an_output_path(string line) => CliRun.Of(line.Split(' ')).AssertFails(2, "not standard output");
 
     private string Write(string name, string text) => _folder.Write(name, Encoding.UTF8.GetBytes(text));
 }

@@ -48,7 +48,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public void Unusable_names_and_types_are_refused()
+    public void Invalid_names_and_content_types_are_rejected()
     {
         CliRun.Of("store", "a", "b", "--name", "c").AssertFails(2, "Use --name with one file only.");
         CliRun.Of("store", "a", "--name", "c", "--no-name").AssertFails(2, "Use only one of --name and --no-name.");
@@ -57,7 +57,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Files_of_any_name_and_size_come_with_the_official_fields()
+    public async Task Json_output_has_the_official_fields_for_files_of_any_name_and_size()
     {
         string wallet = await network.CreateWalletAsync();
         string[] files = [_folder.Write("Größe – 大 '1'.txt", new byte[100_000]), _folder.Write("empty", [])];
@@ -67,7 +67,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_wrong_name_among_several_costs_nothing()
+    public async Task Nothing_is_stored_if_one_of_several_files_is_invalid()
     {
         string wallet = await network.CreateWalletAsync();
         string good = _folder.Write("good", [1]);
@@ -100,7 +100,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Who_watches_sees_what_is_stored_and_what_the_nodes_have_yet_to_confirm()
+    public async Task Progress_shows_the_stored_bytes_and_the_wait_for_confirmations()
     {
         string wallet = await network.CreateWalletAsync();
         using HttpMessageHandler way = await network.CreateHandlerAsync();
@@ -116,7 +116,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_lifetime_is_a_number_of_epochs_or_an_epoch_or_a_time()
+    public async Task The_lifetime_can_be_given_as_an_epoch_count_an_end_epoch_or_a_time()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", [4, 2]);
@@ -145,7 +145,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_dry_run_names_the_price_and_pays_nothing()
+    public async Task A_dry_run_reports_the_same_cost_as_a_real_store()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", new byte[1_000]);
@@ -163,7 +163,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_permanent_copy_is_used_unless_another_is_forced()
+    public async Task An_existing_permanent_copy_is_reused_unless_forced()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "permanent"u8.ToArray());
@@ -177,7 +177,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_shared_blob_has_no_owner()
+    public async Task Storing_with_share_creates_a_shared_blob_object()
     {
         string file = _folder.Write("file", "shared"u8.ToArray());
         JsonElement created = (await network.RunAsync("store", file, "--share", "--json"))
@@ -188,7 +188,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_key_file_the_gateway_keeps_what_it_stores()
+    public async Task The_gateway_owns_the_blob_if_there_is_no_key_file()
     {
         string file = _folder.Write("file", "from any folder"u8.ToArray());
         CliRun stored = await network.RunAsync("store", file);
@@ -201,7 +201,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public void Without_a_gateway_nothing_is_stored()
+    public void Store_fails_without_a_gateway_or_without_files()
     {
         CliRun.Of("store", _folder.Write("file", [1])).AssertFails(1, "cannot be reached", "Is the network running?");
         CliRun.Of("store").AssertFails(2, "FILES");

@@ -17,7 +17,7 @@ public sealed class TokenCommandTests : IDisposable
     [Theory]
     [InlineData("HS256")]
     [InlineData("HS512")]
-    public void A_token_is_signed_as_the_gateway_wants_it(string algorithm)
+    public void A_token_has_a_valid_signature_and_the_requested_claims(string algorithm)
     {
         CliRun run = CliRun.Of("token", "--secret", SecretFile(), "--algorithm", algorithm, "--expires-in", "60s", "--max-epochs", "5");
         run.AssertDone();
@@ -30,7 +30,7 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Fact]
-    public void Each_file_is_stored_with_a_token_of_its_own_that_nothing_else_gets()
+    public void Each_file_uses_its_own_token_and_tokens_are_never_leaked()
     {
         CliRun made = CliRun.Of("token", "--secret", SecretFile(), "--count", "2", "--json");
         string[] tokens = [.. made.Json().GetProperty("tokens").EnumerateArray().Select(static token => token.GetString()!)];
@@ -46,7 +46,7 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_name_of_a_file_is_not_repeated()
+    public void A_secret_passed_instead_of_a_file_name_is_not_echoed()
     {
         string file = _folder.Write("file", [1]);
         using GuardedGateway gateway = new();

@@ -8,7 +8,7 @@ namespace Walrus.Cli.Tests.Verification;
 public sealed class VerifyChallengeCommandTests
 {
     [Fact]
-    public void A_transcript_says_why_shards_were_paid()
+    public void The_report_explains_why_each_shard_was_or_was_not_paid()
     {
         using TemporaryFolder folder = new();
         string file = Write(folder, TranscribedChallenge.Create());
@@ -27,7 +27,7 @@ public sealed class VerifyChallengeCommandTests
     }
 
     [Fact]
-    public void What_does_not_hold_is_named()
+    public void An_invalid_transcript_is_rejected_with_the_reason()
     {
         using TemporaryFolder folder = new();
         ChallengeTranscript transcript = TranscribedChallenge.Create();

@@ -25,7 +25,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_data_folder_is_executed_again_to_its_end()
+    public async Task A_valid_data_folder_is_replayed_to_its_last_block()
     {
         await WriteAsync(_network.Blocks, _network.Handovers, _proof.Checkpoint);
         JsonElement json = CliRun.Of("verify", "ledger", _folder.Path, "--json").Json();
@@ -47,7 +47,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_signatures_the_blocks_alone_are_checked()
+    public async Task A_ledger_without_checkpoints_is_verified_from_its_blocks_alone()
     {
         await WriteAsync(_network.Blocks, [], null);
         JsonElement json = CliRun.Of("verify", "ledger", _folder.Path, "--json").Json();
@@ -56,7 +56,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_changed_block_does_not_follow()
+    public async Task A_modified_block_fails_verification()
     {
         Block changed = _network.Blocks[4];
         List<Block> blocks = [.. _network.Blocks];
@@ -66,21 +66,21 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_journal_that_starts_at_a_snapshot_is_not_called_invalid()
+    public async Task A_journal_that_starts_at_a_snapshot_is_reported_as_unverifiable()
     {
         await WriteAsync(_network.Blocks[4..], [], null);
         CliRun.Of("verify", "ledger", _folder.Path).AssertFails(1, "starts at block 5", "snapshot");
     }
 
     [Fact]
-    public async Task A_ledger_that_lacks_what_was_signed_does_not_hold()
+    public async Task A_ledger_that_ends_before_its_signed_checkpoint_fails_verification()
     {
         await WriteAsync(_network.Blocks[..^2], [], _proof.Checkpoint);
         CliRun.Of("verify", "ledger", _folder.Path).AssertFails(1, "signed block 15", "ends at height 13");
     }
 
     [Fact]
-    public async Task Signatures_under_other_blocks_do_not_hold()
+    public async Task Signatures_for_different_blocks_fail_verification()
     {
         Checkpoint other = _proof.Checkpoint with { Header = _proof.Checkpoint.Header with { TimestampMs = 7 } };
         await WriteAsync(_network.Blocks, [_network.Handovers[1], _network.Handovers[0]], other);
@@ -88,7 +88,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_network_and_a_folder_without_a_ledger_are_said_to_be_so()
+    public async Task A_wrong_genesis_or_a_folder_without_a_ledger_produces_a_helpful_error()
     {
         await WriteAsync(_network.Blocks, [], null);
         string other = _folder.Write("genesis", BcsFormat.ToBytes(_network.Genesis with { Name = "another" }));
@@ -97,7 +97,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
-    public void Certificates_that_were_checked_ahead_are_not_checked_again_where_blocks_are_executed()
+    public void Certificates_verified_in_advance_are_not_verified_again_during_execution()
     {
         CountingVerifier certificates = new();
         LedgerAudit audit = new(_network.Genesis, certificates);

@@ -30,7 +30,7 @@ public sealed class VerifyProofCommandTests
     }
 
     [Fact]
-    public void Plain_bytes_serve_as_well()
+    public void Raw_BCS_files_are_accepted()
     {
         using TemporaryFolder folder = new();
         (byte[] proof, byte[] genesis) = ReadExample();
@@ -38,7 +38,7 @@ public sealed class VerifyProofCommandTests
     }
 
     [Fact]
-    public void So_does_JSON_in_any_encoding()
+    public void JSON_files_are_accepted_in_any_text_encoding()
     {
         using TemporaryFolder folder = new();
         string expected = CliRun.Of("verify", "proof", Example, "--genesis", Example).Out;
@@ -48,7 +48,7 @@ public sealed class VerifyProofCommandTests
     }
 
     [Fact]
-    public void A_receipt_in_any_encoding_gets_a_verdict_in_words()
+    public void A_receipt_in_any_text_encoding_produces_a_readable_verdict()
     {
         using TemporaryFolder folder = new();
         DateTimeOffset retention = new(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -62,7 +62,7 @@ public sealed class VerifyProofCommandTests
     }
 
     [Fact]
-    public void What_does_not_hold_is_named()
+    public void An_invalid_proof_is_rejected_with_the_reason()
     {
         using TemporaryFolder folder = new();
         (byte[] proof, byte[] genesis) = ReadExample();
@@ -97,10 +97,10 @@ public sealed class VerifyProofCommandTests
     [InlineData("verify proof a --url ftp://b")]
     [InlineData("verify proof a --min-height -1")]
     [InlineData("verify ledger")]
-    public void Wrong_usage_is_said(string arguments) => CliRun.Of(arguments.Split(' ')).AssertFails(2, "--help' shows how to use it.");
+    public void Misuse_suggests_help(string arguments) => CliRun.Of(arguments.Split(' ')).AssertFails(2, "--help' shows how to use it.");
 
     [Fact]
-    public void A_gateway_that_is_not_there_is_named() =>
+    public void An_unreachable_gateway_is_named_in_the_error() =>
         CliRun.Of("verify", "proof", Example, "--url", "http://gateway.test")
             .AssertFailsAfterWarning("http://gateway.test", "cannot be reached", "--url");
 
