@@ -5,7 +5,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>The account that a command pays and signs with, from its key file.</summary>
+/// <summary>Loads the account that a command pays and signs with from its key file.</summary>
 internal static class AccountKey
 {
     public const string Variable = "WALRUS_WALLET";
@@ -13,21 +13,24 @@ internal static class AccountKey
 
     public static Option<string> Option() => new("--wallet") { Description = Describe("that signs and pays"), HelpName = "FILE" };
 
-    /// <summary>The option's description, for commands in which the account does not just sign and pay.</summary>
+    /// <summary>Returns the option's description, for commands in which the account has a role other than signing and paying.</summary>
     public static string Describe(string role) => $"Key file of the account {role}; {Variable} or {DevelopmentKey} if not given.";
 
     /// <summary>
-    /// The account of the file given, or of the environment or the configuration, or of the development network started in this folder.
+    /// Loads the account from the option, the environment or the configuration, or else from the development network that was started in
+    /// this folder.
     /// </summary>
     /// <exception cref="CommandFailedException">The file does not exist, or is not a key file.</exception>
     public static Ed25519Account Load(ParseResult parsed, Option<string> option) => Read(PathOf(parsed, option) ?? DevelopmentKey);
 
-    /// <summary>The same, or null if no file was given and no development network was started in this folder.</summary>
+    /// <summary>
+    /// Loads the account, or returns null if no file was specified and no development network was started in this folder.
+    /// </summary>
     /// <inheritdoc cref="Load"/>
     public static Ed25519Account? Find(ParseResult parsed, Option<string> option) =>
         (PathOf(parsed, option) ?? (File.Exists(DevelopmentKey) ? DevelopmentKey : null)) is { } path ? Read(path) : null;
 
-    /// <summary>The seed in the key file that an option names.</summary>
+    /// <summary>Reads the seed from the key file that an option specifies.</summary>
     public static byte[] ReadSeed(string path, string option)
     {
         if (!File.Exists(path) && IsKey(path))
@@ -46,7 +49,7 @@ internal static class AccountKey
         return parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(Variable) ?? configured;
     }
 
-    /// <summary>No error may repeat a key that was given in place of its file.</summary>
+    /// <summary>Detects a key that was passed instead of a file path, so that no error message echoes it.</summary>
     private static bool IsKey(string path) => AccountKeyFile.Parse(path) is not null;
 
     private static Ed25519Account Read(string path) => File.Exists(path) || IsKey(path)

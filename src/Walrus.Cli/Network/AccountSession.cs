@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>An account at a gateway for the length of one command.</summary>
+/// <summary>An account's connection to a gateway for the duration of one command.</summary>
 internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ulong? maxFee = null)
 {
     private readonly AccountClient _client = new(gateway.Ledger, account);
@@ -18,7 +18,7 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ul
     /// <summary>The objects that the account owns.</summary>
     public OwnedObjects Owned { get; } = new(gateway.Ledger, account.Address);
 
-    /// <summary>Executes commands on the ledger, either all of them or none.</summary>
+    /// <summary>Executes commands on the ledger in one atomic transaction.</summary>
     public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
     {
         TransactionBuilder transaction = new();
@@ -35,10 +35,10 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ul
     }
 }
 
-/// <summary>Looks into what a transaction did.</summary>
+/// <summary>Helpers for inspecting a transaction's effects.</summary>
 internal static class Effects
 {
-    /// <summary>The one event of a kind.</summary>
+    /// <summary>Returns the transaction's only event of the given type.</summary>
     public static T Event<T>(this TransactionEffects effects) where T : EventBody =>
         effects.Events.Select(static item => item.Body).OfType<T>().Single();
 }

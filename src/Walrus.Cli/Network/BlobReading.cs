@@ -4,11 +4,11 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>Reads blobs for a command: shows how far a read is, and says what became of a blob that is gone.</summary>
+/// <summary>Reads blobs for a command. It shows progress, and reports when a missing blob expired or was deleted.</summary>
 internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConsole console)
 {
     /// <summary>Copies a blob to <paramref name="destination"/>.</summary>
-    /// <exception cref="CommandFailedException">It has ended.</exception>
+    /// <exception cref="CommandFailedException">The blob has expired or was deleted.</exception>
     public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellationToken)
     {
         // A blob that is printed to a terminal must not mix with the progress line.
@@ -27,7 +27,7 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
         }
     }
 
-    /// <summary>The line on the terminal, from the moment that the size of the blob is known.</summary>
+    /// <summary>A progress line that starts once the blob's size is known.</summary>
     private sealed class Line(CommandConsole console) : IProgress<ReadProgress>, IDisposable
     {
         private ProgressLine? _line;

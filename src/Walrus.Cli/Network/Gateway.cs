@@ -4,14 +4,14 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>A connection to a gateway for the length of one command.</summary>
+/// <summary>A connection to a gateway for the duration of one command.</summary>
 internal sealed class Gateway : IDisposable
 {
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(60);
 
     private readonly HttpMessageHandler? _sockets;
 
-    /// <summary>Connects by <paramref name="network"/>, which is not disposed; by sockets if it is null.</summary>
+    /// <summary>Creates a connection that uses <paramref name="network"/> without disposing it, or uses sockets if it is null.</summary>
     public Gateway(Uri url, HttpMessageHandler? network)
     {
         _sockets = network is null ? HttpHandlers.Create() : null;
@@ -23,13 +23,13 @@ internal sealed class Gateway : IDisposable
 
     public HttpClient Http { get; }
 
-    /// <summary>The same connections, for requests that may take as long as they need.</summary>
+    /// <summary>A client that shares the same connections but has no timeout.</summary>
     public HttpClient Uploads { get; }
 
     public LedgerClient Ledger { get; }
 
-    /// <summary>Runs a command's work to its end, with errors of the network in the words of its user.</summary>
-    /// <exception cref="CommandFailedException">The network refused or could not be reached.</exception>
+    /// <summary>Runs a command's work to completion, and converts network errors to messages for the user.</summary>
+    /// <exception cref="CommandFailedException">The network rejected a request or could not be reached.</exception>
     public static int Run(Func<CancellationToken, Task> work)
     {
         using Interruption interruption = new();
@@ -44,8 +44,8 @@ internal sealed class Gateway : IDisposable
         }
     }
 
-    /// <summary>The parameters of the network that a gateway describes.</summary>
-    /// <exception cref="CommandFailedException">No network has that many shards.</exception>
+    /// <summary>Returns the encoding parameters of the network that a gateway describes.</summary>
+    /// <exception cref="CommandFailedException">The number of shards is out of range.</exception>
     public static RedStuffParameters ParametersOf(LedgerInfo info) =>
         info.Shards is >= RedStuffParameters.MinShards and <= RedStuffParameters.MaxShards
             ? new RedStuffParameters(info.Shards)

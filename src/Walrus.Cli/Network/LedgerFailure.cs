@@ -4,7 +4,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>Says why the ledger refused a transaction, and what its user can do.</summary>
+/// <summary>Explains why the ledger rejected a transaction, and what the user can do.</summary>
 internal static class LedgerFailure
 {
     private const string NothingSpent = "Nothing was spent.";
@@ -69,16 +69,16 @@ internal static class LedgerFailure
     };
 
     /// <summary>
-    /// The failure of a command whose transaction was refused. Scripts find the ledger's own name of the reason in parentheses.
+    /// Creates the error for a rejected transaction. The message includes the ledger's reason code in parentheses, for use by scripts.
     /// </summary>
     public static CommandFailedException Explain(TransactionAbortedException refused) =>
         Explain(refused.Reason, Known.GetValueOrDefault(refused.Reason, Unknown), Spent(refused));
 
-    /// <summary>What an aborted transaction has cost, as a sentence.</summary>
+    /// <summary>Returns a sentence that states how much an aborted transaction cost.</summary>
     public static string Spent(TransactionAbortedException refused) =>
         refused.Fee == 0 ? NothingSpent : $"Only the fee of {HumanText.Wal(refused.Fee)} was spent.";
 
-    /// <summary>The failure that a reason means, or null if it is not one that users meet.</summary>
+    /// <summary>Creates the error for a reason code, or returns null if the code is not one that users normally encounter.</summary>
     public static CommandFailedException? Find(string reason) =>
         Known.TryGetValue(reason, out (string Why, string Next) known) ? Explain(reason, known, NothingSpent) : null;
 

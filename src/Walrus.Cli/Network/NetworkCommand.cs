@@ -5,13 +5,13 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>Commands that ask a gateway, or sign for an account: their options, their connection, and how they end.</summary>
+/// <summary>Sets up the options, the connection and the output of commands that query a gateway or sign for an account.</summary>
 internal static class NetworkCommand
 {
     public static Option<string> MaxFeeOption() =>
         WalOption.Create("--max-fee", "The maximum fee for each transaction, on a network that charges fees.");
 
-    /// <summary>Gives a command --url and the work that it does with a gateway.</summary>
+    /// <summary>Adds --url to a command, and sets an action that runs against the gateway.</summary>
     public static Command Asks(
         this Command command, CommandConsole console, Func<Gateway, ParseResult, CancellationToken, Task<IReport>> work)
     {
@@ -25,7 +25,7 @@ internal static class NetworkCommand
         return command;
     }
 
-    /// <summary>Gives a command --wallet, --max-fee and --url, and the work that it does for an account.</summary>
+    /// <summary>Adds --wallet, --max-fee and --url to a command, and sets an action that runs on behalf of the account.</summary>
     public static Command Signs(
         this Command command, CommandConsole console, Func<AccountSession, ParseResult, CancellationToken, Task<IReport>> work)
     {

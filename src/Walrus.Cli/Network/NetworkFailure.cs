@@ -10,13 +10,15 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>Errors of the network in the words of its user: what failed, whether WAL was spent, what to type next.</summary>
+/// <summary>Converts network errors to messages that tell the user what failed, whether WAL was spent, and what to run next.</summary>
 internal static class NetworkFailure
 {
     private const string NotReached =
         "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
-    /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
+    /// <summary>
+    /// Converts a network exception to an error for the user, or returns null if the exception is not related to the network.
+    /// </summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
         WalrusException { InnerException: InvalidManifestException } invalid =>
@@ -53,19 +55,21 @@ internal static class NetworkFailure
         _ => null,
     };
 
-    /// <summary>The failure that an exception means, of the network or of this machine; null if it is a fault of this program.</summary>
+    /// <summary>
+    /// Converts a network or local exception to an error for the user, or returns null if it indicates a bug in this program.
+    /// </summary>
     public static CommandFailedException? ExplainAny(Exception exception) =>
         Explain(exception) ?? (Failure.Explain(exception) is { } known ? new CommandFailedException(known.Message, known.Next) : null);
 }
 
-/// <summary>Says why a gateway did not store a blob, who has paid for what, and what its user can do.</summary>
+/// <summary>Explains why a gateway did not store a blob, what has already been paid, and what the user can do.</summary>
 internal static class StoreRefusal
 {
     private const string PaidForSpace = "The gateway may have paid for space already. "
         + "Run the same command again within this epoch: it uses that space and does not pay twice.";
 
     /// <summary>
-    /// The failure of a command whose blob was refused. Scripts find the gateway's own name of the reason in parentheses.
+    /// Creates the error for a rejected blob. The message includes the gateway's reason code in parentheses, for use by scripts.
     /// </summary>
     public static CommandFailedException Explain(StoreRefusedException refused)
     {

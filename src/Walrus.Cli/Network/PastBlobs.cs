@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>Blobs that the network stored once.</summary>
+/// <summary>Looks up blobs that the network no longer stores.</summary>
 internal static class PastBlobs
 {
-    /// <summary>How a blob ended, or null if the gateway cannot tell.</summary>
+    /// <summary>Finds when a blob expired or was deleted, or returns null if the gateway does not know.</summary>
     public static async Task<BlobEnd?> TryFindPastEndAsync(this LedgerClient ledger, BlobId blob, CancellationToken cancellationToken)
     {
         try
@@ -16,12 +16,12 @@ internal static class PastBlobs
         }
         catch (LedgerApiException)
         {
-            // It keeps no events, or they are damaged: that the blob is not there is true all the same.
+            // The gateway keeps no events, or its events are corrupt. The caller can still report that the blob is missing.
             return null;
         }
     }
 
-    /// <summary>The blob's fate, as the end of a sentence.</summary>
+    /// <summary>Describes how the blob ended, as a phrase that completes a sentence.</summary>
     public static string Describe(this BlobEnd end) =>
         $"{(end.IsDeleted ? "was deleted" : "expired")} at {HumanText.Time(end.Time)}, epoch {end.Epoch}";
 }

@@ -7,7 +7,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary><c>walrus read-balance</c>: the account's channel to a gateway, from which reads are paid.</summary>
+/// <summary><c>walrus read-balance</c>: manages the account's payment channel to a gateway, which pays for reads.</summary>
 internal static class ReadBalanceCommand
 {
     public static Command Create(CommandConsole console)

@@ -12,7 +12,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary><c>walrus read</c>: a blob from a gateway, paid for if the gateway charges.</summary>
+/// <summary><c>walrus read</c>: reads a blob from a gateway, and pays if the gateway charges for reads.</summary>
 internal static class ReadCommand
 {
     private const string StandardOutput = "-";

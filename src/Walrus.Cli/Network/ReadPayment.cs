@@ -7,7 +7,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>The options of commands that read, where reading may cost.</summary>
+/// <summary>The payment options of commands that read blobs.</summary>
 internal sealed class ReadPayment
 {
     private readonly Option<string> _limit =
@@ -20,11 +20,11 @@ internal sealed class ReadPayment
         command.Options.Add(_wallet);
     }
 
-    /// <summary>The account that pays. Without a limit nothing is paid, and any key will do.</summary>
+    /// <summary>Loads the account that pays. Without a limit, nothing is paid, so a placeholder key is used.</summary>
     public Ed25519Account LoadAccount(ParseResult parsed) =>
         parsed.Frost(_limit) is null ? Ed25519Account.FromSeed(new byte[Ed25519Account.SeedLength]) : AccountKey.Load(parsed, _wallet);
 
-    /// <summary>Reads from a gateway, and pays within the limit.</summary>
+    /// <summary>Creates a reader for a gateway that pays up to the limit.</summary>
     public BlobReading Open(
         ParseResult parsed, Gateway gateway, Ed25519Account account, CommandConsole console,
         ConsistencyCheck check = ConsistencyCheck.Default) =>

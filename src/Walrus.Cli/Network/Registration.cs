@@ -6,16 +6,16 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>A blob that an account wants to register with space of its own.</summary>
+/// <summary>A request to buy space and register a blob for an account.</summary>
 /// <param name="Blob">The blob id.</param>
-/// <param name="Root">Root of the Merkle tree over the sliver pairs.</param>
-/// <param name="Size">Bytes before encoding.</param>
-/// <param name="Epochs">Lifetime in epochs, the current one included.</param>
-/// <param name="Deletable">Whether the owner may delete it before its end.</param>
+/// <param name="Root">The root of the Merkle tree over the sliver pairs.</param>
+/// <param name="Size">The unencoded size in bytes.</param>
+/// <param name="Epochs">The lifetime in epochs, including the current epoch.</param>
+/// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
 internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint Epochs, bool Deletable)
 {
     /// <summary>Buys the space and registers the blob.</summary>
-    /// <exception cref="CommandFailedException">The network does not sell space for so long.</exception>
+    /// <exception cref="CommandFailedException">The lifetime exceeds the network's maximum.</exception>
     public async Task<Registered> SubmitAsync(AccountSession account, CancellationToken cancellationToken)
     {
         LedgerInfo info = await account.Gateway.Ledger.GetInfoAsync(cancellationToken);
@@ -38,6 +38,6 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
 
 /// <summary>The result of a registration.</summary>
 /// <param name="Blob">The new blob object.</param>
-/// <param name="Cost">FROST that the account paid.</param>
-/// <param name="Transaction">The transaction.</param>
+/// <param name="Cost">The amount that the account paid, in FROST.</param>
+/// <param name="Transaction">The transaction's digest.</param>
 internal sealed record Registered(LedgerBlob Blob, ulong Cost, TransactionDigest Transaction);

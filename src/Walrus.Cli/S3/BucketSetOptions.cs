@@ -7,7 +7,9 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary>The options of <c>walrus s3 bucket set</c>: the quota, and short forms of the S3 calls that most buckets need.</summary>
+/// <summary>
+/// The options of <c>walrus s3 bucket set</c>, which set the quota and offer shortcuts for the most common S3 bucket settings.
+/// </summary>
 internal sealed class BucketSetOptions
 {
     private const string None = "none";
@@ -78,12 +80,14 @@ internal sealed class BucketSetOptions
     private static long? ParseQuota(string text) =>
         text == None ? 0 : Quantity.TryParseSize(text, out long bytes) && bytes > 0 ? bytes : null;
 
-    /// <summary>Browsers send an origin without a slash at its end.</summary>
+    /// <summary>Splits a list of origins and removes trailing slashes, because browsers send origins without them.</summary>
     private static IEnumerable<string> Split(string origins) => origins.Split(',').Select(static origin => origin.Trim().TrimEnd('/'));
 
     private static bool IsOrigin(string text) => text == "*" || text.Split('/') is [[_, .., ':'], "", [_, ..]];
 
-    /// <summary>A page needs the ETag of each part to complete a multipart upload.</summary>
+    /// <summary>
+    /// Builds the CORS configuration. It exposes the ETag header, because a page needs each part's ETag to complete a multipart upload.
+    /// </summary>
     private static string DescribeCors(string origins)
     {
         XElement rule = new(

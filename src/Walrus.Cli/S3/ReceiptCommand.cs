@@ -7,7 +7,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.Cli.S3;
 
-/// <summary><c>walrus s3 receipt</c>: saves the proofs that a locked version is in permanent blobs.</summary>
+/// <summary><c>walrus s3 receipt</c>: saves the proofs that a locked version is stored in permanent blobs.</summary>
 internal static class ReceiptCommand
 {
     public static Command Create(CommandConsole console)

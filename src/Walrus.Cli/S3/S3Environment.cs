@@ -4,20 +4,20 @@ using Walrus.Client.S3;
 
 namespace Walrus.Cli.S3;
 
-/// <summary>The address and key of an S3 server, read from variables and written as variables.</summary>
+/// <summary>The URL and credentials of an S3 server, which are read from and exported as environment variables.</summary>
 internal sealed class S3Environment
 {
     public const string EndpointVariable = "AWS_ENDPOINT_URL";
     public const string EndpointForm = $"{NetworkOptions.UrlForm} and has only a host and a port";
 
-    // Left over from another provider, these would override the exports or be sent along with them.
+    // If these are left over from another provider, they would override the exported variables or be sent along with them.
     private static readonly string[] Conflicting = ["AWS_ENDPOINT_URL_S3", "AWS_PROFILE", "AWS_SESSION_TOKEN"];
 
     private readonly Uri _endpoint;
     private readonly string _accessKey, _secretKey, _region;
 
     /// <param name="source">The origin of the variables, for error messages.</param>
-    /// <param name="variables">Looks a variable up.</param>
+    /// <param name="variables">Returns the value of a variable.</param>
     public S3Environment(string source, Func<string, string?> variables)
     {
         _endpoint = FindEndpoint(Read(EndpointVariable)) ?? throw Wrong($"an invalid {EndpointVariable}: expected {EndpointForm}");
@@ -45,13 +45,13 @@ internal sealed class S3Environment
         ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"),
         ("RCLONE_CONFIG_WALRUS_ENDPOINT", Url), ("RCLONE_CONFIG_WALRUS_ENV_AUTH", "true"),
 
-        // Older versions of rclone would ask for private objects, which a public bucket refuses.
+        // Older versions of rclone would otherwise request a private ACL, which a public bucket rejects.
         ("RCLONE_CONFIG_WALRUS_ACL", "bucket-owner-full-control"),
         .. TrustedAuthorities,
     ];
 
-    // walrus and the tools written in Go read SSL_CERT_FILE.
-    // The AWS command and boto3 read this one; AWS_CA_BUNDLE breaks older rclones.
+    // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE is not used,
+    // because it breaks older versions of rclone.
     private (string, string)[] TrustedAuthorities =>
         _endpoint.Scheme == Uri.UriSchemeHttps && Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file
             ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
@@ -66,7 +66,9 @@ internal sealed class S3Environment
 
     public S3Client Connect(HttpMessageHandler network, TimeProvider clock) => new(network, _endpoint, _accessKey, _secretKey, clock);
 
-    /// <summary>Names are fixed and values quoted, so no file or gateway can make the shell run a command.</summary>
+    /// <summary>
+    /// Exports the variables. The names are fixed and the values are quoted, so a file or gateway cannot inject a shell command.
+    /// </summary>
     public IReport Export(bool forPowerShell) => new Report(
         output =>
         {
@@ -79,10 +81,10 @@ internal sealed class S3Environment
         json =>
             Variables.Aggregate(new FieldReport(), static (fields, variable) => fields.Add(variable.Name, variable.Value)).WriteJson(json));
 
-    /// <summary>The text as one literal word of a POSIX shell.</summary>
+    /// <summary>Quotes a string as one literal word for a POSIX shell.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    // PowerShell also ends a string at typographic quotes, and may decode our output in another code page: only ASCII is safe.
+    // Only ASCII is safe, because PowerShell also ends a string at typographic quotes and may decode the output in another code page.
     private static string QuoteForPowerShell(string text) =>
         $"'{string.Concat(text.Select(EscapeForPowerShell))}'";
 

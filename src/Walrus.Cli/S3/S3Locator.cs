@@ -8,7 +8,10 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary>The options that name an S3 server. No variable does: <c>AWS_ENDPOINT_URL</c> may well point to another provider.</summary>
+/// <summary>
+/// The options that select an S3 server. Environment variables never select it, because <c>AWS_ENDPOINT_URL</c> may point to another
+/// provider.
+/// </summary>
 internal sealed class S3Locator
 {
     public const string Choices =

@@ -3,7 +3,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Network;
 
-/// <summary>Blobs that the network no longer stores, in a network of their own, as epochs pass.</summary>
+/// <summary>Tests blobs that the network no longer stores. These tests advance epochs, so they use their own network.</summary>
 public sealed class PastBlobTests : IAsyncLifetime
 {
     private readonly LiveNetwork _network = new();

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Network;
 
-/// <summary>The commands that talk to a network, against one.</summary>
+/// <summary>Tests the network commands against a real network.</summary>
 public sealed class RealNetworkTests : IAsyncLifetime
 {
     private static readonly byte[] Bytes = [1, 2, 3];
@@ -61,7 +61,7 @@ public sealed class RealNetworkTests : IAsyncLifetime
         "register", "--blob-id", Blob.BlobId.ToString(), "--root-hash", root, "--size",
         $"{Bytes.Length}", "--epochs", $"{epochs}", "--wallet", _wallet, "--json");
 
-    // A command blocks its thread to the end.
+    // A command blocks its thread until it finishes.
     private async Task<CliRun> RunAsync(params string[] arguments)
     {
         using HttpMessageHandler gateway = _network.CreateGatewayHandler();

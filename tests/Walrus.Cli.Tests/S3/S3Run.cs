@@ -16,7 +16,7 @@ internal static class S3Run
         return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
     });
 
-    /// <summary>Runs a script in a shell that has the command.</summary>
+    /// <summary>Runs a script in a shell in which the <c>walrus</c> command is defined.</summary>
     public static async Task<CliRun> InShellAsync(string folder, string script)
     {
         string[] arguments =

@@ -7,7 +7,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.Cli.Tests.S3;
 
-/// <summary>The commands against a server process. One test, because each start takes seconds.</summary>
+/// <summary>Tests the commands against a server process. There is only one test, because each server start takes several seconds.</summary>
 [Needs(Tool.Shell)]
 public sealed class S3ServerTests : IDisposable
 {
@@ -46,7 +46,7 @@ public sealed class S3ServerTests : IDisposable
             Assert.Equal(2, (await RunAsync("snapshot --json")).Json().GetProperty("objects").GetInt32());
             (await RunAsync("restore")).AssertFails(1, "DatabaseIsCurrent: ");
 
-            // Only the snapshot of a clean stop has this one.
+            // This object is included only in the snapshot that a clean shutdown takes.
             (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, "/photos/last", body: objects["/photos/last"] = [4])))
                 .EnsureSuccessStatusCode();
             Assert.Equal(0, await server.TerminateAsync());
