@@ -28,9 +28,9 @@ internal sealed class SliverFolder
     public List<(string Name, string Reason)> Refused { get; } = [];
 
     /// <summary>Opens a folder by reading the metadata.</summary>
-    /// <exception cref="CommandFailedException">There is no such folder, or it has no metadata.</exception>
+    /// <exception cref="CommandFailedException">The folder or its metadata is missing, or the shard count differs.</exception>
     /// <exception cref="BcsException">The metadata is corrupt.</exception>
-    /// <exception cref="InvalidMetadataException">The metadata is for a network with a different number of shards.</exception>
+    /// <exception cref="InvalidMetadataException">The metadata is not valid for the given parameters.</exception>
     public static SliverFolder Open(string path, RedStuffParameters parameters)
     {
         if (!Directory.Exists(path))
