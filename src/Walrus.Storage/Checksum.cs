@@ -4,16 +4,16 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Storage;
 
-/// <summary>CRC-32C (Castagnoli), by the processor's own instruction where it has one.</summary>
+/// <summary>Computes CRC-32C (Castagnoli), using the hardware instruction where available.</summary>
 internal static class Checksum
 {
-    // The instruction can be started every cycle and takes three, so three stretches are read side by side.
+    // The instruction has a latency of three cycles but can start every cycle, so three lanes are processed in parallel.
     private const int LaneWords = 128;
     private const int Lanes = 3;
 
     private static readonly uint[] LaneShift = CreateLaneShift();
 
-    /// <summary>The checksum of the bytes, going on from <paramref name="seed"/>, which may be another checksum.</summary>
+    /// <summary>Computes the checksum of the bytes, starting from <paramref name="seed"/>, which may be a previous checksum.</summary>
     public static uint Of(ReadOnlySpan<byte> bytes, uint seed = 0)
     {
         uint crc = ~seed;
@@ -35,7 +35,7 @@ internal static class Checksum
         {
             for (ulong* word = first, ahead = first + Lanes * LaneWords; word < first + LaneWords; word += 2, ahead += 2 * Lanes)
             {
-                // The next three lanes, in order: they are too short for the processor to notice. No address can fault.
+                // Prefetch the next three lanes in order, since they are too short for the hardware prefetcher. A prefetch never faults.
                 if (Sse.IsSupported)
                     Sse.Prefetch0(ahead);
                 a = BitOperations.Crc32C(BitOperations.Crc32C(a, word[0]), word[1]);
@@ -47,11 +47,13 @@ internal static class Checksum
         return ShiftByLane(ShiftByLane(a) ^ b) ^ c;
     }
 
-    /// <summary>The remainder after a lane of zeros has followed.</summary>
+    /// <summary>Advances the CRC as if one lane of zeros had been appended.</summary>
     private static uint ShiftByLane(uint crc) =>
         LaneShift[(byte)crc] ^ LaneShift[256 + (byte)(crc >> 8)] ^ LaneShift[512 + (byte)(crc >> 16)] ^ LaneShift[768 + (crc >> 24)];
 
-    /// <summary>The shift of every value of each of the four bytes: the shift of a sum is the sum of the shifts.</summary>
+    /// <summary>
+    /// Tabulates the shift for every value of each of the four CRC bytes. The shift is linear, so the results can be XORed.
+    /// </summary>
     private static uint[] CreateLaneShift()
     {
         uint[] table = new uint[4 * 256];

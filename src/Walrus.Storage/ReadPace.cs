@@ -1,20 +1,18 @@
 namespace Walrus.Storage;
 
-/// <summary>
-/// Limits the rate of bulk reads, so that others can use the disk too. Safe for concurrent use: all its users share the rate.
-/// </summary>
+/// <summary>Limits the rate of bulk reads, so that the disk stays available for other work. Concurrent callers share the rate.</summary>
 public sealed class ReadPace(ScrubOptions options)
 {
-    // Waits shorter than a timer can tell are made up for by the next.
+    // Delays below the timer resolution are skipped and added to the next delay.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(20);
 
     private readonly long _begin = options.Time.GetTimestamp();
     private long _work;
 
-    /// <summary>Waits until it is time for what comes after an entry of this length.</summary>
+    /// <summary>Accounts for one entry of the given length, and waits until the rate allows the next read.</summary>
     public ValueTask KeepAsync(long bytes, CancellationToken cancellationToken) => KeepAsync(bytes, entries: 1, cancellationToken);
 
-    /// <summary>Waits until it is time for what comes after so many entries of this length together.</summary>
+    /// <summary>Accounts for several entries of the given total length, and waits until the rate allows the next read.</summary>
     public async ValueTask KeepAsync(long bytes, int entries, CancellationToken cancellationToken)
     {
         long work = Interlocked.Add(ref _work, bytes + (long)entries * options.BytesPerEntry);

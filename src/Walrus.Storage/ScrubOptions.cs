@@ -1,14 +1,14 @@
 namespace Walrus.Storage;
 
-/// <summary>How fast a store or a journal is read over to find damage.</summary>
+/// <summary>Options that limit how fast a store or journal is scanned for damage.</summary>
 public sealed record ScrubOptions
 {
-    /// <summary>Most bytes read in a second (32 MiB): 1 TiB takes nine hours.</summary>
+    /// <summary>The maximum number of bytes read per second. At the default of 32 MiB, 1 TiB takes nine hours.</summary>
     public long BytesPerSecond { get; init; } = 32 << 20;
 
-    /// <summary>The minimum that an entry counts for, however short it is (4 KiB): a look-up is work too.</summary>
+    /// <summary>The bytes charged for each entry in addition to its length, to account for the lookup. The default is 4 KiB.</summary>
     public int BytesPerEntry { get; init; } = 4 << 10;
 
-    /// <summary>Clock of the rate.</summary>
+    /// <summary>The clock that is used for rate limiting.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

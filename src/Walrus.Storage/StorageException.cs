@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>Base of every error that a place where bytes rest can report: locked, damaged, full, unknown format.</summary>
+/// <summary>The base class for storage errors, such as a locked, damaged or full store, or an unknown format.</summary>
 public abstract class StorageException : Exception
 {
     /// <summary>Creates the exception with a message.</summary>

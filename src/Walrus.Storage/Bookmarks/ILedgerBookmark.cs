@@ -1,17 +1,17 @@
 namespace Walrus.Storage.Bookmarks;
 
 /// <summary>
-/// The last block of the ledger that a sliver store followed, kept beside its slivers. A ledger that does not have this block is not the
-/// one of these slivers. Opaque bytes; for one caller at a time.
+/// Records the last ledger block that a sliver store processed, and is stored next to the slivers. If a ledger does not contain this block,
+/// the slivers belong to a different ledger. The bytes are opaque. Not thread-safe.
 /// </summary>
 public interface ILedgerBookmark
 {
-    /// <summary>The bookmark, or null if there is none that is whole. Changes nothing.</summary>
-    /// <exception cref="StorageFormatException">Another version wrote it.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <summary>Reads the bookmark without modifying anything. Returns null if there is no intact bookmark.</summary>
+    /// <exception cref="StorageFormatException">The bookmark has an unsupported format version.</exception>
+    /// <exception cref="IOException">The bookmark cannot be read.</exception>
     ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Moves the bookmark. After a power failure an earlier place may be found.</summary>
-    /// <exception cref="IOException">It cannot be written; the earlier place stays.</exception>
+    /// <summary>Updates the bookmark. After a power failure, an earlier value may be read back.</summary>
+    /// <exception cref="IOException">The bookmark cannot be written. The previous value is kept.</exception>
     ValueTask WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken = default);
 }

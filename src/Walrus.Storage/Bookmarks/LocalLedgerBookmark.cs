@@ -10,7 +10,7 @@ public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
     private EvidenceSlots? _slots;
     private ulong? _next;
 
-    /// <summary>The stem of its two file names.</summary>
+    /// <summary>The prefix of the names of the bookmark's two files.</summary>
     public string FileName { get; init; } = "ledger";
 
     /// <summary>Whether every write waits until it is on the disk.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Bookmarks;
 
-/// <summary>A bookmark in memory, for slivers in memory.</summary>
+/// <summary>An in-memory bookmark, for use with an in-memory sliver store.</summary>
 public sealed class MemoryLedgerBookmark : ILedgerBookmark
 {
     private volatile byte[]? _place;

@@ -3,13 +3,13 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Checkpoints;
 
-/// <summary>One numbered piece of evidence in a file of its own: a header of 64 bytes, then the bytes (storage format).</summary>
+/// <summary>Reads and writes a file that holds one numbered record: a 64-byte header, then the payload. See the storage format.</summary>
 internal static class EvidenceFile
 {
     public const int HeaderLength = 64;
     private const uint FormatVersion = 1;
 
-    /// <summary>More than any hand-over takes, so that a damaged length asks for no memory.</summary>
+    /// <summary>The maximum payload length. It exceeds any hand-over, and keeps a corrupt length from causing a huge allocation.</summary>
     private const int LengthMax = 1 << 20;
 
     private static ReadOnlySpan<byte> Magic => "WALCHKPT"u8;
@@ -27,8 +27,8 @@ internal static class EvidenceFile
         return file;
     }
 
-    /// <summary>The number and the bytes; null when the file is not whole.</summary>
-    /// <exception cref="StorageFormatException">Another version wrote it.</exception>
+    /// <summary>Reads the record's number and payload. Returns null if the file is missing, incomplete or corrupt.</summary>
+    /// <exception cref="StorageFormatException">The file has an unsupported format version.</exception>
     public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(
         IStorageDevice device, string name, CancellationToken cancellationToken)
     {
@@ -52,12 +52,7 @@ internal static class EvidenceFile
             : null;
     }
 
-    /// <summary>Writes a piece of evidence, replacing the one that the file has.</summary>
-    /// <param name="device">Where the file is.</param>
-    /// <param name="name">The file.</param>
-    /// <param name="number">Number of the piece.</param>
-    /// <param name="bytes">The piece.</param>
-    /// <param name="durable">Whether to wait until it is on the medium.</param>
+    /// <summary>Writes a record, replacing the file's contents. If <paramref name="durable"/> is set, also syncs the file.</summary>
     public static async ValueTask WriteAsync(IStorageDevice device, string name, ulong number, ReadOnlyMemory<byte> bytes, bool durable)
     {
         byte[] content = Encode(number, bytes.Span);
@@ -73,7 +68,7 @@ internal static class EvidenceFile
             device.SyncNames();
     }
 
-    /// <summary>Does not list the folder, which may hold all the segments of a store.</summary>
+    /// <summary>Opens the file if it exists. Avoids listing the folder, which may contain all the segments of a store.</summary>
     private static IStorageFile? TryOpen(IStorageDevice device, string name, FileAccess access)
     {
         try

@@ -2,11 +2,9 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Checkpoints;
 
-/// <summary>
-/// Two files that take the newest piece of evidence in turn, so that a torn write costs the newer one at most. One caller at a time.
-/// </summary>
-/// <param name="device">Where the files are.</param>
-/// <param name="name">What their names begin with.</param>
+/// <summary>Writes the newest record alternately to two files, so that a torn write loses at most that record. Not thread-safe.</summary>
+/// <param name="device">The device that holds the files.</param>
+/// <param name="name">The prefix of the file names.</param>
 internal sealed class EvidenceSlots(IStorageDevice device, string name)
 {
     private readonly string[] _names = [$"{name}-0", $"{name}-1"];
@@ -15,8 +13,8 @@ internal sealed class EvidenceSlots(IStorageDevice device, string name)
 
     private readonly record struct Place(ulong Number, int Slot);
 
-    /// <summary>The piece with the greatest number; null if there is none that is whole.</summary>
-    /// <exception cref="StorageFormatException">Another version wrote it.</exception>
+    /// <summary>Returns the intact record with the highest number, or null if there is none.</summary>
+    /// <exception cref="StorageFormatException">A file has an unsupported format version.</exception>
     public async ValueTask<(ulong Number, byte[] Bytes)?> FindNewestAsync(CancellationToken cancellationToken)
     {
         (ulong Number, byte[] Bytes)? newest = null;
@@ -32,7 +30,7 @@ internal sealed class EvidenceSlots(IStorageDevice device, string name)
         return newest;
     }
 
-    /// <summary>Keeps a piece of evidence, unless one with a number as great is there.</summary>
+    /// <summary>Stores a record, unless one with the same or a higher number is already stored.</summary>
     public async ValueTask PutAsync(ulong number, ReadOnlyMemory<byte> bytes, bool durable = false)
     {
         if (!_looked)

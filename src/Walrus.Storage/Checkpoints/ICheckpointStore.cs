@@ -3,25 +3,25 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Checkpoints;
 
 /// <summary>
-/// Where one process keeps the committee's signatures: the hand-over of every epoch for good, and the newest checkpoint. Opaque bytes;
-/// evidence, not state: what is lost can be gathered again while its signers are there. Safe for several threads at once.
+/// Stores the committee's signatures for one process: every epoch's hand-over, permanently, and the newest checkpoint. The bytes are
+/// opaque. They are evidence rather than state, so lost signatures can be collected again while their signers are available. Thread-safe.
 /// </summary>
 public interface ICheckpointStore : IAsyncDisposable
 {
-    /// <summary>Keeps the hand-over of an epoch's committee to the next, durably, replacing another if there is one.</summary>
+    /// <summary>Durably stores the hand-over from an epoch's committee to the next, replacing any existing one.</summary>
     ValueTask PutHandoverAsync(Epoch epoch, ReadOnlyMemory<byte> handover);
 
-    /// <summary>The hand-over of an epoch's committee, or null if there is none that is whole.</summary>
+    /// <summary>Returns the hand-over of an epoch's committee, or null if it is missing or corrupt.</summary>
     /// <exception cref="StorageFormatException">It was written by another version.</exception>
     ValueTask<byte[]?> FindHandoverAsync(Epoch epoch, CancellationToken cancellationToken = default);
 
-    /// <summary>The epochs of which a hand-over is kept, in no order. Whether they are whole is not looked at.</summary>
+    /// <summary>Lists the epochs that have a stored hand-over, in no particular order. The hand-overs are not verified.</summary>
     IReadOnlyCollection<Epoch> ListHandovers();
 
-    /// <summary>Keeps the newest checkpoint. It may be lost when the machine goes down, but then the one before it is there.</summary>
+    /// <summary>Stores the newest checkpoint. A machine crash may lose it, in which case the previous checkpoint remains.</summary>
     ValueTask PutCheckpointAsync(ulong height, ReadOnlyMemory<byte> checkpoint);
 
-    /// <summary>The checkpoint of the greatest height, or null if there is none that is whole.</summary>
+    /// <summary>Returns the intact checkpoint with the greatest height, or null if there is none.</summary>
     /// <exception cref="StorageFormatException">It was written by another version.</exception>
     ValueTask<byte[]?> FindNewestAsync(CancellationToken cancellationToken = default);
 }

@@ -5,8 +5,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Checkpoints;
 
 /// <summary>
-/// Signatures in a folder: a file for each hand-over, and two that take the newest checkpoints in turn, so that a torn write costs the
-/// newer one at most. The bytes are described in <c>docs/reference/storage-format.md</c>.
+/// Stores signatures in a folder. Each hand-over has its own file. Checkpoints are written alternately to two files, so that a torn write
+/// loses at most the newest one. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalCheckpointStore : ICheckpointStore
 {
@@ -17,10 +17,10 @@ public sealed class LocalCheckpointStore : ICheckpointStore
     private readonly SemaphoreSlim _writing = new(1, 1);
     private readonly EvidenceSlots _newest;
 
-    /// <summary>A store in this folder, which is created when it does not exist.</summary>
+    /// <summary>Creates a store in the given folder. The folder is created if it does not exist.</summary>
     public LocalCheckpointStore(string folder) : this(new LocalDevice(folder)) { }
 
-    /// <summary>A store on this device.</summary>
+    /// <summary>Creates a store on the given device.</summary>
     public LocalCheckpointStore(IStorageDevice device) => (_device, _newest) = (device, new EvidenceSlots(device, NewestName));
 
     /// <inheritdoc/>
@@ -85,7 +85,9 @@ public sealed class LocalCheckpointStore : ICheckpointStore
         }
     }
 
-    /// <summary>Forgets the newest checkpoint, and the hand-overs of an epoch and all later ones: the ledger lost their blocks.</summary>
+    /// <summary>
+    /// Deletes the newest checkpoint and the hand-overs from the given epoch onward, after the ledger has lost their blocks.
+    /// </summary>
     public async ValueTask ForgetFromAsync(Epoch epoch)
     {
         await _writing.WaitAsync();

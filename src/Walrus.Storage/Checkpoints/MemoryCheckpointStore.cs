@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Checkpoints;
 
-/// <summary>Signatures in memory, gone with the process.</summary>
+/// <summary>Stores signatures in memory. They are lost when the process exits.</summary>
 public sealed class MemoryCheckpointStore : ICheckpointStore
 {
     private readonly ConcurrentDictionary<Epoch, byte[]> _handovers = new();

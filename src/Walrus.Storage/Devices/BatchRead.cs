@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Devices;
 
-/// <summary>Gives the disk many direct reads at once and waits for all of them, with Linux's <c>io_submit</c>.</summary>
+/// <summary>Submits many direct reads to the disk at once and waits for all of them, using Linux's <c>io_submit</c>.</summary>
 internal static unsafe partial class BatchRead
 {
     private const int MaxUnderWay = 64;
@@ -18,11 +18,11 @@ internal static unsafe partial class BatchRead
         _ => null,
     };
 
-    // Destroying a context takes tens of milliseconds, so they are kept.
+    // Destroying a context takes tens of milliseconds, so contexts are pooled.
     private static readonly ConcurrentStack<nint> IdleContexts = [];
 
     /// <summary>Reads ranges of whole pages into consecutive parts of native memory.</summary>
-    /// <returns>The bytes read of each range, or null if the system refuses. No read is under way afterwards.</returns>
+    /// <returns>The number of bytes read for each range, or null if a system call fails. No read is still pending on return.</returns>
     public static int[]? TryRun(SafeFileHandle direct, (long Offset, int Length)[] ranges, Span<byte> pages)
     {
         if (TakeContext() is not { } context)
@@ -38,7 +38,7 @@ internal static unsafe partial class BatchRead
                 return read;
             }
 
-            // This waits for the reads that are still under way.
+            // This waits for the reads that are still pending.
             _ = Call(Numbers!.Destroy, context, 0, 0, 0, 0);
             return null;
         }

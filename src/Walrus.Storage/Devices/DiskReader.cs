@@ -7,8 +7,9 @@ using Walrus.Core.Buffers;
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// Reads slivers from the files of one disk. Cached bytes are copied at once. Others wait for the disk on a thread of their own, and
-/// a long first read bypasses the page cache: filling it takes ten times the processor time, and most large files are read once.
+/// Reads slivers from the files of one disk. Cached bytes are copied synchronously, and other reads wait for the disk on a dedicated
+/// thread. The first read of a long range bypasses the page cache, because filling the cache takes ten times as much CPU time and most
+/// large files are read only once.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore needs no disposal unless its wait handle is used.")]
 internal sealed class DiskReader
@@ -17,15 +18,15 @@ internal sealed class DiskReader
     public const int MaxShortRead = 64 << 10;
 
     /// <summary>
-    /// The second long read of the same bytes caches them. If the system drops them again, it is short of memory, so the next attempt
-    /// waits for this many reads.
+    /// The second long read of a range caches it. If the system evicts the range, it is short of memory, so the next attempt to cache the
+    /// range is made only after this many reads.
     /// </summary>
     public const int ReadsBetweenAttempts = 32;
 
-    // Up to 2 GiB of the latest long reads.
+    // This covers up to 2 GiB of the most recent long reads.
     private const int RememberedReads = 1024;
 
-    // The reads that the disk gets at a time. Each occupies a thread.
+    // The maximum number of concurrent reads on the disk. Each read occupies a thread.
     private const int MaxUnderWay = 8;
 
     private static readonly int Page = Environment.SystemPageSize;
@@ -49,7 +50,7 @@ internal sealed class DiskReader
     /// <inheritdoc cref="IStorageFile.TryReadScatteredAsync"/>
     public async ValueTask<bool> TryReadScatteredAsync(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
     {
-        // A direct read takes whole pages, which tiny pieces would waste.
+        // A direct read transfers whole pages, which is wasteful for tiny pieces.
         int length = pieces.Sum(static piece => piece.Target.Length);
         if (length <= MaxShortRead || length < (long)pieces.Count * Page)
             return false;
@@ -64,7 +65,7 @@ internal sealed class DiskReader
     private bool IsPopular(SafeFileHandle file, long offset) =>
         Interlocked.Increment(ref _misses.GetOrAdd((file, offset), new StrongBox<uint>()).Value) % ReadsBetweenAttempts == 2;
 
-    /// <summary>A read cannot be cancelled. If readers gave up on a busy disk, their recovery would only load it further.</summary>
+    /// <summary>Runs a read that cannot be cancelled. If reads timed out on a busy disk, recovering the data would add more load.</summary>
     private async ValueTask<T?> RunOnDiskThreadAsync<T>(Func<T> read)
     {
         await _turns.WaitAsync();

@@ -1,20 +1,20 @@
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// Runs calls that block for as long as a disk takes, each on a thread of its own. On the thread pool they would keep the processors from
-/// work. Threads are reused, because starting one costs as much processor time as the sync that it waits for.
+/// Runs blocking disk calls on dedicated threads, because on the thread pool they would starve CPU-bound work. Threads are reused, because
+/// starting one costs as much CPU time as the sync that it waits for.
 /// </summary>
-/// <param name="idleTimeout">The time after which a thread without work ends.</param>
+/// <param name="idleTimeout">The time after which an idle thread exits.</param>
 internal sealed class DiskThreads(TimeSpan idleTimeout)
 {
-    /// <summary>The threads of the process.</summary>
+    /// <summary>The instance that is shared by the whole process.</summary>
     public static readonly DiskThreads Shared = new(TimeSpan.FromSeconds(10));
 
-    // Never more calls than idle threads, so none waits for another. The queue is also the lock.
+    // The queue never holds more calls than there are idle threads, so no call waits for another. It also serves as the lock.
     private readonly Queue<Call> _calls = new();
     private int _idle;
 
-    /// <summary>Starts the call at once.</summary>
+    /// <summary>Starts the call immediately.</summary>
     public Task RunAsync(Action blocking)
     {
         Call call = new(blocking);

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Devices;
 
-/// <summary>A device that fails on purpose: before every operation it asks which fault is due.</summary>
+/// <summary>A device that injects faults. Before every operation, a callback decides whether and how the operation fails.</summary>
 /// <param name="inner">The device that does the work.</param>
-/// <param name="next">Says how the operation goes wrong; may be called from several threads.</param>
-/// <param name="time">Clock of <see cref="DeviceFaultKind.Slow"/>; the system's when null.</param>
+/// <param name="next">Returns the fault to inject into an operation. It may be called from several threads.</param>
+/// <param name="time">The clock for <see cref="DeviceFaultKind.Slow"/>, or null for the system clock.</param>
 public sealed class FaultyDevice(IStorageDevice inner, Func<DeviceOperation, DeviceFault> next, TimeProvider? time = null) : IStorageDevice
 {
     /// <inheritdoc/>
@@ -60,7 +60,7 @@ public sealed class FaultyDevice(IStorageDevice inner, Func<DeviceOperation, Dev
 
     internal void ThrowWhenDue(DeviceOperation operation) => ThrowFor(next(operation), operation);
 
-    /// <summary>The error the operating system would report; kinds that succeed report none.</summary>
+    /// <summary>Throws the error that the operating system would report for the fault. Silent faults do not throw.</summary>
     internal static void ThrowFor(DeviceFault fault, DeviceOperation operation)
     {
         switch (fault.Kind)
@@ -168,13 +168,13 @@ internal sealed class FaultyFile(FaultyDevice device, IStorageFile inner) : ISto
     }
 }
 
-/// <summary>How an operation goes wrong.</summary>
+/// <summary>The kinds of fault that can be injected into an operation.</summary>
 public enum DeviceFaultKind
 {
-    /// <summary>Not at all.</summary>
+    /// <summary>The operation succeeds.</summary>
     None,
 
-    /// <summary>The medium fails (EIO). A failed write stores nothing; after a failed sync it is unknown what is durable.</summary>
+    /// <summary>An I/O error (EIO). A failed write stores nothing. After a failed sync, it is unknown which data is durable.</summary>
     Error,
 
     /// <summary>The disk is full (ENOSPC), after <see cref="DeviceFault.Argument"/> bytes of a write.</summary>
@@ -186,15 +186,15 @@ public enum DeviceFaultKind
     /// <summary>A write stops with an error (EIO) after <see cref="DeviceFault.Argument"/> bytes.</summary>
     ShortWrite,
 
-    /// <summary>Bit number <see cref="DeviceFault.Argument"/> of what is read or written is flipped, silently.</summary>
+    /// <summary>Bit number <see cref="DeviceFault.Argument"/> of the data that is read or written is silently flipped.</summary>
     BitFlip,
 
-    /// <summary>It takes <see cref="DeviceFault.Argument"/> milliseconds and succeeds.</summary>
+    /// <summary>The operation succeeds after <see cref="DeviceFault.Argument"/> milliseconds.</summary>
     Slow,
 }
 
-/// <summary>One fault.</summary>
-/// <param name="Kind">What goes wrong.</param>
+/// <summary>A fault to inject.</summary>
+/// <param name="Kind">The kind of fault.</param>
 /// <param name="Argument">Byte count, bit number or milliseconds, depending on the kind.</param>
 public readonly record struct DeviceFault(DeviceFaultKind Kind, long Argument = 0);
 
@@ -210,19 +210,19 @@ public enum DeviceOperationKind
     /// <summary>A file is synced.</summary>
     Sync,
 
-    /// <summary>A file is cut.</summary>
+    /// <summary>A file is truncated.</summary>
     Truncate,
 
     /// <summary>A file is created.</summary>
     Create,
 
-    /// <summary>A file that exists is opened.</summary>
+    /// <summary>An existing file is opened.</summary>
     Open,
 
     /// <summary>A file is removed.</summary>
     Delete,
 
-    /// <summary>A file gets another name.</summary>
+    /// <summary>A file is renamed.</summary>
     Rename,
 
     /// <summary>The folder is synced.</summary>
@@ -231,40 +231,42 @@ public enum DeviceOperationKind
     /// <summary>The device's lock is taken.</summary>
     Lock,
 
-    /// <summary>A range of a file is given back. A device on which that goes wrong cannot do it.</summary>
+    /// <summary>A hole is punched in a file. Any fault makes the device report that it does not support this.</summary>
     Punch,
 }
 
-/// <summary>One operation on a device, before it happens.</summary>
-/// <param name="Kind">What is about to be done.</param>
-/// <param name="File">To which file; empty for the folder.</param>
-/// <param name="Offset">From which byte of it.</param>
-/// <param name="Length">How many bytes.</param>
+/// <summary>Describes an operation that a device is about to perform.</summary>
+/// <param name="Kind">The kind of operation.</param>
+/// <param name="File">The name of the file, or an empty string for the folder.</param>
+/// <param name="Offset">The offset in the file, in bytes.</param>
+/// <param name="Length">The number of bytes.</param>
 public readonly record struct DeviceOperation(DeviceOperationKind Kind, string File, long Offset = 0, long Length = 0);
 
-/// <summary>Faults drawn from a seed at given rates; what <see cref="FaultyDevice"/> asks. The same seed draws the same sequence.</summary>
-/// <param name="seed">Where the sequence begins.</param>
+/// <summary>
+/// Generates random faults for a <see cref="FaultyDevice"/> at the given rates. The same seed produces the same sequence.
+/// </summary>
+/// <param name="seed">The seed of the random number generator.</param>
 public sealed class DeviceFaultRates(int seed)
 {
     private readonly Lock _gate = new();
     private readonly Random _random = new(seed);
 
-    /// <summary>Share of writes that stop in the middle, 0 to 1.</summary>
+    /// <summary>The fraction of writes that stop partway, from 0 to 1.</summary>
     public double ShortWrite { get; set; }
 
-    /// <summary>Share of writes that find the disk full, 0 to 1.</summary>
+    /// <summary>The fraction of writes that fail because the disk is full, from 0 to 1.</summary>
     public double NoSpace { get; set; }
 
-    /// <summary>Share of syncs that fail, 0 to 1.</summary>
+    /// <summary>The fraction of syncs that fail, from 0 to 1.</summary>
     public double SyncError { get; set; }
 
-    /// <summary>Share of reads that fail, 0 to 1.</summary>
+    /// <summary>The fraction of reads that fail, from 0 to 1.</summary>
     public double ReadError { get; set; }
 
-    /// <summary>Share of reads that come with a wrong bit, 0 to 1.</summary>
+    /// <summary>The fraction of reads that return a flipped bit, from 0 to 1.</summary>
     public double ReadBitFlip { get; set; }
 
-    /// <summary>Share of reads, writes and syncs that take <see cref="SlowMilliseconds"/>, 0 to 1.</summary>
+    /// <summary>The fraction of reads, writes and syncs that take <see cref="SlowMilliseconds"/>, from 0 to 1.</summary>
     public double Slow { get; set; }
 
     /// <summary>How long a slow operation takes.</summary>
@@ -273,7 +275,7 @@ public sealed class DeviceFaultRates(int seed)
     /// <summary>Whether every change is refused, as on a read-only disk.</summary>
     public bool ReadOnly { get; set; }
 
-    /// <summary>The fault that is due for this operation.</summary>
+    /// <summary>Returns the fault to inject into the operation.</summary>
     public DeviceFault Next(DeviceOperation operation)
     {
         if (ReadOnly && operation.Kind is not (DeviceOperationKind.Read or DeviceOperationKind.Open))

@@ -2,16 +2,17 @@ using System.Buffers;
 
 namespace Walrus.Storage.Devices;
 
-/// <summary>A buffer that moves over a file.</summary>
+/// <summary>A sliding read buffer over a file.</summary>
 internal interface IFileWindow : IDisposable
 {
     /// <summary>
-    /// The bytes at <paramref name="offset"/>, fewer than <paramref name="length"/> at the end of the file; valid until the next call.
+    /// Returns the bytes at <paramref name="offset"/>, which may be fewer than <paramref name="length"/> at the end of the file. They are
+    /// valid until the next call.
     /// </summary>
     ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken cancellationToken);
 }
 
-/// <summary>Reads a file front to back through a pooled buffer, so that walking many small records costs few system calls.</summary>
+/// <summary>Reads a file sequentially through a pooled buffer, so that scanning many small records takes few system calls.</summary>
 internal sealed class FileWindow(IStorageFile file) : IFileWindow
 {
     public const int BytesAfterJump = 4 << 10;
@@ -43,7 +44,7 @@ internal sealed class FileWindow(IStorageFile file) : IFileWindow
             ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = ArrayPool<byte>.Shared.Rent(length);
         }
-        // A sequential reader is likely to continue; one that jumps over a payload needs little of what follows.
+        // A sequential reader is likely to continue, so read ahead. A reader that skips a payload needs only a few bytes.
         int bytes = Math.Max(length, offset <= _start + _count ? BytesAhead : BytesAfterJump);
         _count = 0;
         _start = offset;

@@ -3,8 +3,8 @@ using Walrus.Core.Buffers;
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// Memory for direct reads. It lies in huge pages, because every separate page of a request costs the system and the disk extra work.
-/// Short reads share a huge page, which returns to the pool when the last of them is disposed.
+/// Allocates memory for direct reads from huge pages, because each separate page in a request adds work for the kernel and the disk. Short
+/// reads share a huge page, which returns to the pool when the last of their buffers is disposed.
 /// </summary>
 internal sealed class HugePages
 {
@@ -18,7 +18,7 @@ internal sealed class HugePages
     // The list is also the lock.
     private readonly List<Page> _pages = [];
 
-    /// <summary>The huge pages that short reads occupy.</summary>
+    /// <summary>The number of huge pages that short reads occupy.</summary>
     public int Count
     {
         get
@@ -28,7 +28,7 @@ internal sealed class HugePages
         }
     }
 
-    /// <summary>Memory that starts at a page boundary.</summary>
+    /// <summary>Rents page-aligned memory.</summary>
     public RunBuffer Rent(int length)
     {
         if (length > NativePool.HugePage)
@@ -79,7 +79,7 @@ internal sealed class HugePages
     {
         public NativeMemoryBlock Block => block;
 
-        /// <summary>A bit for each slot.</summary>
+        /// <summary>A bit mask of the slots that are in use.</summary>
         public ulong Taken { get; set; }
     }
 

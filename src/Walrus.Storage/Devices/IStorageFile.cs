@@ -8,18 +8,18 @@ public interface IStorageFile : IDisposable
     /// <summary>The file's name within its device.</summary>
     string Name { get; }
 
-    /// <summary>Length in bytes now.</summary>
+    /// <summary>The current length in bytes.</summary>
     long Length { get; }
 
-    /// <summary>Bytes that the file takes on the disk: whole blocks, without holes. The length where the device does not say.</summary>
+    /// <summary>The disk space that the file uses, in whole blocks and excluding holes. Falls back to the length if unknown.</summary>
     long AllocatedBytes => Length;
 
-    /// <summary>Reads up to the length of <paramref name="buffer"/>; less than asked only at the end of the file.</summary>
-    /// <returns>How many bytes were read.</returns>
+    /// <summary>Fills <paramref name="buffer"/>. Fewer bytes are read only at the end of the file.</summary>
+    /// <returns>The number of bytes read.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
-    /// <summary>Reads consecutive bytes into memory of the file's choice. They may bypass the system's cache.</summary>
-    /// <returns>The bytes, which the caller disposes; null if the file ends before them.</returns>
+    /// <summary>Reads a contiguous range into a buffer that the implementation allocates. The read may bypass the page cache.</summary>
+    /// <returns>A buffer that the caller must dispose, or null if the range extends past the end of the file.</returns>
     async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken)
     {
         RunBuffer run = RunBuffer.Rent(length);
@@ -37,47 +37,47 @@ public interface IStorageFile : IDisposable
     }
 
     /// <summary>Reads many pieces at once and bypasses the system's cache, if that is cheaper than reading them one by one.</summary>
-    /// <returns>False if the caller has to read them. The targets may have been overwritten even then.</returns>
+    /// <returns>False if the caller must read the pieces itself. The targets may have been overwritten even then.</returns>
     ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) => ValueTask.FromResult(false);
 
     /// <summary>Skips a hole: everything from <paramref name="offset"/> up to the returned offset reads as zeros.</summary>
     internal long FindData(long offset) => offset;
 
-    /// <summary>Says that a range will be read soon: the system may begin to read it now. Only advice.</summary>
+    /// <summary>Hints that a range will be read soon, so that the system can start reading it now.</summary>
     void Prefetch(long offset, long length) { }
 
     /// <summary>
-    /// Writes all buffers, one after the other, beginning at <paramref name="offset"/>. A failure may leave any part written.
+    /// Writes the buffers consecutively, starting at <paramref name="offset"/>. After a failure, any part may have been written.
     /// </summary>
     ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers);
 
     /// <summary>
-    /// As <see cref="WriteAsync"/>, at the end of the file, for many bytes that are not read soon: they may bypass the system's cache.
-    /// They are durable only after a sync, like any others.
+    /// Like <see cref="WriteAsync"/>, but for large appends that will not be read soon, so the write may bypass the page cache. As with any
+    /// write, the data is durable only after a sync.
     /// </summary>
     ValueTask AppendUncachedAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers) => WriteAsync(offset, buffers);
 
-    /// <summary>Returns when everything written so far is on the medium.</summary>
+    /// <summary>Completes when everything written so far is durable.</summary>
     ValueTask SyncAsync();
 
     /// <summary>
-    /// Says that a range will be synced soon: the system may begin to write it, so that the sync finds less to do. Only advice; what
-    /// goes wrong is the sync's to report.
+    /// Hints that a range will be synced soon, so that the system can start writing it back and the sync has less to do. Any errors are
+    /// reported by the sync.
     /// </summary>
     void BeginSync(long offset, long length);
 
-    /// <summary>Cuts the file to <paramref name="length"/> bytes.</summary>
+    /// <summary>Truncates the file to <paramref name="length"/> bytes.</summary>
     void Truncate(long length);
 
     /// <summary>
     /// Frees a range, which then reads as zeros. The length stays the same. Do not write next to the range during the call.
     /// </summary>
-    /// <returns>False when this device cannot; nothing has changed then.</returns>
+    /// <returns>False if the device cannot punch holes, in which case nothing has changed.</returns>
     bool TryPunch(long offset, long length);
 
     /// <summary>
-    /// Says that a range, synced before, is not read soon: the system may use the memory in which it caches it for something else.
-    /// Only advice; what the file holds stays as it is.
+    /// Hints that a synced range will not be read soon, so that the system can evict it from the page cache. The file's contents do not
+    /// change.
     /// </summary>
     void Uncache(long offset, long length);
 }

@@ -13,8 +13,8 @@ public sealed class LocalDevice : IStorageDevice
 
     private readonly DiskReader _reader = new();
 
-    /// <summary>The folder is created when it does not exist.</summary>
-    /// <exception cref="IOException">It cannot be created.</exception>
+    /// <summary>Creates a device for the given folder. The folder is created if it does not exist.</summary>
+    /// <exception cref="IOException">The folder cannot be created.</exception>
     public LocalDevice(string folder)
     {
         Location = Path.GetFullPath(folder);
@@ -71,7 +71,7 @@ public sealed class LocalDevice : IStorageDevice
     {
         try
         {
-            // An exclusive share is an advisory lock (flock) on Unix: it excludes other handles and goes with its process.
+            // On Unix, FileShare.None takes an advisory lock (flock), which excludes other handles and is released on process exit.
             return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException error) when (LockedErrors.Contains(error.HResult & 0xFFFF))
@@ -81,8 +81,8 @@ public sealed class LocalDevice : IStorageDevice
     }
 
     /// <summary>
-    /// The runtime opens a file without its lock where the system has none, or when it is told to
-    /// (<c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c>). Two writers would destroy each other's records, so the lock is taken here and tried.
+    /// Takes the lock explicitly and verifies that it works, because two writers would destroy each other's records. The runtime silently
+    /// skips the lock if the system does not support it or <c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c> is set.
     /// </summary>
     private void RequireLock(SafeFileHandle handle, string path)
     {
@@ -100,9 +100,9 @@ public sealed class LocalDevice : IStorageDevice
     private string PathOf(string name) => Path.Combine(Location, name);
 }
 
-/// <summary>The file system has no locks that exclude a second writer.</summary>
-/// <param name="location">Which device.</param>
-/// <param name="reason">What the lock did instead.</param>
+/// <summary>The file system does not support locks that exclude a second writer.</summary>
+/// <param name="location">The location of the device.</param>
+/// <param name="reason">How locking failed.</param>
 public sealed class DeviceLockMissingException(string location, string reason)
     : StorageException(
         $"{location} is on a file system without file locks ({reason}), so a second server could write there at the same time. "

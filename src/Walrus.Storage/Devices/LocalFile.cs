@@ -8,7 +8,7 @@ namespace Walrus.Storage.Devices;
 /// <summary>A file of the local file system, read and written by position without a lock or a seek.</summary>
 internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader reader) : IStorageFile
 {
-    // Below this a read from the page cache is cheaper than a hop to another thread.
+    // Up to this size, a read from the page cache is cheaper than switching to another thread.
     private const int ReadInPlaceBytes = 256 << 10;
 
     // The block size of nearly all file systems. With larger blocks, less space is freed.
@@ -64,8 +64,8 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         }
         using NativeMemoryBlock block = NativePool.Rent((long)length + page);
         Memory<byte> bytes = Gather(buffers, block, offset, length);
-        // No page is written both ways: those shared with neighbours go through the cache. So does what a direct write leaves out,
-        // which then either succeeds or reports the cause.
+        // No page is written both directly and through the cache. Pages that are shared with neighboring data go through the cache, as do
+        // any bytes that the direct write missed. That cached write either succeeds or reports the cause.
         Write(offset, [bytes[..head]]);
         int done = head;
         await DiskThreads.Shared.RunAsync(() => done += SystemCalls.TryWrite(direct, bytes.Span.Slice(head, pages), offset + head));
@@ -82,7 +82,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
     {
         try
         {
-            // Blocks come free whole: with what was punched beside the range earlier.
+            // Only whole blocks are freed, so extend the range over adjacent bytes that were punched earlier.
             long begin = offset / BlockLength * BlockLength;
             long end = (offset + length + BlockLength - 1) / BlockLength * BlockLength;
             begin = IsBlank(begin, offset) ? begin : offset;
@@ -91,14 +91,14 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         }
         catch (IOException)
         {
-            // A sector beside it cannot be read.
+            // A sector next to the range cannot be read.
             return false;
         }
     }
 
     public void Uncache(long offset, long length)
     {
-        // The system leaves a page alone that the range begins within; it belongs to what was written before, and that is older.
+        // The system does not evict a partly covered page. The start of the first page holds older data, so evict that too.
         long start = offset / Environment.SystemPageSize * Environment.SystemPageSize;
         SystemCalls.AdviseUnneeded(handle, start, offset + length - start);
     }
@@ -113,12 +113,12 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         }
         catch (ArgumentOutOfRangeException error)
         {
-            // A file system, or a limit of the process, that lets no file grow so large (EFBIG).
+            // The file has reached the size limit of the file system or the process (EFBIG).
             throw new IOException($"{Name} cannot grow beyond {offset} bytes: {error.Message}", error);
         }
     }
 
-    /// <summary>Joins the buffers so that pages of the file are pages of memory.</summary>
+    /// <summary>Concatenates the buffers into memory that has the same page alignment as the file offset.</summary>
     private static unsafe Memory<byte> Gather(IReadOnlyList<ReadOnlyMemory<byte>> buffers, NativeMemoryBlock block, long offset, int length)
     {
         Memory<byte> bytes = block.Slice((offset - (long)block.Address) & (Environment.SystemPageSize - 1), length);
@@ -132,7 +132,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         return bytes;
     }
 
-    /// <summary>Whether less than a block reads as zeros; behind the end of the file nothing does.</summary>
+    /// <summary>Checks whether a range shorter than a block contains only zeros. Returns false past the end of the file.</summary>
     private bool IsBlank(long begin, long end)
     {
         Span<byte> bytes = stackalloc byte[(int)(end - begin)];

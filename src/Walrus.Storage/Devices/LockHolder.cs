@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Storage.Devices;
 
 /// <summary>The process that holds the lock of a file.</summary>
-/// <param name="Process">Its number.</param>
-/// <param name="IsFrozen">Whether it is stopped, so that it keeps the lock and does nothing with it.</param>
+/// <param name="Process">The process id.</param>
+/// <param name="IsFrozen">Whether the process is suspended, so that it holds the lock without making progress.</param>
 public sealed record LockHolder(int Process, bool IsFrozen)
 {
     private const char Stopped = 'T';
@@ -14,7 +14,7 @@ public sealed record LockHolder(int Process, bool IsFrozen)
     public override string ToString() =>
         IsFrozen ? $"process {Process}, which is frozen (continue it with `kill -CONT {Process}`, or end it)" : $"process {Process}";
 
-    /// <summary>Finds the process that has a lock file open. Only Linux tells, and only of processes of the same user.</summary>
+    /// <summary>Finds the process that has a lock file open. This works only on Linux, and only for processes of the same user.</summary>
     internal static LockHolder? Find(string file)
     {
         if (!OperatingSystem.IsLinux())
@@ -39,12 +39,12 @@ public sealed record LockHolder(int Process, bool IsFrozen)
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // It has ended, or belongs to another user.
+            // The process has exited, or belongs to another user.
             return false;
         }
     }
 
-    /// <summary>The state follows the program's name, which is in brackets and may hold any character.</summary>
+    /// <summary>Reads the process state. It follows the program name, which is in parentheses and may contain any character.</summary>
     private static bool IsStopped(string folder)
     {
         try

@@ -72,7 +72,7 @@ public sealed class MemoryDevice : IStorageDevice
         return new Holder(this, name);
     }
 
-    /// <summary>An independent copy of all files, with no lock held: the disk as another process would find it now.</summary>
+    /// <summary>Returns an independent copy of all files with no locks held, as another process would see the disk now.</summary>
     public MemoryDevice Copy()
     {
         var copy = new MemoryDevice();
@@ -84,14 +84,14 @@ public sealed class MemoryDevice : IStorageDevice
         return copy;
     }
 
-    /// <summary>The bytes of a file.</summary>
+    /// <summary>Returns the contents of a file.</summary>
     public byte[] Read(string name)
     {
         lock (_gate)
             return _files[name].ToArray();
     }
 
-    /// <summary>Replaces, or creates, a file.</summary>
+    /// <summary>Creates or replaces a file.</summary>
     public void Replace(string name, ReadOnlySpan<byte> bytes)
     {
         lock (_gate)
@@ -195,7 +195,7 @@ internal sealed class MemoryFileContent
         }
     }
 
-    /// <summary>Whole blocks, as on a disk, without those that were given back.</summary>
+    /// <summary>The size in whole blocks, as on a real disk, excluding punched holes.</summary>
     public long AllocatedBytes
     {
         get

@@ -3,14 +3,14 @@ using System.Text.RegularExpressions;
 namespace Walrus.Storage.Devices;
 
 /// <summary>The file system that holds a folder.</summary>
-/// <param name="Point">Where it is mounted.</param>
-/// <param name="FileSystem">Equal for folders of this machine that share their free space.</param>
-/// <param name="Disk">Equal for folders of this machine that are known to share a disk. Only Linux tells that for partitions.</param>
+/// <param name="Point">The mount point.</param>
+/// <param name="FileSystem">An identifier that is equal for local folders that share their free space.</param>
+/// <param name="Disk">An identifier that is equal for local folders known to share a disk. Partitions are resolved only on Linux.</param>
 internal sealed partial record Mount(string Point, string FileSystem, string Disk)
 {
     private const string LinuxTable = "/proc/self/mountinfo";
 
-    /// <summary>Reads the system's table of mounts, so keep the result. The folder need not exist.</summary>
+    /// <summary>Finds the mount of a folder, which need not exist. This reads the system's mount table, so cache the result.</summary>
     public static Mount Of(string folder)
     {
         string path = ResolveLinks(folder);
@@ -21,7 +21,7 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         return mount with { Disk = FindWholeDisk(mount.FileSystem) };
     }
 
-    /// <summary>The full path without symbolic links, as far as it exists.</summary>
+    /// <summary>Returns the full path, with symbolic links resolved in the part that exists.</summary>
     public static string ResolveLinks(string folder)
     {
         DirectoryInfo info = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)));
@@ -32,11 +32,13 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         return target is null ? path : ResolveLinks(target.FullName);
     }
 
-    /// <summary>The innermost mount around a path. Of several at one point, the last hides the others.</summary>
+    /// <summary>Finds the innermost mount that contains a path. If several share a mount point, the last one hides the others.</summary>
     internal static Mount? Find(string path, IEnumerable<Mount> mounts) =>
         mounts.Where(mount => mount.Contains(path)).Reverse().MaxBy(static mount => mount.Point.Length);
 
-    /// <summary>Parses a line of Linux's table. The datasets of a ZFS pool have their own device numbers, but share everything.</summary>
+    /// <summary>
+    /// Parses a line of Linux's mount table. The datasets of a ZFS pool share its storage, despite distinct device numbers.
+    /// </summary>
     internal static Mount Parse(string line)
     {
         string[] fields = line.Split(' ');

@@ -3,12 +3,12 @@ using Walrus.Core.Buffers;
 
 namespace Walrus.Storage.Devices;
 
-/// <summary>Pooled memory for consecutive bytes of a file, of exactly their length.</summary>
-/// <param name="owner">Gives the memory back.</param>
+/// <summary>A pooled buffer that holds a contiguous range of a file and has exactly the range's length.</summary>
+/// <param name="owner">Releases the memory when disposed.</param>
 /// <param name="memory">The bytes.</param>
 internal sealed class RunBuffer(IDisposable owner, Memory<byte> memory) : IMemoryOwner<byte>
 {
-    // The shared pool keeps too few longer arrays for several downloads, and the rest would wait for a full collection.
+    // The shared pool retains too few larger arrays for concurrent downloads, and the excess would linger until a full GC.
     private const int MaxManagedBytes = 64 << 10;
 
     public Memory<byte> Memory => memory;

@@ -17,11 +17,11 @@ internal static partial class SystemCalls
     private const uint Blocks = 0x400;
     private const int BlockLength = 512;
 
-    /// <summary>Takes the exclusive lock of an open file, without waiting; a lock that this handle has already is kept.</summary>
-    /// <returns>0, or the error of the system.</returns>
+    /// <summary>Takes an exclusive lock on an open file without waiting. Succeeds if this handle already holds the lock.</summary>
+    /// <returns>0 on success, otherwise the system's error code.</returns>
     public static int TryLock(SafeFileHandle handle) => Lock(handle, LockExclusive | LockNoWait) == 0 ? 0 : Marshal.GetLastPInvokeError();
 
-    /// <summary>Whether a second handle on this file, opened for the question alone, is refused the lock.</summary>
+    /// <summary>Opens a temporary second handle to the file and returns whether it is denied the lock.</summary>
     public static bool RefusesSecondLock(string path)
     {
         int second = OpenDescriptor(path, ReadWrite);
@@ -37,10 +37,10 @@ internal static partial class SystemCalls
         }
     }
 
-    /// <summary>Frees the blocks of a range, where system and file system can.</summary>
+    /// <summary>Frees the blocks of a range, if the operating system and file system support it.</summary>
     public static bool TryPunchHole(SafeFileHandle handle, long offset, long length)
     {
-        // The call takes 64-bit offsets under this name on 64-bit systems only.
+        // This entry point takes 64-bit offsets only on 64-bit systems.
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
             return false;
         return AllocateRange(handle, PunchHoleKeepSize, offset, length) == 0;
@@ -58,7 +58,7 @@ internal static partial class SystemCalls
         return Marshal.GetLastPInvokeError() == NoSuchAddress ? long.MaxValue : offset;
     }
 
-    /// <summary>Bytes that an open file takes on its disk; null where the system does not say.</summary>
+    /// <summary>Returns the disk space that an open file uses, or null if the system does not report it.</summary>
     public static long? FindAllocatedBytes(SafeFileHandle handle)
     {
         if (!OperatingSystem.IsLinux())
@@ -70,15 +70,15 @@ internal static partial class SystemCalls
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library from before the call.
+            // The C library predates statx.
             return null;
         }
     }
 
-    /// <summary>Tells the system that a range of a file is not read soon. It may refuse, and nothing depends on it.</summary>
+    /// <summary>Hints that a range of a file will not be read soon. Failures are ignored.</summary>
     public static void AdviseUnneeded(SafeFileHandle handle, long offset, long length)
     {
-        // As above: 64-bit offsets.
+        // This entry point takes 64-bit offsets only on 64-bit systems.
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
             _ = Advise(handle, offset, length, NotNeeded);
     }
@@ -91,7 +91,7 @@ internal static partial class SystemCalls
             _ = Advise(handle, offset, length, WillNeed);
     }
 
-    /// <summary>Whether all of a range is in the page cache; null where the system does not say.</summary>
+    /// <summary>Returns whether an entire range is in the page cache, or null if the system does not report it.</summary>
     public static bool? IsCached(SafeFileHandle handle, long offset, int length)
     {
         const int NoAccess = 0, Shared = 1;
@@ -107,15 +107,15 @@ internal static partial class SystemCalls
         return isKnown ? !pages.Contains((byte)0) : null;
     }
 
-    /// <summary>Asks the system to start writing a range back, without waiting. It may refuse, and nothing depends on it.</summary>
+    /// <summary>Asks the system to start writing a range back, without waiting. Failures are ignored.</summary>
     public static void BeginWriteBack(SafeFileHandle handle, long offset, long length)
     {
-        // It leaves errors of the medium for the sync to find.
+        // Any I/O error is reported by the next sync.
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
             _ = SyncRange(handle, offset, length, WriteOnly);
     }
 
-    /// <summary>A second handle on an open file that bypasses the page cache; null where system or file system have none.</summary>
+    /// <summary>Opens a second handle to an open file that bypasses the page cache. Returns null if direct I/O is not supported.</summary>
     public static SafeFileHandle? TryOpenDirect(SafeFileHandle handle)
     {
         int direct = RuntimeInformation.ProcessArchitecture switch { Architecture.X64 => 0x4000, Architecture.Arm64 => 0x10000, _ => 0 };
@@ -124,7 +124,7 @@ internal static partial class SystemCalls
         bool isHeld = false;
         try
         {
-            // While it is held, its number cannot pass to another file.
+            // Holding a reference keeps the descriptor number from being reused for another file.
             handle.DangerousAddRef(ref isHeld);
             int descriptor = OpenDescriptor($"/proc/self/fd/{handle.DangerousGetHandle()}", ReadWrite | CloseOnExec | direct);
             return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
@@ -136,11 +136,11 @@ internal static partial class SystemCalls
         }
     }
 
-    /// <summary>One write to a handle from <see cref="TryOpenDirect"/>. Returns the bytes written: none after an error.</summary>
+    /// <summary>Writes once to a handle from <see cref="TryOpenDirect"/>. Returns the number of bytes written, or 0 on error.</summary>
     public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) =>
         (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
 
-    /// <summary>One read from such a handle. Returns the bytes read: none after an error.</summary>
+    /// <summary>Reads once from a direct I/O handle. Returns the number of bytes read, or 0 on error.</summary>
     public static int TryRead(SafeFileHandle handle, Span<byte> bytes, long offset) =>
         (int)Math.Max(ReadAt(handle, bytes, bytes.Length, offset), 0);
 
@@ -186,7 +186,7 @@ internal static partial class SystemCalls
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle handle, long offset, long length, int advice);
 
-    /// <summary>The structure of <c>statx</c>, which is the same on all processors; of it only the number of blocks.</summary>
+    /// <summary>The <c>statx</c> structure, whose layout is the same on all architectures. Only the block count is declared.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct FileStatus
     {

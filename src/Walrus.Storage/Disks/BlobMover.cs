@@ -4,8 +4,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Storage.Disks;
 
 /// <summary>
-/// Empties a node's leaving disks, and removes the duplicates from those that have come back. What has moved is gone from its old disk,
-/// so the work continues after a restart. For one caller at a time.
+/// Drains the disks that are being removed from a node, and deletes duplicates from disks that have returned. A moved blob is deleted from
+/// its old disk, so the work resumes where it stopped after a restart. Not thread-safe.
 /// </summary>
 internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
 {
@@ -20,8 +20,8 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
     private sealed record Copy(BlobId Blob, DiskStore Target);
 
     /// <summary>Moves some blobs, with one sync for all of them. Returns false if there was nothing to do.</summary>
-    /// <exception cref="StoreUnwritableException">No other disk takes them. They stay where they are.</exception>
-    /// <exception cref="StoreUnreachableException">A pass has left blobs whose files cannot be opened. Another follows.</exception>
+    /// <exception cref="StoreUnwritableException">No other disk accepts the blobs, so they stay where they are.</exception>
+    /// <exception cref="StoreUnreachableException">A pass skipped blobs whose files cannot be opened. The next pass retries.</exception>
     public async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
         DiskStore[] due = Array.FindAll(disks.InService, static disk => disk.IsLeaving);
@@ -52,7 +52,9 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
             disks.Remove(source);
     }
 
-    /// <summary>The operator will wipe an emptied disk, so its index is not trusted. A read-only disk keeps its originals.</summary>
+    /// <summary>
+    /// Confirms from the log that the disk is empty, because the operator will wipe it. A read-only disk keeps its originals.
+    /// </summary>
     private static async ValueTask<bool> IsEmptiedAsync(DiskStore source, CancellationToken cancellationToken)
     {
         if (source.Store.GetStatistics() is { Blobs: > 0, Unwritable: null })
@@ -97,7 +99,9 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
             _cursors[source] = page[done - 1];
     }
 
-    /// <summary>Returns false if a copy has lost something meanwhile, so that the step has to be repeated.</summary>
+    /// <summary>
+    /// Syncs the copies and deletes the originals. Returns false if a copy is now incomplete, so the step must be repeated.
+    /// </summary>
     private async Task<bool> CommitAsync(DiskStore source, List<Copy> copies, CancellationToken cancellationToken)
     {
         IEnumerable<DiskStore> targets = copies.Select(static copy => copy.Target).Distinct();

@@ -3,14 +3,14 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Disks;
 
-/// <summary>What a node remembers of its disks between starts.</summary>
-/// <param name="StoreId">The identity of the whole.</param>
-/// <param name="Stores">The identities of the stores that were in service.</param>
-/// <param name="WithDuplicates">Those of them that are still to be searched for duplicates.</param>
+/// <summary>The information about a node's disks that is persisted across restarts.</summary>
+/// <param name="StoreId">The id of the combined store.</param>
+/// <param name="Stores">The ids of the stores that were in service.</param>
+/// <param name="WithDuplicates">The ids of the stores that still have to be checked for duplicates.</param>
 internal sealed record DiskRoster(Guid StoreId, Guid[] Stores, Guid[] WithDuplicates);
 
 /// <summary>
-/// The disks that a node has in service. Their common identity changes whenever one is lost, which makes the node heal what it lacks.
+/// The disks that a node has in service. Their combined id changes whenever a disk is lost, which makes the node recover its missing data.
 /// A store that leaves service stays open, because readers may still be using it.
 /// </summary>
 internal sealed class DiskSet
@@ -33,7 +33,7 @@ internal sealed class DiskSet
         foreach (DiskStore disk in used)
             disk.MayHaveDuplicates = used.Length > 1 && !distinct.Contains(disk.Store.StoreId);
 
-        // Reads and writes use a blob's first holder. A healed copy is more trustworthy than one on a disk that was away.
+        // Reads and writes use the first disk that has the blob. Prefer a recovered copy to one on a disk that was offline.
         _inService = [.. disks.OrderBy(static disk => disk.MayHaveDuplicates)];
         foreach (DiskStore disk in disks)
         {
@@ -74,7 +74,7 @@ internal sealed class DiskSet
         }
     }
 
-    /// <summary>Takes a disk out of service whose blobs are all durable on the others.</summary>
+    /// <summary>Takes a disk out of service after all its blobs are durable on the other disks.</summary>
     public void Remove(DiskStore disk)
     {
         lock (_lock)
@@ -90,7 +90,9 @@ internal sealed class DiskSet
     /// <summary>Call this after blobs were copied to another disk, and before the originals are deleted.</summary>
     public void NoteMove() => Interlocked.Increment(ref _moves);
 
-    /// <summary>Queries the disks without a lock. A blob that moves meanwhile could be missed on both, so then it asks again.</summary>
+    /// <summary>
+    /// Queries the disks without a lock. Retries if a blob moved during the query, because it could be missed on both disks.
+    /// </summary>
     public T Query<T>(Func<IEnumerable<ISliverStore>, T> query)
     {
         while (true)
@@ -102,7 +104,10 @@ internal sealed class DiskSet
         }
     }
 
-    /// <summary>A disk that cannot sync would fail every later flush, so it leaves service. A node's last one stays, for reads.</summary>
+    /// <summary>
+    /// Flushes a disk. If that fails, later flushes would fail too, so the disk leaves service. The last writable disk stays in service for
+    /// reads.
+    /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {
         try
@@ -118,7 +123,7 @@ internal sealed class DiskSet
         }
     }
 
-    /// <summary>Why the node can store no new blob; null if it can.</summary>
+    /// <summary>Returns the reason why the node cannot store new blobs, or null if it can.</summary>
     public string? FindObstacle()
     {
         if (_inService.Any(static disk => disk.TakesNewBlobs))

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Events;
 
 /// <summary>
-/// Remembers a place every so many bytes of the segments that were walked, so that reading from the middle of one does not walk all of it.
+/// A sparse index of the segments that have been scanned, so that a read from the middle of a segment need not scan it from the start.
 /// </summary>
 internal sealed class EventIndex
 {
@@ -12,14 +12,14 @@ internal sealed class EventIndex
     private readonly Dictionary<ulong, List<EventPoint>> _segments = [];
     private int _count;
 
-    /// <summary>Remembers a place behind all that are remembered of this segment, if it is far enough away.</summary>
+    /// <summary>Adds a point to the segment's index if it is far enough past the last indexed point.</summary>
     public void Add(EventSegment segment, EventPoint point)
     {
         lock (_gate)
         {
             if (!_segments.TryGetValue(segment.Start.Position, out List<EventPoint>? points))
             {
-                // It is only a shortcut: what is forgotten is found by walking.
+                // The index is only a cache, so discarded points can be found again by scanning.
                 if (_count >= PointsMax)
                     Forget();
                 _segments.Add(segment.Start.Position, points = []);
@@ -33,7 +33,7 @@ internal sealed class EventIndex
         }
     }
 
-    /// <summary>The last place of a segment, remembered or its start, before which everything has <paramref name="isBefore"/>.</summary>
+    /// <summary>Returns the segment's last indexed point that satisfies <paramref name="isBefore"/>, or else the segment's start.</summary>
     public EventPoint Find(EventSegment segment, Func<EventPoint, bool> isBefore)
     {
         lock (_gate)
@@ -45,7 +45,7 @@ internal sealed class EventIndex
         }
     }
 
-    /// <summary>Forgets everything: files were cut or removed.</summary>
+    /// <summary>Clears the index after files were truncated or deleted.</summary>
     public void Clear()
     {
         lock (_gate)

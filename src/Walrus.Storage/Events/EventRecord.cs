@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Walrus.Storage.Events;
 
 /// <summary>
-/// How a run lies in a segment: <c>magic, length u32, first u64, height u64, count u32, checksum u32 ‖ bytes</c>
+/// The header of a run in a segment. The layout is <c>magic, length u32, first u64, height u64, count u32, checksum u32 ‖ bytes</c>
 /// (<c>docs/reference/storage-format.md</c>).
 /// </summary>
 internal readonly record struct EventRecord(int Length, ulong First, ulong Height, uint Count, uint Sum)
@@ -14,10 +14,10 @@ internal readonly record struct EventRecord(int Length, ulong First, ulong Heigh
 
     private static ReadOnlySpan<byte> Magic => "WER1"u8;
 
-    /// <summary>Position of the event after the last.</summary>
+    /// <summary>The position that follows the last event.</summary>
     public ulong End => First + Count;
 
-    /// <summary>The header that goes before the bytes of a run.</summary>
+    /// <summary>Encodes the header that precedes the bytes of a run.</summary>
     public static byte[] HeaderOf(EventRun run, uint seed)
     {
         byte[] header = new byte[HeaderLength];
@@ -30,7 +30,7 @@ internal readonly record struct EventRecord(int Length, ulong First, ulong Heigh
         return header;
     }
 
-    /// <summary>Reads a header; null when there is none. Whether it holds shows with the bytes behind it.</summary>
+    /// <summary>Parses a header, or returns null if it is malformed. The checksum can only be verified together with the payload.</summary>
     public static EventRecord? Read(ReadOnlySpan<byte> header)
     {
         if (header.Length < HeaderLength || !header.StartsWith(Magic))
@@ -45,7 +45,7 @@ internal readonly record struct EventRecord(int Length, ulong First, ulong Heigh
             BinaryPrimitives.ReadUInt32LittleEndian(header[SumOffset..]));
     }
 
-    /// <summary>Checksum over everything else of the header, and the bytes.</summary>
+    /// <summary>Computes the checksum of the other header fields and the payload.</summary>
     public static uint SumOf(ReadOnlySpan<byte> header, ReadOnlySpan<byte> bytes, uint seed) =>
         Checksum.Of(bytes, Checksum.Of(header[..SumOffset], seed));
 }

@@ -1,15 +1,15 @@
 namespace Walrus.Storage.Events;
 
-/// <summary>Consecutive events of one block, as a log of events keeps them.</summary>
-/// <param name="First">Position of the first event.</param>
-/// <param name="Count">How many they are; at least one.</param>
-/// <param name="Height">Height of their block. Heights never fall from one run to the next.</param>
-/// <param name="Bytes">The events; what is in them is the ledger's business.</param>
+/// <summary>Consecutive events of one block, as stored in an event log.</summary>
+/// <param name="First">The position of the first event.</param>
+/// <param name="Count">The number of events, which is at least one.</param>
+/// <param name="Height">The height of the block. Heights never decrease from one run to the next.</param>
+/// <param name="Bytes">The encoded events, which are opaque to the log.</param>
 public readonly record struct EventRun(ulong First, uint Count, ulong Height, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>Longest run in bytes (16 MiB); a reader allocates no more.</summary>
+    /// <summary>The maximum length of a run in bytes (16 MiB). Readers never allocate more.</summary>
     public const int BytesMax = 16 << 20;
 
-    /// <summary>Position of the event after the last.</summary>
+    /// <summary>The position that follows the last event.</summary>
     public ulong End => First + Count;
 }

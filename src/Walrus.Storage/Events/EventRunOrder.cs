@@ -1,10 +1,12 @@
 namespace Walrus.Storage.Events;
 
-/// <summary>The order that every kind of log requires of appended runs.</summary>
+/// <summary>Validates the order of appended runs for all event log implementations.</summary>
 internal static class EventRunOrder
 {
-    /// <summary>Requires that they continue at a position, with blocks from a height on.</summary>
-    /// <exception cref="ArgumentException">They do not.</exception>
+    /// <summary>
+    /// Checks that the runs are contiguous from the given position, and that their blocks are at or above the given height.
+    /// </summary>
+    /// <exception cref="ArgumentException">A run is out of order, empty or too long.</exception>
     public static void Require(IReadOnlyList<EventRun> runs, ulong next, ulong height)
     {
         foreach (EventRun run in runs)

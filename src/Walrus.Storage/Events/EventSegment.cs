@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Events;
 
-/// <summary>First bytes of a segment file: whose events, and where they begin.</summary>
-/// <param name="Ledger">The ledger they are of.</param>
+/// <summary>The header of a segment file, which identifies the ledger and the segment's first event.</summary>
+/// <param name="Ledger">The ledger that the events belong to.</param>
 /// <param name="Start">Where the segment begins.</param>
 internal readonly record struct EventSegment(Bytes32 Ledger, EventLogStart Start)
 {
@@ -17,10 +17,10 @@ internal readonly record struct EventSegment(Bytes32 Ledger, EventLogStart Start
 
     private static ReadOnlySpan<byte> Magic => "WALEVENT"u8;
 
-    /// <summary>The seed of its records' checksums, so that none of another ledger passes.</summary>
+    /// <summary>The seed of the record checksums, so that records from another ledger fail verification.</summary>
     public uint Seed => Checksum.Of(Ledger.ToArray());
 
-    /// <summary>Name of its file; ordinal order is order of position.</summary>
+    /// <summary>The name of the segment's file. Names sort ordinally by position.</summary>
     public string FileName => NameOf(Start.Position);
 
     public static string NameOf(ulong first) => first.ToString("D20", CultureInfo.InvariantCulture) + Suffix;
@@ -42,8 +42,8 @@ internal readonly record struct EventSegment(Bytes32 Ledger, EventLogStart Start
         return bytes;
     }
 
-    /// <summary>Reads a header; null when it is incomplete or damaged.</summary>
-    /// <exception cref="StorageFormatException">It is whole, but of another version or kind.</exception>
+    /// <summary>Parses a header, or returns null if it is incomplete or damaged.</summary>
+    /// <exception cref="StorageFormatException">The header is intact, but has a different version or file type.</exception>
     public static EventSegment? Read(ReadOnlySpan<byte> bytes, string file)
     {
         if (bytes.Length < HeaderLength || BinaryPrimitives.ReadUInt32LittleEndian(bytes[60..]) != Checksum.Of(bytes[..60]))

@@ -1,45 +1,48 @@
 namespace Walrus.Storage.Events;
 
 /// <summary>
-/// The events of a ledger in their order, so that those of any age can be read. It follows from executing the ledger, and can be made
-/// again by that; it is not part of the ledger. One writer; readers on any thread concurrently.
+/// Stores a ledger's events in order, so that events of any age can be read. The log is not part of the ledger: it is derived by executing
+/// the ledger, and can be rebuilt that way. Supports one writer and any number of concurrent readers.
 /// </summary>
 public interface ILedgerEventLog : IAsyncDisposable
 {
-    /// <summary>From where on it has events.</summary>
+    /// <summary>The point from which the log has events.</summary>
     EventLogStart Start { get; }
 
-    /// <summary>Position that the next event gets; the same as that of the start when there are none.</summary>
+    /// <summary>The position of the next event to be appended. It equals the start position if the log is empty.</summary>
     ulong Next { get; }
 
     /// <summary>
-    /// Makes <paramref name="start"/> the place to continue from. Events from there on are dropped; when those before do not reach up to
-    /// there, they are dropped as well, and the log begins there.
+    /// Resumes the log at <paramref name="start"/>, discarding any events from that point onward. If the earlier events do not reach that
+    /// point, they are discarded too, and the log starts there.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
     /// <exception cref="StorageFormatException">The files were written by another version.</exception>
     ValueTask GoOnFromAsync(EventLogStart start, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Appends runs, the first of which begins at <see cref="Next"/>, each other one where the one before ends. Durable after
-    /// <see cref="FlushAsync"/>.
-    /// </summary>
-    /// <exception cref="ArgumentException">They do not follow, or one is empty or longer than <see cref="EventRun.BytesMax"/>.</exception>
-    /// <exception cref="IOException">The device fails: nothing of them is readable, and the log takes no more until
-    /// <see cref="GoOnFromAsync"/>.</exception>
+    /// <summary>Appends contiguous runs, starting at <see cref="Next"/>. They are durable after <see cref="FlushAsync"/>.</summary>
+    /// <exception cref="ArgumentException">
+    /// The runs are not contiguous, or a run is empty or longer than <see cref="EventRun.BytesMax"/>.
+    /// </exception>
+    /// <exception cref="IOException">
+    /// The device fails. None of the runs are readable, and appends are rejected until <see cref="GoOnFromAsync"/> is called.
+    /// </exception>
     ValueTask AppendAsync(IReadOnlyList<EventRun> runs);
 
     /// <summary>Returns when everything appended is durable.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     ValueTask FlushAsync();
 
-    /// <summary>The runs from the one on that has the event at <paramref name="position"/>; none at or behind <see cref="Next"/>.</summary>
+    /// <summary>
+    /// Reads runs, starting with the one that contains <paramref name="position"/>. Returns no runs if the position is at or after
+    /// <see cref="Next"/>.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The position is before <see cref="Start"/>.</exception>
-    /// <exception cref="EventLogDamagedException">What was written is not there any more.</exception>
+    /// <exception cref="EventLogDamagedException">Stored events are corrupt or missing.</exception>
     IAsyncEnumerable<EventRun> ReadAsync(ulong position, CancellationToken cancellationToken = default);
 
-    /// <summary>The runs from the first one on whose block is at <paramref name="height"/> or above.</summary>
+    /// <summary>Reads the runs whose blocks are at or above <paramref name="height"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The height is before <see cref="Start"/>.</exception>
-    /// <exception cref="EventLogDamagedException">What was written is not there any more.</exception>
+    /// <exception cref="EventLogDamagedException">Stored events are corrupt or missing.</exception>
     IAsyncEnumerable<EventRun> ReadFromHeightAsync(ulong height, CancellationToken cancellationToken = default);
 }

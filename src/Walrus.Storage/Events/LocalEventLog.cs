@@ -5,8 +5,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Events;
 
 /// <summary>
-/// A log of events in a folder: segment files, of which only the last can be torn, because each is synced before the next begins. The bytes
-/// are described in <c>docs/reference/storage-format.md</c>.
+/// An event log that is stored as segment files in a folder. Only the last segment can be torn, because each is synced before the next is
+/// created. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalEventLog : ILedgerEventLog
 {
@@ -17,30 +17,30 @@ public sealed class LocalEventLog : ILedgerEventLog
     private readonly int _segmentBytes;
     private readonly EventIndex _index = new();
 
-    // Held while appending, flushing, cutting or closing.
+    // Held while appending, flushing, truncating or closing.
     private readonly SemaphoreSlim _writing = new(1, 1);
     private IStorageFile? _tail;
     private EventPoint _end;
     private bool _disposed;
 
-    // What readers see; exchanged whole.
+    // The state that readers see. It is replaced atomically.
     private volatile Extent _extent = new([], default, 0);
 
     private EventSegment Last => _extent.Segments[^1];
 
-    /// <summary>The log of a ledger in this folder, which is created when it does not exist.</summary>
+    /// <summary>Creates a ledger's event log in the given folder. The folder is created if it does not exist.</summary>
     /// <param name="folder">The folder.</param>
-    /// <param name="ledger">Which ledger: its network id.</param>
+    /// <param name="ledger">The network id of the ledger.</param>
     public LocalEventLog(string folder, Bytes32 ledger) : this(new LocalDevice(folder), ledger) { }
 
-    /// <summary>The log of a ledger on this device.</summary>
+    /// <summary>Creates a ledger's event log on the given device.</summary>
     /// <param name="device">The device.</param>
-    /// <param name="ledger">Which ledger: its network id.</param>
-    /// <param name="segmentBytes">A segment of at least so many bytes is closed.</param>
+    /// <param name="ledger">The network id of the ledger.</param>
+    /// <param name="segmentBytes">The size in bytes at which a new segment is started.</param>
     public LocalEventLog(IStorageDevice device, Bytes32 ledger, int segmentBytes = SegmentBytesDefault) =>
         (_device, _ledger, _segmentBytes) = (device, ledger, segmentBytes);
 
-    /// <summary>Roughly the most that the log keeps. The oldest segments are deleted, but never the last two.</summary>
+    /// <summary>The approximate maximum size of the log. The oldest segments are deleted, but never the last two.</summary>
     internal long MaxBytes { get; init; } = long.MaxValue;
 
     /// <inheritdoc/>
@@ -151,7 +151,7 @@ public sealed class LocalEventLog : ILedgerEventLog
 
     private async ValueTask WriteAsync(IStorageFile tail, IReadOnlyList<EventRun> runs)
     {
-        // Until all of it has succeeded: what a failure leaves behind the end is nothing to append to.
+        // Clear the tail until the write succeeds, because a failed write may leave partial data that must not be appended to.
         _tail = null;
         try
         {
@@ -202,7 +202,7 @@ public sealed class LocalEventLog : ILedgerEventLog
         }
     }
 
-    /// <summary>Creates a segment behind those given. Its header and name are durable before anything is in it.</summary>
+    /// <summary>Creates a segment after the given ones. Its header and name are durable before any run is written to it.</summary>
     private async ValueTask<IStorageFile> BeginSegmentAsync(EventLogStart start, IReadOnlyList<EventSegment> before)
     {
         EventSegment segment = new(_ledger, start);
@@ -231,8 +231,8 @@ public sealed class LocalEventLog : ILedgerEventLog
     }
 
     /// <summary>
-    /// The segments that belong together, oldest first. A last one without a good header is a creation that was cut short; one in the
-    /// middle takes all before it with it. They are removed.
+    /// Returns the usable segments, oldest first, and deletes the others. An invalid header in the last segment means that its creation was
+    /// interrupted. An invalid header in an earlier segment also invalidates all segments before it.
     /// </summary>
     private async ValueTask<List<EventSegment>> FindSegmentsAsync(CancellationToken cancellationToken)
     {
@@ -263,7 +263,7 @@ public sealed class LocalEventLog : ILedgerEventLog
     }
 
     /// <summary>
-    /// Cuts the last segment at <paramref name="start"/> and continues there; false when its events do not reach up to there.
+    /// Truncates the last segment at <paramref name="start"/> and resumes there. Returns false if its events do not reach that point.
     /// </summary>
     private async ValueTask<bool> CutAsync(List<EventSegment> segments, EventLogStart start, CancellationToken cancellationToken)
     {
@@ -286,7 +286,7 @@ public sealed class LocalEventLog : ILedgerEventLog
         return true;
     }
 
-    /// <summary>Removes the files of all segments from an index on; of none when it is negative.</summary>
+    /// <summary>Deletes the segment files from the given index onward. Does nothing if the index is negative.</summary>
     private void Remove(List<EventSegment> segments, int from)
     {
         if (from < 0)
@@ -297,7 +297,7 @@ public sealed class LocalEventLog : ILedgerEventLog
         _device.SyncNames();
     }
 
-    /// <summary>All runs that are wanted: from the last segment on that begins before the first of them.</summary>
+    /// <summary>Reads all matching runs, starting at the last segment that begins before the first match.</summary>
     private async IAsyncEnumerable<EventRun> ReadAsync(
         Extent extent, Func<EventSegment, bool> beginsBefore, Func<EventPoint, bool> isBefore, Predicate<EventRun> isWanted,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -327,17 +327,17 @@ public sealed class LocalEventLog : ILedgerEventLog
 }
 
 /// <summary>
-/// A log of events is corrupt. Without its folder and those of the snapshots and the state, the next start rebuilds it from the journal.
+/// An event log is corrupt. If its folder and the snapshot and state folders are deleted, the next start rebuilds the log from the journal.
 /// </summary>
 public sealed class EventLogDamagedException(string file, string what)
     : StorageException($"The event log is damaged: {file}: {what}. "
         + "Delete its folder and those of the snapshots and the state: the next start rebuilds it from the journal.")
 {
-    /// <summary>The file.</summary>
+    /// <summary>The path of the damaged file.</summary>
     public string File { get; } = file;
 }
 
-/// <summary>Walks the runs of one segment, verifying each; stops before the first that does not hold.</summary>
+/// <summary>Reads and verifies the runs of one segment, and stops before the first invalid run.</summary>
 internal sealed class EventWalk(IStorageFile file, uint seed, EventPoint start) : IDisposable
 {
     private readonly FileWindow _window = new(file);
@@ -345,10 +345,10 @@ internal sealed class EventWalk(IStorageFile file, uint seed, EventPoint start) 
     /// <summary>The current position, just before the next run.</summary>
     public EventPoint Point { get; private set; } = start;
 
-    /// <summary>The run read last; its bytes are of use until the next is read.</summary>
+    /// <summary>The most recently read run. Its bytes are valid until the next read.</summary>
     public EventRun Run { get; private set; }
 
-    /// <summary>Reads the next run; false where none holds.</summary>
+    /// <summary>Reads the next run. Returns false if there is no valid run at the current position.</summary>
     public async ValueTask<bool> NextAsync(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> bytes = await _window.ReadAsync(Point.Offset, EventRecord.HeaderLength, cancellationToken);

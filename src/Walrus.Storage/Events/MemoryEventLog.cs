@@ -2,11 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Storage.Events;
 
-/// <summary>The newest events in memory, up to a number of bytes; gone with the process.</summary>
-/// <param name="bytesMax">When there is more, the events of the oldest blocks go.</param>
+/// <summary>Keeps the newest events in memory, up to a size limit. They are lost when the process exits.</summary>
+/// <param name="bytesMax">The size limit in bytes. When it is exceeded, the events of the oldest blocks are discarded.</param>
 public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) : ILedgerEventLog
 {
-    /// <summary>How much is kept unless something else is said: 64 MiB.</summary>
+    /// <summary>The default size limit, 64 MiB.</summary>
     public const long BytesDefault = 64 << 20;
 
     private readonly Lock _gate = new();
@@ -16,7 +16,7 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
     private ulong _height;
     private long _bytes;
 
-    // Runs at the front that are dropped already; the list moves up only when half of it is.
+    // The number of discarded runs at the front of the list. The list is compacted only when they make up half of it.
     private int _dropped;
 
     /// <inheritdoc/>
@@ -117,7 +117,7 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
         }
     }
 
-    /// <summary>The first run with a property that all behind it have as well.</summary>
+    /// <summary>Binary-searches for the first matching run. The predicate must also be true for all later runs.</summary>
     private EventRun? Find(Predicate<EventRun> isWanted)
     {
         lock (_gate)

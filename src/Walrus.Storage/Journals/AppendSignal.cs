@@ -5,10 +5,12 @@ internal sealed class AppendSignal
 {
     private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes at the next <see cref="Set"/>. Take it before looking at the head, and no append can be missed.</summary>
+    /// <summary>
+    /// Completes at the next <see cref="Set"/>. Read this property before checking the head, so that no append is missed.
+    /// </summary>
     public Task Next => _next.Task;
 
-    /// <summary>Says that the head has moved, or that the journal was closed.</summary>
+    /// <summary>Signals that the head has moved, or that the journal was closed.</summary>
     public void Set() =>
         Interlocked.Exchange(ref _next, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

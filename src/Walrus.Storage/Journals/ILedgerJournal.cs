@@ -7,20 +7,20 @@ namespace Walrus.Storage.Journals;
 public interface ILedgerJournal : IAsyncDisposable
 {
     /// <summary>
-    /// Takes the exclusive lock, or confirms that this journal still holds it; verifies what is stored, cuts a torn tail
-    /// (only the holder of the lock ever does) and makes the rest durable. Must come before the first append and after
-    /// every <see cref="JournalUnknownOutcomeException"/>.
+    /// Takes the exclusive lock, or confirms that this instance still holds it. Then verifies the stored records, truncates a torn tail
+    /// (which only the lock holder ever does) and makes the rest durable. Must be called before the first append and after every
+    /// <see cref="JournalUnknownOutcomeException"/>.
     /// </summary>
-    /// <returns>The head: the position the next record will get.</returns>
+    /// <returns>The head, which is the position of the next record.</returns>
     /// <exception cref="JournalLockedException">Another process or another handle holds the lock.</exception>
     /// <exception cref="JournalCorruptedException">A record that had been acknowledged is damaged or missing.</exception>
     /// <exception cref="StorageFormatException">The files are of another format version.</exception>
-    /// <exception cref="IOException">The device fails; the outcome of what was in doubt stays unknown.</exception>
+    /// <exception cref="IOException">The device fails. The outcome of any uncertain append remains unknown.</exception>
     ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Stops appending, so that another process can become the writer; this journal follows what it writes.
-    /// A local journal that is not shared stays this process's until it is closed. Nothing happens to who is not the writer.
+    /// Stops appending, so that another process can become the writer. This instance can still read the new records. A local journal that
+    /// is not shared stays locked until it is closed. Does nothing if this instance is not the writer.
     /// </summary>
     ValueTask ReleaseWriterAsync();
 
@@ -28,14 +28,14 @@ public interface ILedgerJournal : IAsyncDisposable
     /// Appends the records when the head is <paramref name="expectedPosition"/>, and returns once all of them are durable.
     /// Several writers in one process are fenced by the position. A crash in the middle may keep a prefix of the records.
     /// </summary>
-    /// <param name="expectedPosition">The head the caller has seen; position of the first record.</param>
-    /// <param name="records">What to append, in order; unchanged by the caller until the task completes. May be empty.</param>
-    /// <param name="cancellationToken">Gives up waiting for other appends; an append that has started is always finished.</param>
+    /// <param name="expectedPosition">The head that the caller last saw, which becomes the position of the first record.</param>
+    /// <param name="records">The records to append, in order, or an empty list. Do not modify them until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the wait for other appends. An append that has started always runs to completion.</param>
     /// <returns>The new head.</returns>
-    /// <exception cref="JournalConflictException">The head is another position; nothing was written.</exception>
-    /// <exception cref="JournalFullException">There is no room; nothing was written, and a later append may succeed.</exception>
+    /// <exception cref="JournalConflictException">The head is not at the expected position. Nothing was written.</exception>
+    /// <exception cref="JournalFullException">The disk is full. Nothing was written, and a later append may succeed.</exception>
     /// <exception cref="JournalUnknownOutcomeException">
-    /// The device failed: the records may or may not be there. <see cref="AcquireWriterAsync"/> finds out.
+    /// The device failed, and the records may or may not be stored. Call <see cref="AcquireWriterAsync"/> to find out.
     /// </exception>
     /// <exception cref="InvalidOperationException"><see cref="AcquireWriterAsync"/> has not been called.</exception>
     /// <exception cref="ArgumentException">A record is longer than <see cref="JournalLimits.RecordBytesMax"/>.</exception>
@@ -43,16 +43,16 @@ public interface ILedgerJournal : IAsyncDisposable
         long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// The durable records from <paramref name="from"/> up to the head at the time of the call, in order.
-    /// Needs no lock and never changes a file; nothing is yielded when <paramref name="from"/> is the head or beyond.
+    /// Reads the durable records in order, from <paramref name="from"/> up to the head at the time of the call. Returns no records if
+    /// <paramref name="from"/> is at or beyond the head. Takes no lock and never modifies a file.
     /// </summary>
     /// <exception cref="JournalCorruptedException">A record below the head is damaged or missing.</exception>
     /// <exception cref="StorageFormatException">The files are of another format version.</exception>
     IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// The durable record at one position; null when the journal has not come that far. Needs no lock, and costs this record
-    /// alone, however long the journal is.
+    /// Returns the durable record at a position, or null if the journal has not reached it. Takes no lock and reads only this record,
+    /// regardless of the journal's length.
     /// </summary>
     /// <exception cref="JournalCorruptedException">The record is damaged or missing.</exception>
     /// <exception cref="StorageFormatException">The files are of another format version.</exception>
@@ -63,7 +63,7 @@ public interface ILedgerJournal : IAsyncDisposable
         return null;
     }
 
-    /// <summary>The head: how many records are durable, and the position the next one will get.</summary>
+    /// <summary>Returns the head, which is the number of durable records and the position of the next one.</summary>
     ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Completes when the head is above <paramref name="position"/>, that is when its record can be read.</summary>
@@ -71,8 +71,8 @@ public interface ILedgerJournal : IAsyncDisposable
     ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// The caller has heard that the journal has grown to <paramref name="position"/> records. One that is asked now and then whether it
-    /// has grown is asked at once.
+    /// Hints that the journal has grown to <paramref name="position"/> records. An implementation that polls for new records polls
+    /// immediately.
     /// </summary>
     void Expect(long position) { }
 }

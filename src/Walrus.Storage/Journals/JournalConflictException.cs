@@ -1,14 +1,14 @@
 namespace Walrus.Storage.Journals;
 
-/// <summary>An append expected another head than there is: another writer came first. Nothing was written.</summary>
+/// <summary>The head was not where an append expected it, because another writer appended first. Nothing was written.</summary>
 /// <param name="expected">The head the caller expected.</param>
-/// <param name="head">The head there is.</param>
+/// <param name="head">The actual head.</param>
 public sealed class JournalConflictException(long expected, long head)
     : StorageException($"The journal's head is {head}, not {expected}: another writer has appended, or records are missing.")
 {
     /// <summary>The head the caller expected.</summary>
     public long Expected { get; } = expected;
 
-    /// <summary>The head there is.</summary>
+    /// <summary>The actual head.</summary>
     public long Head { get; } = head;
 }

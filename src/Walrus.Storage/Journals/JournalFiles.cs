@@ -2,10 +2,10 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>The segment files of a journal as readers see them.</summary>
+/// <summary>Helpers for reading the segment files of a journal.</summary>
 internal static class JournalFiles
 {
-    /// <summary>First positions of all segments, ascending.</summary>
+    /// <summary>Lists the first position of each segment, in ascending order.</summary>
     public static List<long> ListSegments(IStorageDevice device)
     {
         List<long> segments = [];
@@ -17,7 +17,7 @@ internal static class JournalFiles
         return segments;
     }
 
-    /// <summary>Reads a segment's header; null when it is incomplete or damaged.</summary>
+    /// <summary>Reads a segment's header, or returns null if it is incomplete or damaged.</summary>
     public static async ValueTask<JournalSegmentHeader?> ReadHeaderAsync(
         IStorageDevice device, IStorageFile file, CancellationToken cancellationToken)
     {
@@ -26,7 +26,7 @@ internal static class JournalFiles
         return JournalSegmentHeader.TryRead(bytes.AsSpan(0, read), PathOf(device, file), out JournalSegmentHeader header) ? header : null;
     }
 
-    /// <summary>The durable head as far as a reader can know it: the head file's word, else what the last segment holds.</summary>
+    /// <summary>Finds the durable head for a reader. Uses the head file if it is valid, and otherwise scans the last segment.</summary>
     public static async ValueTask<long> FindHeadAsync(IStorageDevice device, CancellationToken cancellationToken)
     {
         using var headFile = new JournalHeadFile(device);
@@ -41,12 +41,12 @@ internal static class JournalFiles
         using var walk = new JournalWalk(file, header.Seed, JournalPoint.StartOf(header));
         while (await walk.NextAsync(cancellationToken))
         {
-            // Every good record moves the point on.
+            // Each valid record advances the point.
         }
         return walk.Point.Position;
     }
 
-    /// <summary>The error for damage in this file.</summary>
+    /// <summary>Creates the exception for damage in the given file.</summary>
     public static JournalCorruptedException Corrupted(IStorageDevice device, IStorageFile file, long offset, string what) =>
         new(PathOf(device, file), offset, what);
 

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// There is no room for the records of an append. Nothing of them was written, and the journal takes appends again once there is room.
+/// There is no space for an append. No records were written, and the journal accepts appends again once space is available.
 /// </summary>
-/// <param name="location">Which journal: a folder or a database.</param>
-/// <param name="inner">What the device reported.</param>
+/// <param name="location">The journal's folder or database.</param>
+/// <param name="inner">The error that the device reported.</param>
 public sealed class JournalFullException(string location, Exception? inner = null)
     : StorageException($"The disk of the ledger's journal in {location} is full.", inner);

@@ -4,13 +4,12 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// The file that says up to where the journal is durable. Written after the sync of every append and not synced itself: it may lag
-/// behind after a power cut, but never runs ahead. It tells damage from a torn tail, and tells readers in other processes how
-/// far they may read. Two slots in turn, so that a torn write loses only the newer one.
+/// The file that records how far the journal is durable. It is written after each append is synced but is not synced itself, so it may lag
+/// after a power failure but is never ahead. It distinguishes corruption from a torn tail, and tells readers in other processes how far
+/// they may read. Writes alternate between two slots, so a torn write loses only the newer value.
 /// </summary>
 internal sealed class JournalHeadFile(IStorageDevice device) : IDisposable
 {
-    /// <summary>The file's name.</summary>
     public const string FileName = "head";
 
     private const int SlotLength = 48;
@@ -21,7 +20,7 @@ internal sealed class JournalHeadFile(IStorageDevice device) : IDisposable
     private IStorageFile? _file;
     private long _turn;
 
-    /// <summary>The newest durable point on file, or null when there is none that holds.</summary>
+    /// <summary>Returns the newest recorded durable point, or null if neither slot is valid.</summary>
     public async ValueTask<JournalPoint?> ReadAsync(CancellationToken cancellationToken)
     {
         if (!device.List().Contains(FileName))
@@ -34,7 +33,7 @@ internal sealed class JournalHeadFile(IStorageDevice device) : IDisposable
         return newest?.Point;
     }
 
-    /// <summary>Says that everything before this point is durable. The writer alone calls it.</summary>
+    /// <summary>Records that everything before this point is durable. Only the writer calls this.</summary>
     public ValueTask WriteAsync(JournalPoint point)
     {
         _file ??= OpenOrCreate();
@@ -49,7 +48,7 @@ internal sealed class JournalHeadFile(IStorageDevice device) : IDisposable
         return _file.WriteAsync(_turn % 2 * SlotDistance, [_slot]);
     }
 
-    /// <summary>Makes what was said durable as well.</summary>
+    /// <summary>Syncs the head file itself.</summary>
     public ValueTask SyncAsync() => _file?.SyncAsync() ?? ValueTask.CompletedTask;
 
     public void Dispose()

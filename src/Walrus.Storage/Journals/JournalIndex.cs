@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Remembers a durable point every so many bytes of each segment, as far as it has been walked, so that reading from a position does not
-/// search its whole segment again.
+/// A sparse index of durable points in the scanned parts of each segment, so that a read from a position need not search the whole segment
+/// again.
 /// </summary>
 internal sealed class JournalIndex
 {
@@ -12,7 +12,7 @@ internal sealed class JournalIndex
     private readonly Dictionary<long, List<JournalPoint>> _segments = [];
 
     /// <summary>
-    /// Remembers the point when it is far enough from the others of its segment. Only durable points may come here: they never move.
+    /// Adds the point if it is far enough from its neighbors in the segment. Pass only durable points, because they never move.
     /// </summary>
     public void Add(JournalPoint point)
     {
@@ -27,7 +27,7 @@ internal sealed class JournalIndex
         }
     }
 
-    /// <summary>The last remembered point of this segment at or before the position, and the first behind it.</summary>
+    /// <summary>Returns the segment's last indexed point at or before the position, and the first one after it.</summary>
     public (JournalPoint? Before, JournalPoint? Behind) Find(long segment, long position)
     {
         lock (_gate)

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Journals;
 
-/// <summary>Limits that hold for every kind of journal.</summary>
+/// <summary>Limits that apply to all journal implementations.</summary>
 public static class JournalLimits
 {
-    /// <summary>Longest record in bytes (16 MiB); a reader refuses to allocate more.</summary>
+    /// <summary>The maximum length of a record in bytes (16 MiB). Readers never allocate more.</summary>
     public const int RecordBytesMax = 16 << 20;
 
     internal static void Check(IReadOnlyList<ReadOnlyMemory<byte>> records)

@@ -3,17 +3,17 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>Another process, or another handle in this one, is the writer of the journal.</summary>
-/// <param name="location">Which journal: a folder or a database.</param>
-/// <param name="inner">What the lock reported.</param>
+/// <param name="location">The journal's folder or database.</param>
+/// <param name="inner">The error from the attempt to take the lock.</param>
 public sealed class JournalLockedException(string location, Exception? inner = null)
     : StorageException(
         $"The ledger journal in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}; "
             + "only one may write it.",
         inner)
 {
-    /// <summary>Which journal: a folder or a database.</summary>
+    /// <summary>The journal's folder or database.</summary>
     public string Location { get; } = location;
 
-    /// <summary>Whether that process is known to be frozen, and keeps all others from writing until it continues or ends.</summary>
+    /// <summary>Whether the lock holder is known to be suspended, which blocks all other writers until it resumes or exits.</summary>
     public bool IsHolderFrozen => InnerException is DeviceLockedException { Holder.IsFrozen: true };
 }

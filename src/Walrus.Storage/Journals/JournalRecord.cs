@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>One record of the ledger journal.</summary>
-/// <param name="Position">Place in the journal, counted from 0 without gaps.</param>
-/// <param name="Bytes">What was appended, verified against its checksum; owned by the receiver.</param>
+/// <param name="Position">The position in the journal. Positions start at 0 and have no gaps.</param>
+/// <param name="Bytes">The record's contents, verified against their checksum. The caller owns the memory.</param>
 public readonly record struct JournalRecord(long Position, ReadOnlyMemory<byte> Bytes);

@@ -6,8 +6,8 @@ namespace Walrus.Storage.Journals;
 /// <param name="Length">Length of the record in bytes.</param>
 /// <param name="Position">The record's position.</param>
 /// <param name="Append">
-/// Position of the first record of the append it came with. Appends are synced one after the other, so a good record of a later
-/// append proves that everything before that append had been durable.
+/// The position of the first record in the same append. Appends are synced sequentially, so a valid record from a later append proves that
+/// everything before that append was durable.
 /// </param>
 /// <param name="Chain">Checksum over all records up to and including this one.</param>
 internal readonly record struct JournalRecordHeader(int Length, long Position, long Append, uint Chain)
@@ -15,17 +15,17 @@ internal readonly record struct JournalRecordHeader(int Length, long Position, l
     /// <summary>Length of the header itself in bytes.</summary>
     public const int Size = 32;
 
-    /// <summary>First bytes of every record.</summary>
+    /// <summary>The first bytes of every record.</summary>
     public static ReadOnlySpan<byte> Magic => "WJR1"u8;
 
-    /// <summary>The header that continues the chain with this record.</summary>
+    /// <summary>Creates the header that continues the checksum chain with this record.</summary>
     public static JournalRecordHeader Next(uint chain, long position, long append, ReadOnlySpan<byte> record)
     {
         var header = new JournalRecordHeader(record.Length, position, append, 0);
         return header with { Chain = header.Continue(chain, record) };
     }
 
-    /// <summary>The chain value after this record, when <paramref name="chain"/> is the one before it.</summary>
+    /// <summary>Returns the chain value after this record, given the previous value <paramref name="chain"/>.</summary>
     public uint Continue(uint chain, ReadOnlySpan<byte> record)
     {
         Span<byte> fields = stackalloc byte[24];
@@ -41,7 +41,7 @@ internal readonly record struct JournalRecordHeader(int Length, long Position, l
         BinaryPrimitives.WriteUInt32LittleEndian(destination[28..], Checksum.Of(destination[..28], seed));
     }
 
-    /// <summary>Reads a header; false when these bytes are not a whole, undamaged header of this journal.</summary>
+    /// <summary>Parses a header. Returns false if it is incomplete, damaged or from another journal.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out JournalRecordHeader header)
     {
         header = default;

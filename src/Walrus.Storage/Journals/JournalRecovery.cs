@@ -3,9 +3,9 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Prepares the holder of the lock for appending: checks that all segments are there, walks the last one, refuses damage, cuts
-/// what never was whole, and makes the rest durable. A segment that another one follows was whole and durable when that was started;
-/// its records are verified when they are read.
+/// Prepares the journal for appends by the lock holder. Checks that all segments exist, scans the last one, throws on corruption, truncates
+/// a torn tail, and makes the rest durable. Each earlier segment was complete and durable when its successor was created, so its records
+/// are verified only when they are read.
 /// </summary>
 internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index, JournalPoint? durable)
 {
@@ -13,7 +13,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
     private long _previousLength;
     private JournalPoint _end;
 
-    /// <summary>The tail to append to, or null when there is no segment yet.</summary>
+    /// <summary>Returns the tail to append to, or null if there is no segment yet.</summary>
     public async ValueTask<JournalTail?> RunAsync(CancellationToken cancellationToken)
     {
         List<long> segments = JournalFiles.ListSegments(device);
@@ -36,7 +36,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
 
     private IStorageFile Open(long segment, FileAccess access) => device.Open(JournalSegmentHeader.FileName(segment), access);
 
-    /// <summary>A crash while a segment was created leaves less than a header, and never a record behind it.</summary>
+    /// <summary>Deletes a last segment whose creation was interrupted by a crash. It has an incomplete header and no records.</summary>
     private async ValueTask DropTornSegmentAsync(List<long> segments, CancellationToken cancellationToken)
     {
         if (segments is not [.., long last] || durable?.Segment >= last || durable?.Position > last)
@@ -116,8 +116,8 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
     }
 
     /// <summary>
-    /// Writes what is not known to be durable once more before it is synced: after a failed sync the system may hold pages for
-    /// clean that never reached the disk, and a second sync would pass over them.
+    /// Rewrites and syncs the data that is not known to be durable. After a failed sync, the system may mark pages as clean although they
+    /// never reached the disk, and a second sync would skip them.
     /// </summary>
     private async ValueTask RewriteTailAsync(IStorageFile file, JournalSegmentHeader header, CancellationToken cancellationToken)
     {

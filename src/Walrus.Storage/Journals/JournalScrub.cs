@@ -1,20 +1,20 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Reads a whole journal at a set rate, which verifies every record: a writer does not look into segments that were closed before it
-/// came, so damage in records that are never read would stay unknown.
+/// Reads a whole journal at a limited rate to verify every record. A writer does not check segments that were closed before it started, so
+/// damage to records that are never read would otherwise go unnoticed.
 /// </summary>
 /// <param name="journal">The journal; others may use it concurrently.</param>
-/// <param name="options">How fast.</param>
+/// <param name="options">The rate limit.</param>
 public sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options = null)
 {
     private const long ReportBytes = 16 << 20;
 
-    // Records are read one behind the other: none costs more than its bytes.
+    // Records are read sequentially, so each one is charged only for its own bytes.
     private readonly ScrubOptions _options = (options ?? new ScrubOptions()) with { BytesPerEntry = JournalRecordHeader.Size };
 
-    /// <summary>Walks once over everything that is durable when it begins; how many records that were.</summary>
-    /// <exception cref="JournalCorruptedException">A record does not hold.</exception>
+    /// <summary>Verifies all records that are durable when the call starts, and returns their number.</summary>
+    /// <exception cref="JournalCorruptedException">A record is damaged or missing.</exception>
     public Task<long> RunAsync(CancellationToken cancellationToken) =>
         RunAsync(from: 0, static _ => ValueTask.CompletedTask, cancellationToken);
 

@@ -3,20 +3,20 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Finds a record in a segment that has not been walked yet. Every record's header tells its position, where the next record begins, and
-/// the chain up to there, so a look anywhere gives a point. Records are of similar length: the first look is mostly close enough.
+/// Finds a record in a segment that has not been scanned yet. Each record header gives the record's position, its length and the chain
+/// value, so a probe at any offset yields a point. Records have similar lengths, so the first probe is usually close enough.
 /// </summary>
 internal static class JournalSearch
 {
-    // So few bytes are walked as fast as they are searched.
+    // Within this many bytes, scanning is as fast as searching.
     private const long Near = 8 << 10;
     private const int PieceBytes = 4 << 10;
 
-    /// <summary>A point at or before a position, not far from it.</summary>
+    /// <summary>Returns a point at or shortly before a position.</summary>
     /// <param name="file">The segment.</param>
-    /// <param name="seed">Of the segment's headers.</param>
+    /// <param name="seed">The checksum seed of the segment's record headers.</param>
     /// <param name="from">A point at or before the position.</param>
-    /// <param name="end">A point behind it, of which the chain need not be known.</param>
+    /// <param name="end">A point after the position. Its chain value is not used.</param>
     /// <param name="position">The record's position.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public static async ValueTask<JournalPoint> ApproachAsync(
@@ -28,7 +28,7 @@ internal static class JournalSearch
             double ahead = (double)(position - from.Position) / (end.Position - from.Position) * bytes;
             if (ahead <= Near)
                 return from;
-            // Where lengths differ much, every other look halves what is left.
+            // Every second probe bisects the remaining range, in case record lengths vary widely.
             long offset = from.Offset + (isGuess ? (long)ahead - Near / 2 : bytes / 2);
             JournalPoint? found = await FindPointAsync(file, seed, from.Segment, offset, end.Offset, cancellationToken);
             if (found is { } point && point.Position <= position)
@@ -38,12 +38,12 @@ internal static class JournalSearch
         }
     }
 
-    /// <summary>The point behind the first whole header that begins in a range; null when none does.</summary>
+    /// <summary>Returns the point after the first record whose intact header starts in the range, or null if there is none.</summary>
     private static async ValueTask<JournalPoint?> FindPointAsync(
         IStorageFile file, uint seed, long segment, long begin, long end, CancellationToken cancellationToken)
     {
         byte[] piece = new byte[PieceBytes];
-        // Each piece overlaps the next by a header, so that none is missed at the border.
+        // Consecutive reads overlap by one header length, so that a header on the boundary is not missed.
         for (long offset = begin; offset < end; offset += PieceBytes - JournalRecordHeader.Size)
         {
             int read = await file.ReadAsync(offset, piece, cancellationToken);

@@ -3,12 +3,12 @@ using System.Globalization;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>First bytes of every segment file: which journal it belongs to and where in it this segment begins.</summary>
-/// <param name="Journal">Random identity of the journal, the same in all its segments.</param>
-/// <param name="First">Position of the segment's first record.</param>
-/// <param name="Chain">Chain value after the record before it.</param>
-/// <param name="Before">First position of the segment before this one; 0 in the first.</param>
-/// <param name="BeforeLength">Length of that segment in bytes; 0 in the first.</param>
+/// <summary>The header of a segment file, which identifies the journal and the segment's place in it.</summary>
+/// <param name="Journal">The journal's random id, which is the same in all its segments.</param>
+/// <param name="First">The position of the segment's first record.</param>
+/// <param name="Chain">The chain value after the last record of the previous segment.</param>
+/// <param name="Before">The first position of the previous segment, or 0 in the first segment.</param>
+/// <param name="BeforeLength">The length of the previous segment in bytes, or 0 in the first segment.</param>
 internal readonly record struct JournalSegmentHeader(Guid Journal, long First, uint Chain, long Before, long BeforeLength)
 {
     /// <summary>Length in bytes.</summary>
@@ -20,19 +20,19 @@ internal readonly record struct JournalSegmentHeader(Guid Journal, long First, u
     private const string Suffix = ".journal";
     private static ReadOnlySpan<byte> Magic => "WALJOURN"u8;
 
-    /// <summary>Seed of the header checksums of this journal's records, so that no record of another journal can pass.</summary>
+    /// <summary>The seed of the record header checksums, so that records from another journal fail verification.</summary>
     public uint Seed => Checksum.Of(Journal.ToByteArray());
 
-    /// <summary>Header of a journal's first segment.</summary>
+    /// <summary>Creates the header of a journal's first segment.</summary>
     public static JournalSegmentHeader Begin(Guid journal) => new(journal, First: 0, Chain: 0, Before: 0, BeforeLength: 0);
 
-    /// <summary>Header of the segment that continues where this one ends.</summary>
+    /// <summary>Creates the header of the next segment.</summary>
     public JournalSegmentHeader Next(JournalPoint end) => new(Journal, end.Position, end.Chain, First, end.Offset);
 
-    /// <summary>Name of the segment file that begins with this position; ordinal order is order of position.</summary>
+    /// <summary>Returns the file name of the segment that starts at this position. Names sort ordinally by position.</summary>
     public static string FileName(long first) => first.ToString("D20", CultureInfo.InvariantCulture) + Suffix;
 
-    /// <summary>The first position that a file name stands for.</summary>
+    /// <summary>Parses a segment's first position from its file name.</summary>
     public static bool TryParseName(string name, out long first)
     {
         first = 0;
@@ -40,7 +40,7 @@ internal readonly record struct JournalSegmentHeader(Guid Journal, long First, u
             && long.TryParse(name.AsSpan(0, 20), NumberStyles.None, CultureInfo.InvariantCulture, out first);
     }
 
-    /// <summary>The header's bytes.</summary>
+    /// <summary>Serializes the header.</summary>
     public byte[] ToBytes()
     {
         byte[] bytes = new byte[Length];
@@ -55,8 +55,8 @@ internal readonly record struct JournalSegmentHeader(Guid Journal, long First, u
         return bytes;
     }
 
-    /// <summary>Reads a header; false when it is incomplete or damaged.</summary>
-    /// <exception cref="StorageFormatException">It is whole, but of another version or kind.</exception>
+    /// <summary>Parses a header. Returns false if it is incomplete or damaged.</summary>
+    /// <exception cref="StorageFormatException">The header is intact, but has a different version or file type.</exception>
     public static bool TryRead(ReadOnlySpan<byte> bytes, string file, out JournalSegmentHeader header)
     {
         header = default;

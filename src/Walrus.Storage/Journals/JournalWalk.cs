@@ -2,24 +2,24 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>Walks the records of one segment, verifying each; stops before the first that does not hold.</summary>
+/// <summary>Reads and verifies the records of one segment, and stops before the first invalid record.</summary>
 internal sealed class JournalWalk(IStorageFile file, uint seed, JournalPoint start) : IDisposable
 {
     private readonly FileWindow _window = new(file);
 
-    /// <summary>Where the walk stands: before the record that <see cref="NextAsync"/> reads next.</summary>
+    /// <summary>The current point, just before the record that <see cref="NextAsync"/> reads next.</summary>
     public JournalPoint Point { get; private set; } = start;
 
-    /// <summary>The record read last; valid until the next read.</summary>
+    /// <summary>The most recently read record. It is valid until the next read.</summary>
     public ReadOnlyMemory<byte> Record => Raw[JournalRecordHeader.Size..];
 
-    /// <summary>The same with its header.</summary>
+    /// <summary>The most recently read record, including its header.</summary>
     public ReadOnlyMemory<byte> Raw { get; private set; }
 
-    /// <summary>Why the walk has stopped, or null when it ended exactly at the end of the file.</summary>
+    /// <summary>The reason why the scan stopped, or null if it ended exactly at the end of the file.</summary>
     public string? Flaw { get; private set; }
 
-    /// <summary>Reads one record; false at the end and at the first flaw.</summary>
+    /// <summary>Reads the next record. Returns false at the end of the file or at an invalid record.</summary>
     public async ValueTask<bool> NextAsync(CancellationToken cancellationToken)
     {
         Flaw = null;
@@ -42,15 +42,15 @@ internal sealed class JournalWalk(IStorageFile file, uint seed, JournalPoint sta
     }
 
     /// <summary>
-    /// Looks behind the flaw for a record that was appended after the broken one had been durable. Finding one means that the
-    /// broken record was damaged later; finding none, that it was never whole.
+    /// Searches past the invalid record for a record from a later append. If one exists, the invalid record was once durable and has been
+    /// corrupted since. Otherwise, it was never completely written.
     /// </summary>
     public async ValueTask<bool> FindLaterAppendAsync(CancellationToken cancellationToken)
     {
         const int stride = 64 << 10;
         for (long offset = Point.Offset + 1; ; offset += stride)
         {
-            // Each piece overlaps the next by a header, so that none is missed at the border.
+            // Consecutive reads overlap by one header length, so that a header on the boundary is not missed.
             ReadOnlyMemory<byte> piece = await _window.ReadAsync(offset, stride + JournalRecordHeader.Size, cancellationToken);
             if (HasLaterAppend(piece.Span))
                 return true;

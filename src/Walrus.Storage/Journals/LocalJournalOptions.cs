@@ -9,17 +9,17 @@ public sealed record LocalJournalOptions
     public long SegmentBytes { get; init; } = 64 << 20;
 
     /// <summary>
-    /// Whether other processes write the journal when this one does not order the ledger any more. Else the folder stays this process's
-    /// from the first writer until the journal is closed.
+    /// Whether other processes may write the journal after this one stops ordering the ledger. If false, this process keeps the folder
+    /// locked from the time it first becomes the writer until the journal is closed.
     /// </summary>
     public bool IsShared { get; init; }
 
-    /// <summary>How often a reader that is not the writer looks whether the journal has grown.</summary>
+    /// <summary>How often a reader that is not the writer polls for new records.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Clock of the poll interval.</summary>
+    /// <summary>The clock that is used for polling.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Makes the identity of a new journal; from the operating system's generator.</summary>
+    /// <summary>Generates the id of a new journal. The default uses the operating system's random number generator.</summary>
     public Func<Guid> NewId { get; init; } = () => new Guid(RandomNumberGenerator.GetBytes(16));
 }

@@ -25,14 +25,14 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     private JournalTail? _tail;
     private bool _isOutcomeUnknown;
 
-    // Durable head while this instance is the writer, else -1; read without the semaphore.
+    // The durable head while this instance is the writer, otherwise -1. It is read without the semaphore.
     private long _head = -1;
     private volatile bool _disposed;
 
-    /// <summary>A journal in this folder, which is created when it does not exist. Reads and locks nothing yet.</summary>
+    /// <summary>Creates a journal in the given folder, which is created if it does not exist. Nothing is read or locked yet.</summary>
     public LocalLedgerJournal(string folder, LocalJournalOptions? options = null) : this(new LocalDevice(folder), options) { }
 
-    /// <summary>A journal on this device.</summary>
+    /// <summary>Creates a journal on the given device.</summary>
     public LocalLedgerJournal(IStorageDevice device, LocalJournalOptions? options = null)
     {
         _device = device;
@@ -49,7 +49,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             ObjectDisposedException.ThrowIf(_disposed, this);
             if (_tail is { } tail && !_isOutcomeUnknown)
                 return tail.End.Position;
-            // The walk is work for the disk and the processor: it must not run on the caller's turn.
+            // Recovery is heavy on disk and CPU, so it must not run on the caller's scheduler.
             return await Task.Run(() => RecoverAsync(cancellationToken).AsTask(), cancellationToken);
         }
         finally
@@ -58,7 +58,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Waits for an append in progress, closes the files and gives the lock back.</summary>
+    /// <summary>Waits for any append in progress, closes the files and releases the lock.</summary>
     public async ValueTask DisposeAsync()
     {
         await _writer.WaitAsync();
@@ -92,7 +92,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
                 throw new JournalConflictException(expectedPosition, head);
             if (records.Count == 0)
                 return head;
-            // Writing and syncing block their thread: not the caller's.
+            // Writing and syncing block, so keep them off the caller's thread.
             return await Task.Run(() => CommitAsync(head, records), CancellationToken.None);
         }
         finally
@@ -150,7 +150,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     {
         if (!_options.IsShared)
             return;
-        // After an append in progress: the next writer must find all of it.
+        // Wait for any append in progress, so that the next writer sees all of it.
         await _writer.WaitAsync();
         try
         {
@@ -159,7 +159,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             _tail?.File.Dispose();
             _tail = null;
             _isOutcomeUnknown = false;
-            // Those who wait for an append look at the files from now on.
+            // From now on, callers that wait for an append poll the files.
             Publish(-1);
             _lock.Dispose();
             _lock = null;
@@ -170,7 +170,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Whether the segments go on beyond the head that readers see.</summary>
+    /// <summary>Returns whether the segments extend beyond the head that readers see.</summary>
     internal async ValueTask<bool> IsHeadLaggingAsync(CancellationToken cancellationToken)
     {
         using JournalHeadFile headFile = new(_device);
@@ -180,7 +180,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         return last > head.Segment || file.Length > head.Offset;
     }
 
-    /// <summary>Makes the head durable. After a power failure, readers then see this far even before a writer has recovered.</summary>
+    /// <summary>Syncs the head file, so that after a power failure readers see this head even before a writer has run recovery.</summary>
     internal async ValueTask SyncHeadAsync()
     {
         if (!_device.List().Contains(JournalHeadFile.FileName))
@@ -198,7 +198,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         JournalTail tail = await new JournalRecovery(_device, _index, durable).RunAsync(cancellationToken)
             ?? await JournalTail.CreateAsync(_device, JournalSegmentHeader.Begin(_options.NewId()));
         _tail = tail;
-        // A start on a full disk writes nothing that is there already.
+        // Skip the write if the head file is current, so that the journal can be opened on a full disk.
         if (durable != tail.End)
         {
             await _headFile.WriteAsync(tail.End);
@@ -258,7 +258,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         return head + records.Count;
     }
 
-    /// <summary>Cuts off what was written of records that did not fit; false when that fails, or some of them are there.</summary>
+    /// <summary>
+    /// Removes a partial append after the disk filled up. Returns false if that fails or some of the records were stored.
+    /// </summary>
     private async ValueTask<bool> TryCutAsync(long head)
     {
         try
@@ -282,7 +284,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         return next;
     }
 
-    /// <summary>One gathering write for all records; nothing is copied but the headers.</summary>
+    /// <summary>Writes all records with one vectored write. Only the headers are copied.</summary>
     private static async ValueTask<JournalPoint> WriteAsync(JournalTail tail, IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         byte[] headers = ArrayPool<byte>.Shared.Rent(records.Count * JournalRecordHeader.Size);
@@ -336,13 +338,13 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         await CheckNextAsync(walk.Point, cancellationToken);
     }
 
-    /// <summary>The segment that begins at this point, if there is one, must continue with what was read.</summary>
+    /// <summary>Checks that the segment that starts at this point, if any, continues the checksum chain.</summary>
     private async ValueTask CheckNextAsync(JournalPoint end, CancellationToken cancellationToken)
     {
         if (end.Position == end.Segment || !_device.List().Contains(JournalSegmentHeader.FileName(end.Position)))
             return;
         using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(end.Position), FileAccess.Read);
-        // A segment that is being created is followed up by the next read.
+        // A segment that is still being created is checked by the next read.
         if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is { } next && next.Chain != end.Chain)
             throw JournalFiles.Corrupted(_device, file, 0, "the segment does not continue the one before it");
     }

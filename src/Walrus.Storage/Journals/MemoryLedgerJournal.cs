@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A journal in memory. Several silos of one process share one instance: there is no other process to lock out, so the expected
-/// position alone fences them, and disposing it changes nothing: what was appended stays readable for a silo that comes back.
+/// An in-memory journal that several silos in one process can share. There is no other process to lock out, so writers are fenced only by
+/// the expected position. Disposing it has no effect, so the records stay readable for a silo that restarts.
 /// </summary>
 public sealed class MemoryLedgerJournal : ILedgerJournal
 {

@@ -18,7 +18,7 @@ internal sealed class BlobOrderScrub(ISliverStore store) : IScrubWalk
         return pass with { Totals = totals, After = page[^1] };
     }
 
-    /// <summary>Reads one entry as a user would, so that the store drops it if it is damaged.</summary>
+    /// <summary>Reads one entry through the normal read path, so that the store drops it if it is damaged.</summary>
     public static async Task<ScrubReport> CheckAsync(
         ISliverStore store, EntryKey key, ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {

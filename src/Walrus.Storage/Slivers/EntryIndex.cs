@@ -4,23 +4,20 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>
-/// Which entries are held, and where. One thread changes it at a time (the store's writer); any number read concurrently.
-/// </summary>
-/// <typeparam name="T">Where an entry is.</typeparam>
+/// <summary>Maps the stored entries to their locations. Supports one writer at a time and any number of concurrent readers.</summary>
+/// <typeparam name="T">The location of an entry.</typeparam>
 internal sealed class EntryIndex<T> where T : notnull
 {
     private readonly ConcurrentDictionary<BlobId, Dictionary<uint, T>> _blobs = new();
     private readonly SortedSet<BlobId> _order = [];
     private long _slivers;
 
-    /// <summary>Blobs of which anything is held.</summary>
+    /// <summary>The number of blobs that have at least one entry.</summary>
     public long Blobs => _blobs.Count;
 
-    /// <summary>Slivers held.</summary>
+    /// <summary>The number of stored slivers.</summary>
     public long Slivers => Interlocked.Read(ref _slivers);
 
-    /// <summary>Finds an entry.</summary>
     public bool TryFind(EntryKey key, [MaybeNullWhen(false)] out T location)
     {
         location = default;
@@ -30,10 +27,9 @@ internal sealed class EntryIndex<T> where T : notnull
             return entries.TryGetValue(key.Slot, out location);
     }
 
-    /// <summary>Whether an entry is held.</summary>
     public bool Contains(EntryKey key) => TryFind(key, out _);
 
-    /// <summary>Adds an entry or replaces where it is.</summary>
+    /// <summary>Adds an entry or updates its location.</summary>
     public void Set(EntryKey key, T location)
     {
         if (!_blobs.TryGetValue(key.Blob, out Dictionary<uint, T>? entries))
@@ -52,7 +48,6 @@ internal sealed class EntryIndex<T> where T : notnull
             Interlocked.Increment(ref _slivers);
     }
 
-    /// <summary>Removes an entry.</summary>
     public bool TryRemove(EntryKey key, [MaybeNullWhen(false)] out T location)
     {
         location = default;
@@ -72,7 +67,7 @@ internal sealed class EntryIndex<T> where T : notnull
         return true;
     }
 
-    /// <summary>The entries held of a blob, in no order.</summary>
+    /// <summary>Returns a blob's entries, in no particular order.</summary>
     public List<EntryKey> EntriesOf(BlobId blob)
     {
         if (!_blobs.TryGetValue(blob, out Dictionary<uint, T>? entries))
@@ -81,7 +76,7 @@ internal sealed class EntryIndex<T> where T : notnull
             return entries.Keys.Select(slot => new EntryKey(blob, slot)).ToList();
     }
 
-    /// <summary>The slivers held of a shard, in no order.</summary>
+    /// <summary>Returns a shard's slivers, in no particular order.</summary>
     public List<EntryKey> EntriesOf(ShardIndex shard)
     {
         List<EntryKey> found = [];
@@ -97,10 +92,9 @@ internal sealed class EntryIndex<T> where T : notnull
         return found;
     }
 
-    /// <summary>Every entry, in no order.</summary>
+    /// <summary>Returns all entries, in no particular order.</summary>
     public IEnumerable<EntryKey> Entries() => _blobs.Keys.SelectMany(EntriesOf);
 
-    /// <summary>Forgets everything.</summary>
     public void Clear()
     {
         lock (_order)
@@ -109,7 +103,7 @@ internal sealed class EntryIndex<T> where T : notnull
         Interlocked.Exchange(ref _slivers, 0);
     }
 
-    /// <summary>One page of blob ids in order.</summary>
+    /// <summary>Returns one page of blob ids, in order.</summary>
     public List<BlobId> ListBlobs(BlobId? after, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
@@ -122,11 +116,11 @@ internal sealed class EntryIndex<T> where T : notnull
         }
     }
 
-    /// <summary>The slivers held of a blob, by shard and axis.</summary>
+    /// <summary>Returns a blob's slivers, ordered by shard and axis.</summary>
     public List<SliverKey> ListSlivers(BlobId blob) =>
         EntriesOf(blob).Where(entry => !entry.IsMetadata).OrderBy(entry => entry.Slot).Select(entry => entry.ToSliverKey()).ToList();
 
-    /// <summary>One page of the slivers of one shard and axis, by blob.</summary>
+    /// <summary>Returns one page of the slivers of one shard and axis, ordered by blob.</summary>
     public List<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);

@@ -2,13 +2,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>When which blob ends, in memory and in the order of epochs. For one thread at a time.</summary>
+/// <summary>An in-memory index of blobs, sorted by their end epochs. Not thread-safe.</summary>
 internal sealed class ExpiryIndex
 {
     private readonly Dictionary<BlobId, Epoch> _ends = [];
     private readonly SortedSet<(Epoch End, BlobId Blob)> _byEpoch = [];
 
-    /// <summary>Notes an end, replacing the one before.</summary>
+    /// <summary>Sets a blob's end epoch, replacing any previous value.</summary>
     public void Set(BlobId blob, Epoch end)
     {
         ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));
@@ -17,11 +17,11 @@ internal sealed class ExpiryIndex
         _byEpoch.Add((end, blob));
     }
 
-    /// <summary>The end of a blob, if it has one.</summary>
+    /// <summary>Returns a blob's end epoch, if it has one.</summary>
     public Epoch? Find(BlobId blob) => _ends.TryGetValue(blob, out Epoch end) ? end : null;
 
-    /// <summary>Forgets the end of a blob.</summary>
-    /// <returns>What it was.</returns>
+    /// <summary>Removes a blob's end epoch.</summary>
+    /// <returns>The removed epoch, or null if there was none.</returns>
     public Epoch? Remove(BlobId blob)
     {
         if (!_ends.Remove(blob, out Epoch end))
@@ -30,7 +30,7 @@ internal sealed class ExpiryIndex
         return end;
     }
 
-    /// <summary>The blobs that end at the start of an epoch or before, the earliest first.</summary>
+    /// <summary>Lists the blobs that expire at or before the start of an epoch, earliest first.</summary>
     public List<BlobId> ListExpired(Epoch now) => ListEnded(now, after: null, int.MaxValue).ConvertAll(static noted => noted.Blob);
 
     /// <inheritdoc cref="IEndIndex.ListEnded"/>
@@ -43,7 +43,6 @@ internal sealed class ExpiryIndex
         return [.. rest.Where(noted => noted != after).TakeWhile(noted => noted.End <= now).Take(limit)];
     }
 
-    /// <summary>Forgets everything.</summary>
     public void Clear()
     {
         _ends.Clear();

@@ -1,17 +1,17 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A store whose bytes can be made to rot: the development fault "bit-rot".</summary>
+/// <summary>A store that can corrupt its own data, for the "bit-rot" development fault.</summary>
 public interface IBitRot
 {
-    /// <summary>Flips one bit in each held sliver with probability <paramref name="rate"/>, behind the back of its checksum.</summary>
-    /// <param name="rate">0 to 1.</param>
-    /// <param name="seed">Draws the slivers and bits; the same seed damages the same slivers of the same store.</param>
-    /// <param name="cancellationToken">Stops early.</param>
-    /// <returns>How many slivers were damaged.</returns>
+    /// <summary>Flips one bit in each stored sliver with probability <paramref name="rate"/>, without updating its checksum.</summary>
+    /// <param name="rate">The probability, from 0 to 1.</param>
+    /// <param name="seed">The random seed. The same seed damages the same slivers of the same store.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The number of damaged slivers.</returns>
     ValueTask<int> RotAsync(double rate, int seed, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Draws which slivers rot, and in which bit.</summary>
+/// <summary>Randomly chooses which slivers to corrupt, and which bit to flip in each.</summary>
 internal sealed class RotPlan
 {
     private readonly Random _random;
@@ -25,11 +25,11 @@ internal sealed class RotPlan
         _random = new Random(seed);
     }
 
-    /// <summary>All slivers in an order that depends on nothing but what is held.</summary>
+    /// <summary>Returns all slivers in a deterministic order.</summary>
     public static List<EntryKey> Candidates(IEnumerable<EntryKey> entries) =>
         [.. entries.Where(key => !key.IsMetadata).OrderBy(key => key.Blob).ThenBy(key => key.Slot)];
 
-    /// <summary>Whether the next sliver rots; if so, in which byte and bit.</summary>
+    /// <summary>Decides whether to corrupt the next sliver and, if so, which byte and bit to flip.</summary>
     public bool TryDraw(int length, out int index, out byte mask)
     {
         bool rots = _random.NextDouble() < _rate && length > 0;

@@ -2,19 +2,21 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>The end that a store has noted for a blob. The blob may have been renewed since.</summary>
+/// <summary>The end epoch that a store has recorded for a blob. The blob may have been renewed since.</summary>
 internal readonly record struct NotedEnd(Epoch End, BlobId Blob);
 
-/// <summary>A store that finds blobs by their ends, without visiting the others.</summary>
+/// <summary>A store that can find blobs by end epoch without scanning all blobs.</summary>
 internal interface IEndIndex
 {
-    /// <summary>One page of the blobs whose noted end is <paramref name="now"/> or earlier. A short page is the last.</summary>
+    /// <summary>
+    /// Lists one page of the blobs whose recorded end epoch is <paramref name="now"/> or earlier. A short page is the last.
+    /// </summary>
     IReadOnlyList<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit);
 }
 
 internal static class EndIndexes
 {
-    /// <summary>As <see cref="IEndIndex.ListEnded"/>, for any store. One without such an index is scanned.</summary>
+    /// <summary>Like <see cref="IEndIndex.ListEnded"/>, but works for any store. A store without the index is scanned.</summary>
     public static IReadOnlyList<NotedEnd> FindEnded(this ISliverStore store, Epoch now, NotedEnd? after, int limit) =>
         store is IEndIndex index ? index.ListEnded(now, after, limit) : [.. Scan(store, now, after?.Blob, limit).Take(limit)];
 

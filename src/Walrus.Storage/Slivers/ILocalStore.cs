@@ -8,7 +8,7 @@ internal interface ILocalStore
     /// <summary>Raised once, with the reason, when the disk can no longer be read.</summary>
     event Action<string> Failed;
 
-    /// <summary>Why the disk cannot be read; null if it can. A store that has failed takes no writes until it is opened again.</summary>
+    /// <summary>The reason why the disk cannot be read, or null if it can. A failed store rejects writes until it is reopened.</summary>
     string? Failure { get; }
 
     /// <summary>What is wrong with the index, with a remedy; null if nothing is. The store works all the same.</summary>

@@ -1,14 +1,14 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A sliver store for which a part of a sliver costs less than the whole.</summary>
+/// <summary>A sliver store that can read part of a sliver more cheaply than the whole sliver.</summary>
 public interface IPartialReads
 {
     /// <summary>
-    /// Copies the same part of several slivers. The parts are not verified, because a checksum is that of a whole sliver.
+    /// Copies the same byte range from several slivers. The bytes are not verified, because checksums cover whole slivers.
     /// </summary>
     /// <param name="keys">The slivers.</param>
-    /// <param name="offset">Where the part begins in the bytes that are kept of each.</param>
-    /// <param name="targets">Room for each part.</param>
+    /// <param name="offset">The offset of the range in each stored sliver.</param>
+    /// <param name="targets">One destination buffer for each sliver.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>For each sliver, whether its part was read.</returns>
     ValueTask<bool[]> ReadPartsAsync(

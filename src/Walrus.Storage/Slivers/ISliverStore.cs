@@ -4,63 +4,62 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>One of several slivers of a blob that are stored together.</summary>
-/// <param name="Shard">Its shard.</param>
-/// <param name="Axis">Its axis.</param>
-/// <param name="Bcs">Its bytes.</param>
+/// <param name="Shard">The sliver's shard.</param>
+/// <param name="Axis">The sliver's axis.</param>
+/// <param name="Bcs">The BCS-encoded sliver.</param>
 public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs)
 {
-    /// <summary>Advice that a read of the blob does not normally ask for this sliver, so the store need not cache it.</summary>
+    /// <summary>Hints that blob reads do not normally request this sliver, so the store need not cache it.</summary>
     public bool IsRarelyRead { get; init; }
 }
 
 /// <summary>
-/// Where one storage node keeps its slivers and the metadata of their blobs, as BCS bytes it does not look into.
-/// Every member may be called from several threads at once. A put or delete is visible to reads when its task completes and
-/// durable after the next <see cref="FlushAsync"/>.
+/// Stores a node's slivers and blob metadata as opaque BCS bytes. All members are thread-safe. A put or delete is visible to reads when its
+/// task completes, and is durable after the next <see cref="FlushAsync"/>.
 /// </summary>
 public interface ISliverStore : IAsyncDisposable
 {
     /// <summary>
-    /// Random identity, written when the store was created. Absent or different from the one the node remembers means that the
-    /// disk was wiped or belongs to another node.
+    /// A random id that is assigned when the store is created. If it is missing or differs from the id that the node recorded, the disk was
+    /// wiped or belongs to another node.
     /// </summary>
     Guid StoreId { get; }
 
-    /// <summary>Whether the blob's metadata is held.</summary>
+    /// <summary>Returns whether the store contains the blob's metadata.</summary>
     bool ContainsMetadata(BlobId blob);
 
-    /// <summary>Whether the sliver is held.</summary>
+    /// <summary>Returns whether the store contains the sliver.</summary>
     bool ContainsSliver(SliverKey key);
 
-    /// <summary>Keeps a blob's metadata. Not durable before a flush.</summary>
+    /// <summary>Stores a blob's metadata. It is not durable until the next flush.</summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="bcs">The metadata; unchanged by the caller until the task completes.</param>
-    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
-    /// <returns>False when metadata for this blob is held already; what is held stays.</returns>
+    /// <param name="bcs">The metadata. Do not modify it until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
+    /// <returns>False if the blob's metadata is already stored, in which case it is left unchanged.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
-    /// <exception cref="ArgumentException">Longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
+    /// <exception cref="ArgumentException">The metadata is longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
     ValueTask<bool> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default);
 
-    /// <summary>Keeps a sliver. Not durable before a flush.</summary>
-    /// <param name="key">Which sliver.</param>
-    /// <param name="bcs">The sliver; unchanged by the caller until the task completes.</param>
-    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
-    /// <returns>False when the sliver is held already; what is held stays.</returns>
+    /// <summary>Stores a sliver. It is not durable until the next flush.</summary>
+    /// <param name="key">The key of the sliver.</param>
+    /// <param name="bcs">The sliver. Do not modify it until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
+    /// <returns>False if the sliver is already stored, in which case it is left unchanged.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
-    /// <exception cref="ArgumentException">Longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
+    /// <exception cref="ArgumentException">The sliver is longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
     ValueTask<bool> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Keeps several slivers of one blob, and its metadata. Entries that are held already stay as they are. Not durable before a flush,
-    /// and not atomic: after an error or a crash any of them may be held.
+    /// Stores several slivers of one blob, and its metadata. Existing entries are left unchanged. The write is not durable until the next
+    /// flush, and is not atomic: after an error or a crash, any subset of the entries may be stored.
     /// </summary>
     /// <param name="blob">The blob.</param>
     /// <param name="metadata">The metadata, or empty to store slivers only.</param>
-    /// <param name="slivers">The slivers, in any order; unchanged by the caller until the task completes.</param>
-    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
-    /// <returns>The number of entries that were not held before, the metadata included.</returns>
+    /// <param name="slivers">The slivers, in any order. Do not modify them until the task completes.</param>
+    /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
+    /// <returns>The number of newly stored entries, including the metadata.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
-    /// <exception cref="ArgumentException">One is longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
+    /// <exception cref="ArgumentException">An entry is longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
     async ValueTask<int> PutSliversAsync(
         BlobId blob, ReadOnlyMemory<byte> metadata, IReadOnlyList<SliverPayload> slivers, CancellationToken cancellationToken = default)
     {
@@ -77,24 +76,28 @@ public interface ISliverStore : IAsyncDisposable
     /// Returns when every put and delete that completed before the call is durable; concurrent callers share one sync of the disk.
     /// </summary>
     /// <exception cref="StoreUnwritableException">
-    /// The disk could not be synced. Whatever was put since the last good flush is dropped, and the store takes no writes until
-    /// it is opened again.
+    /// The disk could not be synced. Everything written since the last successful flush is dropped, and the store rejects writes until it
+    /// is reopened.
     /// </exception>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// The blob's metadata, verified, in a pooled buffer of exactly its length that the caller disposes; null when not held.
+    /// Reads and verifies a blob's metadata. Returns a pooled buffer of the exact length, which the caller must dispose, or null if the
+    /// metadata is not stored.
     /// </summary>
-    /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
+    /// <exception cref="SliverCorruptedException">The metadata is damaged and has been dropped.</exception>
     ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default);
 
-    /// <summary>The sliver, verified, in a pooled buffer of exactly its length that the caller disposes; null when not held.</summary>
-    /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
+    /// <summary>
+    /// Reads and verifies a sliver. Returns a pooled buffer of the exact length, which the caller must dispose, or null if the sliver is
+    /// not stored.
+    /// </summary>
+    /// <exception cref="SliverCorruptedException">The sliver is damaged and has been dropped.</exception>
     ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Reads several slivers, which is quickest for those that were stored together. All are in memory at once, so the caller limits
-    /// their number, and disposes the result. A damaged sliver is dropped and reported there; the others are still read.
+    /// Reads several slivers. This is fastest for slivers that were stored together. All are loaded into memory at once, so the caller must
+    /// limit their number and dispose the result. A damaged sliver is dropped and reported in the result, and the others are still read.
     /// </summary>
     async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
     {
@@ -113,73 +116,73 @@ public interface ISliverStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// Copies pieces of a sliver, one after another. Of long slivers a store may read the pieces alone: these are not verified, because
-    /// the checksum is that of the whole.
+    /// Copies pieces of a sliver consecutively into a buffer. For a long sliver, a store may read only the pieces. They are then not
+    /// verified, because the checksum covers the whole sliver.
     /// </summary>
-    /// <param name="key">Which sliver.</param>
-    /// <param name="pieces">Which pieces.</param>
-    /// <param name="target">Room for all of them.</param>
+    /// <param name="key">The key of the sliver.</param>
+    /// <param name="pieces">The pieces to read.</param>
+    /// <param name="target">A buffer that is large enough for all the pieces.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>False when the sliver is not held, or has another length.</returns>
-    /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
+    /// <returns>False if the sliver is not stored or has a different length.</returns>
+    /// <exception cref="SliverCorruptedException">The sliver is damaged and has been dropped.</exception>
     ValueTask<bool> ReadPiecesAsync(
         SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
         pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
 
-    /// <summary>Forgets the blob's metadata and all its slivers. The bytes leave the disk after the next flush.</summary>
-    /// <returns>False when nothing of the blob was held.</returns>
+    /// <summary>Deletes the blob's metadata and all its slivers. The disk space is reclaimed after the next flush.</summary>
+    /// <returns>False if the store had no entries for the blob.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default);
 
-    /// <summary>Forgets one sliver.</summary>
-    /// <returns>False when it was not held.</returns>
+    /// <summary>Deletes one sliver.</summary>
+    /// <returns>False if the sliver was not stored.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>Forgets every sliver of a shard that has moved away; metadata stays.</summary>
-    /// <returns>How many slivers were held.</returns>
+    /// <summary>Deletes all slivers of a shard that has moved to another node. Metadata is kept.</summary>
+    /// <returns>The number of deleted slivers.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Notes that a blob ends at the start of <paramref name="end"/>, replacing what was noted before. A blob without an end is
-    /// kept until it is deleted; so is one of which nothing is held yet. Durable after a flush, like a put.
+    /// Records that a blob expires at the start of <paramref name="end"/>, replacing any previous end epoch. This also works for a blob
+    /// that has no entries yet. A blob without an end epoch is kept until it is deleted. The change is durable after the next flush.
     /// </summary>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">Epoch 0.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The epoch is 0.</exception>
     ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default);
 
-    /// <summary>The epoch at whose start a blob ends; null when it has no end, or nothing is known of it.</summary>
+    /// <summary>Returns the epoch at whose start a blob expires, or null if the blob has no end epoch or is unknown.</summary>
     Epoch? FindEnd(BlobId blob);
 
     /// <summary>
-    /// Forgets every blob that ends at the start of <paramref name="now"/> or before. The work is in proportion to what is
-    /// deleted, not to what is held.
+    /// Deletes every blob that expires at or before the start of <paramref name="now"/>. The cost is proportional to the amount deleted,
+    /// not to the size of the store.
     /// </summary>
-    /// <returns>How many blobs were forgotten, those with nothing but an end included.</returns>
+    /// <returns>The number of deleted blobs, including those that had only an end epoch.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default);
 
-    /// <summary>Wipes everything and takes a new <see cref="StoreId"/>: the development fault "wipe".</summary>
+    /// <summary>Deletes everything and assigns a new <see cref="StoreId"/>. This implements the "wipe" development fault.</summary>
     /// <exception cref="StoreUnwritableException">The disk is read-only or failing.</exception>
     ValueTask DropAllAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Blobs of which the metadata or a sliver is held, in bytewise order, beginning after <paramref name="after"/> (null: with
-    /// the first). One page: continue after its last id; only an empty page ends.
+    /// Lists one page of the blobs that have metadata or a sliver, in bytewise order. The page starts after <paramref name="after"/>, or at
+    /// the first blob if that is null. Continue from the last id until a page is empty.
     /// </summary>
     IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit);
 
-    /// <summary>The slivers held of a blob, ordered by shard and axis.</summary>
+    /// <summary>Lists a blob's stored slivers, ordered by shard and axis.</summary>
     IReadOnlyList<SliverKey> ListSlivers(BlobId blob);
 
     /// <summary>
-    /// Slivers held of one shard and axis, ordered by blob, beginning after <paramref name="after"/> (null: with the first):
-    /// what shard synchronisation walks. Continue after the last; only an empty page ends.
+    /// Lists one page of the slivers of one shard and axis, ordered by blob, for shard synchronization. The page starts after
+    /// <paramref name="after"/>, or at the first blob if that is null. Continue from the last blob until a page is empty.
     /// </summary>
     IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit);
 
-    /// <summary>The exact length in bytes of a held sliver, or null when it is not held; reads nothing.</summary>
+    /// <summary>Returns a sliver's exact length in bytes without reading the sliver, or null if it is not stored.</summary>
     int? FindSliverLength(SliverKey key);
 
     /// <summary>The current counts and sizes.</summary>

@@ -1,14 +1,14 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A store that consists of others, one on each disk. Expiry, the audit and the scrub work on each of them.</summary>
+/// <summary>A store that consists of one child store per disk. Expiry, audits and scrubs run on each child store.</summary>
 internal interface ISplitStore
 {
-    /// <summary>The stores that can be used now. One whose disk is absent or has failed is left out.</summary>
+    /// <summary>The stores that are currently usable. Stores on missing or failed disks are excluded.</summary>
     IReadOnlyList<ISliverStore> Parts { get; }
 }
 
 internal static class SplitStores
 {
-    /// <summary>The parts of a store; the store itself if it has none.</summary>
+    /// <summary>Returns the child stores, or the store itself if it is not split.</summary>
     public static IReadOnlyList<ISliverStore> ListParts(this ISliverStore store) => store is ISplitStore split ? split.Parts : [store];
 }

@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A sliver store in memory, for tests and <c>--data memory</c>. A put copies once; so does a read.</summary>
-/// <param name="newId">Makes store identities; the operating system's generator when null.</param>
+/// <summary>An in-memory sliver store, for tests and <c>--data memory</c>. Each put and each read copies the data once.</summary>
+/// <param name="newId">Generates store ids. If null, the operating system's random number generator is used.</param>
 public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot, IEndIndex
 {
     private readonly Func<Guid> _newId = newId ?? (() => new Guid(RandomNumberGenerator.GetBytes(16)));
@@ -40,7 +40,7 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
     public ValueTask<bool> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default) =>
         Put(EntryKey.Sliver(key), bcs);
 
-    /// <summary>Does nothing: memory is as durable as it gets.</summary>
+    /// <summary>Does nothing, because there is no disk to sync.</summary>
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
@@ -159,7 +159,7 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
         }
     }
 
-    /// <summary>Does nothing: what is held stays for a node that comes back in the same process.</summary>
+    /// <summary>Does nothing, so the data stays available to a node that restarts in the same process.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private ValueTask<bool> Put(EntryKey key, ReadOnlyMemory<byte> bytes)
@@ -203,7 +203,7 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
     {
         lock (_writer)
         {
-            // Only what was read: it may have been replaced by a good one since.
+            // Remove only the copy that was read, because it may have been replaced by a good one since.
             if (_index.TryFind(key, out Held? held) && ReferenceEquals(held, damaged) && _index.TryRemove(key, out _))
                 _liveBytes -= damaged.Bytes.Length;
             _damaged++;

@@ -2,12 +2,12 @@ using System.Buffers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A buffer from the shared pool that shows exactly the bytes asked for, after room for a header.</summary>
+/// <summary>A buffer from the shared pool that exposes exactly the requested length, and reserves space for a header before it.</summary>
 internal sealed class PooledPayload(int before, int length) : IMemoryOwner<byte>
 {
     private byte[]? _array = ArrayPool<byte>.Shared.Rent(before + length);
 
-    /// <summary>With nothing before them.</summary>
+    /// <summary>Creates a buffer without header space.</summary>
     public PooledPayload(int length) : this(0, length) { }
 
     public Memory<byte> Memory => Whole[before..];

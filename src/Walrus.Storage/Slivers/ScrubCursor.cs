@@ -12,22 +12,22 @@ internal sealed record ScrubPass
     /// <summary>The last segment that was read.</summary>
     public uint Segment { get; init; }
 
-    /// <summary>The newest segment when the pass began. Later ones are left to the next pass; 0 before the first step.</summary>
+    /// <summary>The newest segment when the pass began, or 0 before the first step. Later segments are left to the next pass.</summary>
     public uint LastSegment { get; init; }
 
-    /// <summary>Segments in which less was found than the index counts. Their entries have to be read one by one.</summary>
+    /// <summary>The segments that had less data than the index expects. Their entries must be read individually.</summary>
     public ImmutableArray<uint> Suspects { get; init; } = [];
 
-    /// <summary>The last blob that was checked, while the pass goes by blobs.</summary>
+    /// <summary>The last blob that was checked, while the pass iterates over blobs.</summary>
     public BlobId? After { get; init; }
 
-    /// <summary>Why a segment had to be left out; null if none had to.</summary>
+    /// <summary>The reason why a segment was skipped, or null if none was.</summary>
     public string? Skipped { get; init; }
 
     public bool IsComplete { get; init; }
 }
 
-/// <summary>What the scrub of a store remembers across starts.</summary>
+/// <summary>The scrub state that is persisted across restarts.</summary>
 internal sealed record ScrubCursor
 {
     private const byte Version = 2;
@@ -35,16 +35,16 @@ internal sealed record ScrubCursor
     /// <summary>When the last complete pass ended; null before the first.</summary>
     public DateTimeOffset? Ended { get; init; }
 
-    /// <summary>The totals of that pass.</summary>
+    /// <summary>The totals of the last complete pass.</summary>
     public ScrubReport Last { get; init; } = new(0, 0, 0);
 
-    /// <summary>Why that pass left out a segment; null if it did not.</summary>
+    /// <summary>The reason why the last complete pass skipped a segment, or null if it skipped none.</summary>
     public string? Skipped { get; init; }
 
-    /// <summary>The pass that is under way, if any.</summary>
+    /// <summary>The pass in progress, if any.</summary>
     public ScrubPass? Pass { get; init; }
 
-    /// <summary>Reads a saved cursor. That of another store or version counts as empty.</summary>
+    /// <summary>Parses a saved cursor. A cursor from another store or version is treated as empty.</summary>
     public static ScrubCursor Parse(ReadOnlySpan<byte> bytes, Guid storeId)
     {
         BcsReader reader = new(bytes);

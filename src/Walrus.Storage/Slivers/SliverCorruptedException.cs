@@ -3,12 +3,12 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// A stored entry does not match its checksum, or cannot be read. The store no longer reports the entry as held, so it can
-/// be put again once it is recovered.
+/// A stored entry does not match its checksum or cannot be read. The store has dropped the entry, so it can be stored again once it is
+/// recovered.
 /// </summary>
 public sealed class SliverCorruptedException : StorageException
 {
-    /// <summary>A damaged sliver.</summary>
+    /// <summary>Creates the exception for a damaged sliver.</summary>
     public SliverCorruptedException(SliverKey key, Exception? inner = null)
         : base($"Sliver {key} is damaged on disk; it was dropped and has to be recovered.", inner)
     {
@@ -16,13 +16,13 @@ public sealed class SliverCorruptedException : StorageException
         Key = key;
     }
 
-    /// <summary>Damaged metadata.</summary>
+    /// <summary>Creates the exception for damaged metadata.</summary>
     public SliverCorruptedException(BlobId blob, Exception? inner = null)
         : base($"The metadata of blob {blob} is damaged on disk; it was dropped and has to be recovered.", inner) => Blob = blob;
 
-    /// <summary>The blob it belongs to.</summary>
+    /// <summary>The blob that the damaged entry belongs to.</summary>
     public BlobId Blob { get; }
 
-    /// <summary>Which sliver, or null when it is the blob's metadata.</summary>
+    /// <summary>The damaged sliver, or null if the blob's metadata is damaged.</summary>
     public SliverKey? Key { get; }
 }

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>Names one stored sliver: of which blob, for which shard, in which direction. Ordered by blob, shard, axis.</summary>
+/// <summary>Identifies a stored sliver by blob, shard and axis. Keys sort in that order.</summary>
 public readonly record struct SliverKey(BlobId Blob, ShardIndex Shard, Axis Axis) : IComparable<SliverKey>
 {
     /// <inheritdoc/>
@@ -17,15 +17,15 @@ public readonly record struct SliverKey(BlobId Blob, ShardIndex Shard, Axis Axis
     /// <inheritdoc/>
     public override string ToString() => $"{Blob}/{Shard}/{Axis}";
 
-    /// <summary>Whether <paramref name="left"/> comes first.</summary>
+    /// <summary>Returns whether <paramref name="left"/> sorts before the other key.</summary>
     public static bool operator <(SliverKey left, SliverKey right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last.</summary>
+    /// <summary>Returns whether <paramref name="left"/> sorts after the other key.</summary>
     public static bool operator >(SliverKey left, SliverKey right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether <paramref name="left"/> comes first or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> sorts before the other key or equals it.</summary>
     public static bool operator <=(SliverKey left, SliverKey right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether <paramref name="left"/> comes last or equals.</summary>
+    /// <summary>Returns whether <paramref name="left"/> sorts after the other key or equals it.</summary>
     public static bool operator >=(SliverKey left, SliverKey right) => left.CompareTo(right) >= 0;
 }

@@ -2,20 +2,20 @@ using System.Buffers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>Pieces of a stored sliver, all of one length and as far from each other.</summary>
-/// <param name="SliverLength">Bytes of the sliver; one of another length has no such pieces.</param>
-/// <param name="Offset">Where the first begins in the bytes that are kept.</param>
-/// <param name="Length">Bytes of each.</param>
-/// <param name="Distance">Bytes from the start of one to the next.</param>
-/// <param name="Count">How many.</param>
+/// <summary>Describes evenly spaced byte ranges of equal length in a stored sliver.</summary>
+/// <param name="SliverLength">The expected length of the sliver in bytes. A sliver of any other length is not read.</param>
+/// <param name="Offset">The offset of the first piece in the stored sliver.</param>
+/// <param name="Length">The length of each piece in bytes.</param>
+/// <param name="Distance">The number of bytes from the start of one piece to the start of the next.</param>
+/// <param name="Count">The number of pieces.</param>
 public readonly record struct SliverPieces(int SliverLength, int Offset, int Length, int Distance, int Count)
 {
-    /// <summary>Bytes of all pieces.</summary>
+    /// <summary>The total length of the pieces in bytes.</summary>
     public int TotalLength => Length * Count;
 
-    /// <summary>Copies them, one after another, out of a sliver that is read whole, and so verified.</summary>
-    /// <returns>False when the sliver is not held, or has another length.</returns>
-    /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
+    /// <summary>Reads and verifies the whole sliver, then copies the pieces consecutively into the target.</summary>
+    /// <returns>False if the sliver is not stored or has a different length.</returns>
+    /// <exception cref="SliverCorruptedException">The sliver is damaged and has been dropped.</exception>
     internal async ValueTask<bool> ReadFromWholeAsync(
         ISliverStore store, SliverKey key, Memory<byte> target, CancellationToken cancellationToken)
     {

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>The totals of one walk.</summary>
-/// <param name="Entries">Metadata and slivers read.</param>
-/// <param name="Bytes">Their bytes.</param>
-/// <param name="Damaged">Those that were damaged; the store has dropped them.</param>
+/// <summary>The totals of one scrub pass.</summary>
+/// <param name="Entries">The number of metadata entries and slivers that were read.</param>
+/// <param name="Bytes">The number of bytes that were read.</param>
+/// <param name="Damaged">The number of damaged entries, which the store has dropped.</param>
 public sealed record ScrubReport(long Entries, long Bytes, long Damaged)
 {
     internal ScrubReport Plus(ScrubReport other) => new(Entries + other.Entries, Bytes + other.Bytes, Damaged + other.Damaged);
@@ -13,16 +13,16 @@ public sealed record ScrubReport(long Entries, long Bytes, long Damaged)
 /// Reads the whole store at a set rate, to find damage while peers can still repair it, and before a reader needs the data.
 /// </summary>
 /// <param name="store">The store; others may use it concurrently.</param>
-/// <param name="options">How fast.</param>
+/// <param name="options">The rate limit.</param>
 public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null)
 {
     private readonly ScrubOptions _options = options ?? new ScrubOptions();
 
-    /// <summary>Walks once over everything that is held when its turn comes.</summary>
+    /// <summary>Runs one pass, checking each entry that is in the store when the pass reaches it.</summary>
     /// <param name="onDamaged">
     /// Called to repair each damaged entry, which the store has dropped. The scrub waits for it, and ends if it throws.
     /// </param>
-    /// <param name="cancellationToken">Ends the walk early.</param>
+    /// <param name="cancellationToken">Cancels the scrub.</param>
     public async Task<ScrubReport> RunAsync(
         Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)
     {

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>Limits that hold for every kind of sliver store.</summary>
+/// <summary>Limits that apply to all sliver store implementations.</summary>
 public static class SliverStoreLimits
 {
-    /// <summary>Longest metadata or sliver in bytes (128 MiB; the longest sliver of the protocol has 44 MB).</summary>
+    /// <summary>The maximum length of metadata or a sliver in bytes (128 MiB). The protocol's largest sliver is 44 MB.</summary>
     public const int PayloadBytesMax = 128 << 20;
 
     internal static void Check(ReadOnlyMemory<byte> payload)

@@ -12,13 +12,13 @@ public sealed class StoredSlivers : IDisposable
 
     internal StoredSlivers(int count) => _slivers = new ReadOnlyMemory<byte>?[count];
 
-    /// <summary>The number of keys that were asked for.</summary>
+    /// <summary>The number of requested keys.</summary>
     public int Count => _slivers.Length;
 
-    /// <summary>One error for each sliver that was held but is damaged. The store has dropped these.</summary>
+    /// <summary>One error for each damaged sliver. The store has dropped these slivers.</summary>
     public IReadOnlyList<SliverCorruptedException> Damaged => _damaged;
 
-    /// <summary>The sliver of the key at <paramref name="index"/>; false when it is not held or is damaged.</summary>
+    /// <summary>Gets the sliver for the key at <paramref name="index"/>. Returns false if it is missing or damaged.</summary>
     public bool TryGet(int index, out ReadOnlyMemory<byte> bcs)
     {
         bcs = _slivers[index].GetValueOrDefault();
@@ -33,7 +33,7 @@ public sealed class StoredSlivers : IDisposable
         _buffers.Clear();
     }
 
-    /// <summary>Takes over a buffer in which some of the slivers lie.</summary>
+    /// <summary>Takes ownership of a buffer that holds some of the slivers.</summary>
     internal void Own(IDisposable buffer)
     {
         lock (_gate)
@@ -48,7 +48,7 @@ public sealed class StoredSlivers : IDisposable
             _damaged.Add(damage);
     }
 
-    /// <summary>Takes over the result of a read of the keys at these positions.</summary>
+    /// <summary>Merges in the result of reading the keys at the given positions, and takes ownership of it.</summary>
     internal void Include(StoredSlivers part, IReadOnlyList<int> positions)
     {
         Own(part);

@@ -1,30 +1,28 @@
 namespace Walrus.Storage.Snapshots;
 
 /// <summary>
-/// Copies of the ledger's state, each as of a position of its journal, so that a start need not execute all history. They are a
-/// convenience: the journal alone is the ledger, and is never cut. What is in the frames is the ledger's business.
+/// Stores copies of the ledger's state, each at a journal position, so that startup need not replay the whole history. Snapshots are only
+/// an optimization: the journal is authoritative and is never truncated. The frames are opaque to this store.
 /// </summary>
 public interface ILedgerSnapshots
 {
-    /// <summary>How many are kept: when one is damaged, there is another.</summary>
+    /// <summary>The number of snapshots to keep, so that there is a fallback if one is damaged.</summary>
     const int Kept = 2;
 
-    /// <summary>Positions of the snapshots that are there, newest first.</summary>
+    /// <summary>Lists the positions of the stored snapshots, newest first.</summary>
     ValueTask<IReadOnlyList<long>> ListAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Keeps a snapshot, whole or not at all, and returns when it is durable; drops all but the newest <see cref="Kept"/>.
-    /// </summary>
-    /// <param name="position">Journal entries that it covers.</param>
-    /// <param name="frames">The content in pieces, each of use only until the next is asked for.</param>
-    /// <param name="cancellationToken">Gives up; nothing is kept then.</param>
-    /// <returns>Bytes written.</returns>
-    /// <exception cref="IOException">The device fails; earlier snapshots are as they were.</exception>
+    /// <summary>Stores a snapshot atomically and durably, then deletes all but the newest <see cref="Kept"/>.</summary>
+    /// <param name="position">The number of journal entries that the snapshot covers.</param>
+    /// <param name="frames">The snapshot's frames. Each is valid only until the next is requested.</param>
+    /// <param name="cancellationToken">Cancels the write, in which case nothing is stored.</param>
+    /// <returns>The number of bytes written.</returns>
+    /// <exception cref="IOException">The device fails. Earlier snapshots are unchanged.</exception>
     ValueTask<long> WriteAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken = default);
 
-    /// <summary>The frames of a snapshot as they were written.</summary>
-    /// <exception cref="SnapshotDamagedException">A frame is not as it was written, or is missing.</exception>
+    /// <summary>Reads the frames of a snapshot.</summary>
+    /// <exception cref="SnapshotDamagedException">A frame is corrupt or missing.</exception>
     /// <exception cref="StorageFormatException">The file is of another format version.</exception>
-    /// <exception cref="FileNotFoundException">There is none for this position.</exception>
+    /// <exception cref="FileNotFoundException">There is no snapshot at this position.</exception>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(long position, CancellationToken cancellationToken = default);
 }

@@ -6,17 +6,17 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Snapshots;
 
 /// <summary>
-/// Snapshots as files in a folder. One is written under a temporary name, synced, and renamed, so that a file with the name of a
-/// snapshot is one, unless the disk damaged it. One process writes at a time.
+/// Stores snapshots as files in a folder. Each is written under a temporary name, synced and renamed, so a snapshot file is always complete
+/// unless the disk damages it. Only one process may write at a time.
 /// </summary>
 public sealed class LocalLedgerSnapshots : ILedgerSnapshots
 {
     private readonly IStorageDevice _device;
 
-    /// <summary>Snapshots in this folder, which is created when it does not exist.</summary>
+    /// <summary>Creates a snapshot store in the given folder. The folder is created if it does not exist.</summary>
     public LocalLedgerSnapshots(string folder) : this(new LocalDevice(folder)) { }
 
-    /// <summary>Snapshots on this device.</summary>
+    /// <summary>Creates a snapshot store on the given device.</summary>
     public LocalLedgerSnapshots(IStorageDevice device) => _device = device;
 
     /// <inheritdoc/>
@@ -115,7 +115,7 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
         return offset + SnapshotFile.FrameHeaderSize + count.Length;
     }
 
-    // Nothing is allocated for a length that the file does not have.
+    // Checks the length against the file size before allocating a buffer.
     private async ValueTask<byte[]> ReadAsync(IStorageFile file, long offset, long length, CancellationToken cancellationToken)
     {
         if (length > file.Length - offset || length > Array.MaxLength)
@@ -131,17 +131,17 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
     private string PathOf(IStorageFile file) => Path.Combine(_device.Location, file.Name);
 }
 
-/// <summary>A snapshot of the ledger is not as it was written; an older one, or the journal, has the same to say.</summary>
+/// <summary>A ledger snapshot is corrupt. The state can be rebuilt from an older snapshot or from the journal.</summary>
 public sealed class SnapshotDamagedException(string path, string what) : StorageException($"{path} is damaged: {what}.")
 {
-    /// <summary>The file.</summary>
+    /// <summary>The path of the damaged file.</summary>
     public string Path { get; } = path;
 }
 
 /// <summary>
-/// How a snapshot lies in its file: a magic with the version, then frames of <c>length u32 ‖ checksum u32 ‖ bytes</c>, then one of
-/// length 2^32 - 1 whose bytes are the number of frames before it, u64 (<c>docs/reference/storage-format.md</c>). Checksums continue from
-/// the number of the frame.
+/// The layout of a snapshot file (<c>docs/reference/storage-format.md</c>). A magic number with the version is followed by frames of
+/// <c>length u32 ‖ checksum u32 ‖ bytes</c>. The final frame has length 2^32 - 1 and contains the number of preceding frames as a u64. Each
+/// checksum is seeded with its frame number.
 /// </summary>
 internal static class SnapshotFile
 {

@@ -5,21 +5,21 @@ using Walrus.Core.Encoding;
 namespace Walrus.Storage.Spooling;
 
 /// <summary>
-/// Holds a body of unknown length while it comes in, and then serves it by position as often as the encoder needs:
-/// in pooled memory while it is small, or as large as its user has room for, and in an unlinked temporary file beyond.
-/// Written by one, then read by many.
+/// Buffers a body of unknown length as it arrives, so that the encoder can read it by position repeatedly. The body stays in pooled memory
+/// up to a threshold, as far as the memory budget allows, and otherwise moves to an unlinked temporary file. A single writer fills the
+/// spool, after which it supports concurrent readers.
 /// </summary>
 public sealed class BlobSpool : IBlobSource, IAsyncDisposable
 {
-    /// <summary>Bytes kept in memory before the spool moves to a file.</summary>
+    /// <summary>The default number of bytes kept in memory before the spool moves to a file.</summary>
     public const int DefaultMemoryThreshold = 4 << 20;
 
     private const int ChunkSize = 256 << 10;
 
-    // Most bodies are small: the first chunk is replaced by a whole one when there is more.
+    // Most bodies are small, so the first chunk is small too. It is replaced by a full-size chunk if the body outgrows it.
     private const int SmallChunkSize = 16 << 10;
 
-    // How much room is taken on the disk at a time.
+    // Disk space is reserved in increments of this size.
     private const long DiskStep = 16 << 20;
 
     private readonly SpoolSpace _space;
@@ -29,14 +29,14 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     private long _disk;
     private SafeFileHandle? _file;
 
-    /// <summary>An empty spool that spills into <paramref name="folder"/>.</summary>
-    /// <param name="folder">Made when it is needed.</param>
-    /// <param name="memoryThreshold">Bytes kept in memory.</param>
+    /// <summary>Creates an empty spool that spills into <paramref name="folder"/>.</summary>
+    /// <param name="folder">The folder for temporary files, which is created on demand.</param>
+    /// <param name="memoryThreshold">The maximum number of bytes to keep in memory.</param>
     public BlobSpool(string folder, int memoryThreshold = DefaultMemoryThreshold) : this(new SpoolSpace(folder), memoryThreshold) { }
 
-    /// <summary>An empty spool that shares <paramref name="space"/> with others.</summary>
-    /// <param name="space">What it takes memory and disk from.</param>
-    /// <param name="memoryThreshold">Bytes kept in memory, if there is room for them.</param>
+    /// <summary>Creates an empty spool that shares <paramref name="space"/> with other spools.</summary>
+    /// <param name="space">The shared memory and disk budget.</param>
+    /// <param name="memoryThreshold">The maximum number of bytes to keep in memory, if the budget allows.</param>
     public BlobSpool(SpoolSpace space, int memoryThreshold = DefaultMemoryThreshold) =>
         (_space, _memoryThreshold) = (space, memoryThreshold);
 
@@ -44,8 +44,8 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     public long Length { get; private set; }
 
     /// <summary>Appends bytes.</summary>
-    /// <exception cref="SpoolFullException">There is no room for them.</exception>
-    /// <exception cref="IOException">The disk refuses them.</exception>
+    /// <exception cref="SpoolFullException">There is no space for the bytes.</exception>
+    /// <exception cref="IOException">The write to the disk fails.</exception>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation = default)
     {
         long length = Length + bytes.Length;
@@ -77,7 +77,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
             ReadMemory(offset, destination);
     }
 
-    /// <summary>Returns the memory, removes the file.</summary>
+    /// <summary>Releases the memory and deletes the file.</summary>
     public ValueTask DisposeAsync()
     {
         ReturnChunks();
@@ -86,7 +86,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Makes room for so many bytes in memory; false when there is none.</summary>
+    /// <summary>Grows the in-memory buffer to the given length. Returns false if the memory budget is exhausted.</summary>
     private bool TryGrow(long length)
     {
         while (_capacity < length)
@@ -137,7 +137,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     {
         Directory.CreateDirectory(_space.Folder);
         string path = Path.Combine(_space.Folder, Path.GetRandomFileName());
-        // Gone with its handle, so that a crash leaves at most what the next start sweeps.
+        // The file is deleted when its handle closes. The next start cleans up any files that a crash leaves behind.
         _file = File.OpenHandle(
             path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
         long written = 0;
@@ -156,7 +156,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     {
         for (; _disk < offset + bytes.Length; _disk += DiskStep)
             _space.TakeDisk(DiskStep);
-        // A short write into the page cache costs less than a hop to another thread.
+        // A short write into the page cache is cheaper than switching to another thread.
         if (bytes.Length <= ChunkSize)
             RandomAccess.Write(file, bytes.Span, offset);
         else

@@ -3,7 +3,7 @@ namespace Walrus.Storage.Spooling;
 /// <summary>The disk that a spool is on.</summary>
 internal static class SpoolDisk
 {
-    // The ledger and the nodes may write to the same disk, and must be able to when uploads have filled it.
+    // The ledger and the nodes may share this disk, so uploads must leave some space for them.
     private const long Reserve = 256L << 20;
     private const int ReserveShare = 20;
 
@@ -11,10 +11,10 @@ internal static class SpoolDisk
     private const int NoSpaceLeft = 28;
     private const int QuotaExceeded = 122;
 
-    /// <summary>Bytes that bodies may still take there; less than one when the disk is full.</summary>
+    /// <summary>Returns the number of bytes still available for bodies. The result is zero or negative if the disk is full.</summary>
     public static long FreeBytes(string folder)
     {
-        // The folder is made when it is needed: until then, what it will be in is on the same disk.
+        // The folder is created on demand. Until then, use its nearest existing ancestor, which is on the same disk.
         string place = Path.GetFullPath(folder);
         while (!Directory.Exists(place) && Path.GetDirectoryName(place) is { } parent)
             place = parent;

@@ -1,10 +1,10 @@
 namespace Walrus.Storage.Spooling;
 
-/// <summary>There is no room for more bodies: others fill the spool, or the disk is full.</summary>
-/// <param name="message">Names what is full.</param>
-/// <param name="isDiskFull">Whether it is the disk; otherwise room comes free when other bodies are done.</param>
+/// <summary>There is no space for a body, because other bodies fill the spool or the disk is full.</summary>
+/// <param name="message">A message that says which resource is full.</param>
+/// <param name="isDiskFull">Whether the disk is full. Otherwise, space becomes available when other bodies are released.</param>
 public sealed class SpoolFullException(string message, bool isDiskFull) : IOException(message)
 {
-    /// <summary>Whether the disk is full; otherwise room comes free when other bodies are done.</summary>
+    /// <summary>Whether the disk is full. Otherwise, space becomes available when other bodies are released.</summary>
     public bool IsDiskFull { get; } = isDiskFull;
 }

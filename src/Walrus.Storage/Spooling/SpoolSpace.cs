@@ -1,13 +1,15 @@
 namespace Walrus.Storage.Spooling;
 
 /// <summary>
-/// The space that the spools of a folder may take together, in memory and on disk. Bodies take it as their bytes arrive, so that one
-/// announced and never sent blocks no others. Safe for concurrent use.
+/// The memory and disk budget that the spools of a folder share. Space is reserved as bytes arrive, so a body that is announced but never
+/// sent does not block others. Safe for concurrent use.
 /// </summary>
-/// <param name="folder">Where bodies go that memory has no room for; made when it is needed.</param>
-/// <param name="memoryBytes">Most bytes in memory.</param>
-/// <param name="diskBytes">Most bytes on disk.</param>
-/// <param name="freeBytes">Bytes that the disk of a folder has left for bodies; null: asks the system, and leaves some for others.</param>
+/// <param name="folder">The folder for bodies that do not fit in memory. It is created on demand.</param>
+/// <param name="memoryBytes">The maximum number of bytes in memory.</param>
+/// <param name="diskBytes">The maximum number of bytes on disk.</param>
+/// <param name="freeBytes">
+/// Returns the space available for bodies on a folder's disk. The default is the free space minus a reserve.
+/// </param>
 public sealed class SpoolSpace(
     string folder, long memoryBytes = long.MaxValue, long diskBytes = long.MaxValue, Func<string, long>? freeBytes = null)
 {
@@ -15,7 +17,7 @@ public sealed class SpoolSpace(
     private long _memory;
     private long _disk;
 
-    /// <summary>Where bodies go that memory has no room for.</summary>
+    /// <summary>The folder for bodies that do not fit in memory.</summary>
     public string Folder => folder;
 
     /// <summary>Bytes of memory in use.</summary>
@@ -24,13 +26,13 @@ public sealed class SpoolSpace(
     /// <summary>Bytes of disk in use.</summary>
     public long DiskInUse => Volatile.Read(ref _disk);
 
-    /// <summary>Whether the disk has no room for bodies, however few there are.</summary>
+    /// <summary>Whether the disk is too full to accept any body.</summary>
     public bool IsDiskFull => _freeBytes(folder) <= 0;
 
     /// <summary>
-    /// Refuses a body that has no chance: call it before so many bytes are sent. On a full disk, not even an empty one has.
+    /// Rejects a body that cannot fit. Call this before the body is sent. On a full disk, even an empty body is rejected.
     /// </summary>
-    /// <exception cref="SpoolFullException">There is no room for them now.</exception>
+    /// <exception cref="SpoolFullException">There is currently no space for the bytes.</exception>
     public void RequireDisk(long bytes)
     {
         if (DiskInUse > diskBytes - bytes)
@@ -51,8 +53,8 @@ public sealed class SpoolSpace(
 
     internal void GiveMemory(long bytes) => Interlocked.Add(ref _memory, -bytes);
 
-    /// <summary>Takes room on disk for bytes that come.</summary>
-    /// <exception cref="SpoolFullException">There is no room for them now.</exception>
+    /// <summary>Reserves disk space for incoming bytes.</summary>
+    /// <exception cref="SpoolFullException">There is currently no space for the bytes.</exception>
     public void TakeDisk(long bytes)
     {
         RequireDisk(bytes);
@@ -62,6 +64,6 @@ public sealed class SpoolSpace(
     /// <summary>Counts bytes that are on disk already.</summary>
     public void CountDisk(long bytes) => Interlocked.Add(ref _disk, bytes);
 
-    /// <summary>Gives room on disk back.</summary>
+    /// <summary>Releases reserved disk space.</summary>
     public void GiveDisk(long bytes) => Interlocked.Add(ref _disk, -bytes);
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Spooling;
 
-/// <summary>The writing end of a <see cref="BlobSpool"/> as a stream, for producers that want one.</summary>
+/// <summary>A write-only stream over a <see cref="BlobSpool"/>, for producers that need a stream.</summary>
 public sealed class SpoolStream(BlobSpool spool) : Stream
 {
     /// <inheritdoc/>

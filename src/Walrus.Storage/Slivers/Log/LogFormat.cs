@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// The 64 bytes that begin the identity file and every segment: what kind of file, which version, whose, which number.
+/// The 64-byte header of the identity file and of every segment. It holds the file type, version, store id and segment number.
 /// </summary>
 internal static class LogFormat
 {
@@ -26,10 +26,10 @@ internal static class LogFormat
     private const string Suffix = ".slivers";
     private static ReadOnlySpan<byte> Magic => "WALSLIVR"u8;
 
-    /// <summary>Name of a segment file; ordinal order is order of number.</summary>
+    /// <summary>Returns the name of a segment file. Names sort ordinally by segment number.</summary>
     public static string SegmentName(uint number) => number.ToString("D10", CultureInfo.InvariantCulture) + Suffix;
 
-    /// <summary>The number that a segment's file name stands for.</summary>
+    /// <summary>Parses the segment number from a file name.</summary>
     public static bool TryParseName(string name, out uint number)
     {
         number = 0;
@@ -37,10 +37,10 @@ internal static class LogFormat
             && uint.TryParse(name.AsSpan(0, 10), NumberStyles.None, CultureInfo.InvariantCulture, out number);
     }
 
-    /// <summary>Seed of the record checksums: no record of another store can pass for one of this.</summary>
+    /// <summary>Returns the seed of the record checksums, which makes records from another store fail verification.</summary>
     public static uint SeedOf(Guid storeId) => Checksum.Of(storeId.ToByteArray());
 
-    /// <summary>The header of a segment, or with number 0 of the identity file.</summary>
+    /// <summary>Encodes the header of a segment, or of the identity file if the number is 0.</summary>
     public static byte[] Header(Guid storeId, uint number)
     {
         byte[] bytes = new byte[HeaderLength];
@@ -52,11 +52,11 @@ internal static class LogFormat
         return bytes;
     }
 
-    /// <summary>The version that a header names.</summary>
+    /// <summary>Reads the format version from a header.</summary>
     public static uint VersionOf(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadUInt32LittleEndian(header[8..]);
 
-    /// <summary>Reads a header; false when it is incomplete, damaged, or of another number.</summary>
-    /// <exception cref="StorageFormatException">It is whole, but of another version or kind.</exception>
+    /// <summary>Parses a header. Returns false if it is incomplete or damaged, or has a different segment number.</summary>
+    /// <exception cref="StorageFormatException">The header is intact, but has a different version or file type.</exception>
     public static bool TryRead(ReadOnlySpan<byte> bytes, string file, uint number, out Guid storeId)
     {
         storeId = default;

@@ -1,11 +1,11 @@
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>A place in the log.</summary>
-/// <param name="Segment">Number of the segment.</param>
-/// <param name="Offset">Offset in it, in bytes.</param>
+/// <summary>A position in the log.</summary>
+/// <param name="Segment">The segment number.</param>
+/// <param name="Offset">The offset in the segment, in bytes.</param>
 internal readonly record struct LogPoint(uint Segment, uint Offset) : IComparable<LogPoint>
 {
-    /// <summary>The same place as one number, which sorts alike.</summary>
+    /// <summary>The position as a single number with the same sort order.</summary>
     public ulong Position => (ulong)Segment << 32 | Offset;
 
     public int CompareTo(LogPoint other)

@@ -3,21 +3,23 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>The header of every record: its kind, subject and place, and the checksums of both parts.</summary>
-/// <param name="Kind">What the record says.</param>
-/// <param name="Key">About which entry; of <see cref="LogRecordKind.DeleteBlob"/> only the blob counts, of
-/// <see cref="LogRecordKind.DeleteShard"/> only the shard in the slot.</param>
-/// <param name="PayloadLength">Bytes that follow the header.</param>
-/// <param name="PayloadChecksum">Their checksum.</param>
-/// <param name="Place">Where the record itself begins, so that a misdirected write is noticed.</param>
-/// <param name="DurableTo">Of <see cref="LogRecordKind.Durable"/>: up to where.</param>
+/// <summary>The header of a log record: its kind, key and position, and the checksums of the header and the payload.</summary>
+/// <param name="Kind">The kind of record.</param>
+/// <param name="Key">
+/// The affected entry. <see cref="LogRecordKind.DeleteBlob"/> uses only the blob, and <see cref="LogRecordKind.DeleteShard"/> uses only the
+/// shard in the slot.
+/// </param>
+/// <param name="PayloadLength">The number of bytes that follow the header.</param>
+/// <param name="PayloadChecksum">The checksum of the payload.</param>
+/// <param name="Place">The record's own position, so that a misdirected write is detected.</param>
+/// <param name="DurableTo">For <see cref="LogRecordKind.Durable"/>, the point up to which the log was durable.</param>
 internal readonly record struct LogRecordHeader(
     LogRecordKind Kind, EntryKey Key, int PayloadLength, uint PayloadChecksum, LogPoint Place, LogPoint DurableTo)
 {
     /// <summary>Length of the header in bytes.</summary>
     public const int Length = 72;
 
-    /// <summary>First bytes of every record.</summary>
+    /// <summary>The first bytes of every record.</summary>
     public static ReadOnlySpan<byte> Magic => "WSR1"u8;
 
     /// <summary>Length of header and payload in bytes.</summary>
@@ -38,7 +40,7 @@ internal readonly record struct LogRecordHeader(
         BinaryPrimitives.WriteUInt32LittleEndian(destination[68..], Checksum.Of(destination[..68], seed));
     }
 
-    /// <summary>Reads a header; false when these are not the whole, undamaged bytes of a record of this store at this place.</summary>
+    /// <summary>Parses a header. Returns false if it is incomplete or damaged, or belongs to another store or position.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, LogPoint place, out LogRecordHeader header)
     {
         header = default;
@@ -69,24 +71,24 @@ internal readonly record struct LogRecordHeader(
 /// <summary>The kinds of record in the log.</summary>
 internal enum LogRecordKind : byte
 {
-    /// <summary>An entry is held; its bytes follow the header.</summary>
+    /// <summary>Stores an entry, whose bytes follow the header.</summary>
     Put = 1,
 
-    /// <summary>One entry is no longer held.</summary>
+    /// <summary>Deletes one entry.</summary>
     DeleteEntry = 2,
 
-    /// <summary>Nothing of a blob is held any more.</summary>
+    /// <summary>Deletes all entries of a blob.</summary>
     DeleteBlob = 3,
 
-    /// <summary>No sliver of a shard is held any more.</summary>
+    /// <summary>Deletes all slivers of a shard.</summary>
     DeleteShard = 4,
 
-    /// <summary>Everything before a point of the log was durable when this was written.</summary>
+    /// <summary>Records that the log was durable up to a given point when this record was written.</summary>
     Durable = 5,
 
-    /// <summary>A blob ends at the start of an epoch.</summary>
+    /// <summary>Sets the epoch at whose start a blob expires.</summary>
     End = 6,
 
-    /// <summary>Several entries of a blob are held; each follows with a short header of its own.</summary>
+    /// <summary>Stores several entries of a blob, each with its own short header.</summary>
     Bundle = 7,
 }
