@@ -9,8 +9,8 @@ using Walrus.Storage.Slivers.Scrub;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// A sliver store in a folder: every payload once, in self-describing, checksummed records of append-only segment files, and an
-/// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
+/// A sliver store in a local folder. Each payload is stored once, as a self-describing, checksummed record in an append-only segment file.
+/// A RocksDB index locates the records and uses the segments as its write-ahead log. The format is described in
 /// <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore, ILocalStore
@@ -64,7 +64,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
             ? $"The index of {_location} does not match its segments, and has not been rebuilt yet. Check the disk."
             : null;
 
-    /// <summary>Keys that were read from the present index.</summary>
+    /// <summary>The number of keys that were read from the current index.</summary>
     internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);
 
     private IndexHistory History => Index.Ask(0, static (books, _) => books.History);
@@ -74,21 +74,23 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     private StoreIndex Index => _writer.Index;
 
     /// <summary>Opens the store in this folder, or creates one.</summary>
-    /// <exception cref="StoreLockedException">Another process or handle has it open.</exception>
-    /// <exception cref="StorageFormatException">The files are of another version or another store.</exception>
-    /// <exception cref="StoreUnwritableException">There is no store yet, and the disk takes no writes.</exception>
+    /// <exception cref="StoreLockedException">Another process or handle has the store open.</exception>
+    /// <exception cref="StorageFormatException">The files have an unsupported version or belong to another store.</exception>
+    /// <exception cref="StoreUnwritableException">The store does not exist yet, and the disk is not writable.</exception>
     public static ValueTask<EmbeddedSliverStore> OpenAsync(
         string folder, EmbeddedStoreOptions? options = null, CancellationToken cancellationToken = default) =>
         OpenAsync(new LocalDevice(folder), Path.Combine(folder, IndexFolder), options, cancellationToken);
 
     /// <summary>Opens the store on this device, or creates one.</summary>
-    /// <param name="device">Where the segments are.</param>
-    /// <param name="indexFolder">Where the index is; null: in memory, made from the segments whenever the store is opened.</param>
-    /// <param name="options">Settings.</param>
-    /// <param name="cancellationToken">Stops opening.</param>
-    /// <exception cref="StoreLockedException">Another process or handle has it open.</exception>
-    /// <exception cref="StorageFormatException">The files are of another version or another store.</exception>
-    /// <exception cref="StoreUnwritableException">There is no store yet, and the disk takes no writes.</exception>
+    /// <param name="device">The device that holds the segments.</param>
+    /// <param name="indexFolder">
+    /// The folder of the index. If null, the index is kept in memory and rebuilt from the segments on every open.
+    /// </param>
+    /// <param name="options">The settings, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreLockedException">Another process or handle has the store open.</exception>
+    /// <exception cref="StorageFormatException">The files have an unsupported version or belong to another store.</exception>
+    /// <exception cref="StoreUnwritableException">The store does not exist yet, and the disk is not writable.</exception>
     public static async ValueTask<EmbeddedSliverStore> OpenAsync(
         IStorageDevice device, string? indexFolder, EmbeddedStoreOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -96,7 +98,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.SegmentBytes);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.QueueLength);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.BatchBytes);
-        // The walk is work for the disk and the processor: not on the caller's thread.
+        // Scanning the log is heavy on disk and CPU, so keep it off the caller's thread.
         var opening = new LogOpening(device, indexFolder, options);
         OpenedLog opened = await Task.Run(() => opening.RunAsync(cancellationToken).AsTask(), cancellationToken);
         return new EmbeddedSliverStore(device, options, opened);
@@ -118,7 +120,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         var puts = new LogEntry[next + slivers.Count];
         if (!metadata.IsEmpty)
             puts[0] = LogEntry.Put(EntryKey.Metadata(blob), metadata);
-        // Readers ask for the slivers of one axis, so these lie side by side.
+        // Readers request the slivers of one axis, so store those next to each other.
         foreach (bool primary in (ReadOnlySpan<bool>)[true, false])
         {
             foreach (SliverPayload sliver in slivers)
@@ -239,7 +241,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
     {
         int deleted = 0;
-        // Page by page, so that puts get their turn in between.
+        // Delete one page at a time, so that puts can run in between.
         for (int page = ExpiredAtATime; page == ExpiredAtATime; deleted += page)
         {
             await Writer.NoteAsync(catalog =>
@@ -289,7 +291,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         };
     }
 
-    /// <summary>Writes and syncs what is waiting, closes the files and releases the lock.</summary>
+    /// <summary>Writes and syncs pending changes, closes the files and releases the lock.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, true))
@@ -304,7 +306,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     StoreContinuity IDiskStore.CompareWith(StoreMark earlier)
     {
-        // An old copy grows again once it is open, so its length at the opening counts.
+        // An old copy of the store grows again once it is open, so compare the length that it had when it was opened.
         bool wasReopened = earlier.Opening != _opening;
         if (earlier.Store != StoreId || (wasReopened && (_lacksSegments || _openedAt.Position < earlier.Durable)))
             return StoreContinuity.Lost;

@@ -5,31 +5,27 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Settings of an <see cref="EmbeddedSliverStore"/>.</summary>
 public sealed record EmbeddedStoreOptions
 {
-    /// <summary>
-    /// A new segment file is started before one would grow beyond this many bytes (256 MiB); a longer record gets its own.
-    /// </summary>
+    /// <summary>The maximum size of a segment file in bytes (256 MiB). A longer record gets a segment of its own.</summary>
     public int SegmentBytes { get; init; } = 256 << 20;
 
-    /// <summary>Writes that may wait for the store's writer; further ones wait for room.</summary>
+    /// <summary>The maximum number of writes that are queued for the store's writer. Further writes wait for space in the queue.</summary>
     public int QueueLength { get; init; } = 1024;
 
-    /// <summary>Bytes that fill a write, and the maximum for slivers that share a record (4 MiB).</summary>
+    /// <summary>The target size of one write in bytes, and the maximum size of the slivers that share a record (4 MiB).</summary>
     public int BatchBytes { get; init; } = 4 << 20;
 
     /// <summary>
-    /// The newest bytes of the segments, synced already, that the system's cache is left with for reads that follow a write closely
-    /// (64 MiB). Older ones are read from the disk, and cached as they are read.
+    /// The number of most recently synced bytes that stay in the page cache, for reads that closely follow a write (64 MiB). Older data is
+    /// read from the disk, and cached on demand.
     /// </summary>
     public long CachedTailBytes { get; init; } = 64 << 20;
 
-    /// <summary>
-    /// Most bytes a second that are read and written again to free the space of what was deleted around them (16 MiB).
-    /// </summary>
+    /// <summary>The maximum number of bytes per second that are rewritten to reclaim the space of deleted data (16 MiB).</summary>
     public long RewriteBytesPerSecond { get; init; } = 16 << 20;
 
-    /// <summary>Clock of that rate.</summary>
+    /// <summary>The clock that is used to limit the rewrite rate.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Makes the store's identity; from the operating system's generator.</summary>
+    /// <summary>Generates the store's id. The default uses the operating system's random number generator.</summary>
     public Func<Guid> NewId { get; init; } = () => new Guid(RandomNumberGenerator.GetBytes(16));
 }

@@ -38,7 +38,7 @@ internal sealed class HiddenEntries
             Replace(blob, slots.Where(slot => find(new EntryKey(blob, slot.Key)) == slot.Value).ToDictionary());
     }
 
-    /// <summary>Does the same for all blobs.</summary>
+    /// <summary>Removes the replaced, moved or deleted entries of all blobs.</summary>
     public void RemoveStale(Func<EntryKey, LogLocation?> find)
     {
         foreach (BlobId blob in _byBlob.Keys)

@@ -11,7 +11,7 @@ namespace Walrus.Storage.Slivers;
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
     /// <summary>Examines an entry after a read of it has failed.</summary>
-    /// <returns>Null if another read may succeed, because the entry has moved or the error has passed.</returns>
+    /// <returns>Null if a retry may succeed, because the entry has moved or the error was transient.</returns>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
     public async ValueTask<SliverCorruptedException?> ExamineAsync(EntryKey key, LogLocation location, CancellationToken cancellationToken)
     {
@@ -29,7 +29,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         }
     }
 
-    /// <summary>Tells a bad sector from a failing disk, by reading file headers from the medium.</summary>
+    /// <summary>Distinguishes a bad sector from a failing disk by reading file headers without the page cache.</summary>
     /// <exception cref="StoreUnreachableException">Neither the segment's header nor the store's identity can be read.</exception>
     public async ValueTask RequireWorkingDiskAsync(uint segment, CancellationToken cancellationToken)
     {
@@ -74,7 +74,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         return isDropped ? key.Corrupted(cause) : null;
     }
 
-    /// <summary>Without the entry's own header, a wrong index cannot be told from damage.</summary>
+    /// <summary>Checks for the entry's own header. Without it, a wrong index cannot be distinguished from a corrupt payload.</summary>
     private async ValueTask<bool> HasHeaderAsync(
         LogSegment segment, EntryKey key, LogLocation location, CancellationToken cancellationToken)
     {

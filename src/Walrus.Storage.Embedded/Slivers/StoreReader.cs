@@ -6,23 +6,23 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>Reads payloads by position, on any thread and without the writer's queue. Only damage takes a turn there.</summary>
+/// <summary>Reads payloads by position on any thread. It uses the write queue only to handle damage.</summary>
 internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
 {
     // Skipping fewer bytes than this is cheaper than another read.
     private const int MinSeekBytes = 16 << 10;
 
-    // Neighbours share a read and a buffer up to this size. Rounded to pages of 4 KiB, that fits in one huge page.
+    // Adjacent slivers share a read and a buffer up to this size, which fits in one huge page when rounded to 4 KiB pages.
     private const int MaxRunBytes = (2 << 20) - (8 << 10);
 
     // The headers of a smaller blob take one or two reads.
     private const int MinCachedBlobBytes = 128 << 10;
 
-    // Linux cuts longer advice off at the size of the disk's largest request.
+    // Linux truncates a longer read-ahead hint to the disk's maximum request size.
     private const int MaxPrefetchBytes = 1 << 20;
 
-    /// <summary>One entry, verified; null when it is not held.</summary>
-    /// <exception cref="SliverCorruptedException">It is damaged or unreadable, and no longer counts as held.</exception>
+    /// <summary>Reads and verifies one entry. Returns null if it is not stored.</summary>
+    /// <exception cref="SliverCorruptedException">The entry is damaged or unreadable, and is now reported as missing.</exception>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         return null;
     }
 
-    /// <summary>The location of an entry; null if it is not held, or hidden.</summary>
+    /// <summary>Returns the location of an entry, or null if it is not stored or is hidden.</summary>
     public LogLocation? Find(EntryKey key) => writer.Hidden.Contains(key) ? null : writer.Index.Find(key);
 
     /// <summary>Hides and returns the entries of a blob whose bundle has a damaged header. A rebuilt index would lack them.</summary>
@@ -63,7 +63,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     }
 
     /// <summary>
-    /// Reads the headers of a large blob into the page cache. Its erasure reads them again, while uploads wait for the writer.
+    /// Reads the headers of a large blob into the page cache. Erasing the blob reads them again on the writer, which blocks uploads.
     /// </summary>
     public async ValueTask CacheHeadersAsync(BlobId blob, CancellationToken cancellationToken)
     {
@@ -81,11 +81,11 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         }
         catch (StoreUnreachableException)
         {
-            // The blob can be deleted although a segment does not open. Its erasure is then postponed.
+            // The blob can be deleted even if a segment cannot be opened. Its erasure is then postponed.
         }
     }
 
-    /// <summary>Reads slivers, neighbours together. Any that is damaged, has just moved or is not held is left out.</summary>
+    /// <summary>Reads slivers, combining the reads of adjacent ones. Skips slivers that are damaged, missing or have just moved.</summary>
     public async ValueTask ReadRunsAsync(IReadOnlyList<SliverKey> keys, StoredSlivers slivers, CancellationToken cancellationToken)
     {
         List<WantedSliver> wanted = Locate(keys);
@@ -113,7 +113,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         }
     }
 
-    /// <summary>Reads pieces that lie far apart, unverified. After false the sliver has to be read whole.</summary>
+    /// <summary>Reads widely spaced pieces without verifying them. If this returns false, the caller must read the whole sliver.</summary>
     public async ValueTask<bool> TryReadPiecesAsync(
         EntryKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken)
     {
@@ -125,7 +125,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
             if (!await TryFillAsync(location.Segment, offset, target.Slice(i * pieces.Length, pieces.Length), cancellationToken))
                 return false;
         }
-        // Bytes leave the disk only after the index has forgotten them.
+        // Bytes are erased only after their entry leaves the index, so an unchanged location means that the read is valid.
         return writer.Index.Find(key) == location;
     }
 
@@ -144,7 +144,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
                 isRead[sliver.Position] = isFilled;
         }
 
-        // Bytes leave the disk only after the index has forgotten them.
+        // Bytes are erased only after their entry leaves the index, so only the reads of moved entries are invalid.
         foreach (WantedSliver moved in wanted.Except(Locate(keys)))
             isRead[moved.Position] = false;
         return isRead;
@@ -189,7 +189,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         }
     }
 
-    /// <summary>Those of the slivers that are held, in the order of the log.</summary>
+    /// <summary>Locates the requested slivers that are stored, and sorts them in log order.</summary>
     private List<WantedSliver> Locate(IReadOnlyList<SliverKey> keys)
     {
         List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
@@ -214,7 +214,9 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         return wanted;
     }
 
-    /// <summary>A range joined with the neighbours that fit; <paramref name="next"/> is the first that does not.</summary>
+    /// <summary>
+    /// Merges a range with the following ranges that fit. <paramref name="next"/> receives the index of the first range that does not.
+    /// </summary>
     private static LogRange RunFrom(List<LogRange> ranges, int first, int maxBytes, out int next)
     {
         LogRange run = ranges[first];
@@ -255,7 +257,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
         await TryReadAsync(segment, file => file.ReadAsync(offset, buffer, cancellationToken)) == buffer.Length;
 
-    /// <summary>The result of a read from a segment; the default value if it fails.</summary>
+    /// <summary>Reads from a segment, and returns the default value if the read fails.</summary>
     private async ValueTask<T?> TryReadAsync<T>(uint segment, Func<IStorageFile, ValueTask<T>> read)
     {
         try
@@ -264,7 +266,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            // Reading each sliver whole and alone tells damage from a segment that was removed.
+            // The caller then reads each sliver individually, which distinguishes damage from a removed segment.
             return default;
         }
     }

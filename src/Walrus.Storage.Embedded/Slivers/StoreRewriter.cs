@@ -5,18 +5,18 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is
-/// left but deletions. Live records are appended once more, like a put; the old ones are then garbage like any other, so
-/// one of the two copies is always durable.
+/// Reclaims space that erasing cannot free: blocks that hold a few live records among erased ones, and segments that contain only deletion
+/// records. Live records are appended again like a put, and the old ones become ordinary garbage, so one of the two copies is always
+/// durable.
 /// </summary>
 internal sealed class StoreRewriter : IAsyncDisposable
 {
-    // The deletions of one sweep come in many flushes.
+    // Wait before a pass, because the deletions of one sweep are spread over many flushes.
     private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan PauseCheck = TimeSpan.FromSeconds(1);
 
-    // A record to look up is work too, however short it is.
+    // Each record is charged this many extra bytes, to account for its lookup.
     private const int BytesPerRecord = 1 << 10;
 
     private readonly Channel<bool> _erased =
@@ -36,7 +36,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         _rewriting = Task.Run(RewriteWhenErasedAsync);
     }
 
-    /// <summary>Bytes copied since the store was opened.</summary>
+    /// <summary>The number of bytes copied since the store was opened.</summary>
     public long RewrittenBytes => Interlocked.Read(ref _rewrittenBytes);
 
     /// <inheritdoc cref="IDiskStore.IsPaused"/>
@@ -49,7 +49,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         _closing.Dispose();
     }
 
-    /// <summary>Rewrites every segment that is worth it, and removes those that only hold deletions.</summary>
+    /// <summary>Rewrites every segment that is worth compacting, and removes segments that contain only deletion records.</summary>
     public async Task RewriteAsync(CancellationToken cancellationToken)
     {
         if (_writer.Log.Broken is not null)
@@ -77,7 +77,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
 
     private async Task RewriteWhenErasedAsync()
     {
-        // Also check what an earlier process left behind, or a release that did not rewrite.
+        // Run an initial pass, for garbage that was left by an earlier process or by a release without a rewriter.
         _erased.Writer.TryWrite(true);
         TimeSpan never = Timeout.InfiniteTimeSpan;
         await using ITimer retry = _options.Time.CreateTimer(_ => _erased.Writer.TryWrite(true), state: null, never, never);
@@ -127,7 +127,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             MayGo: segment.Number < open && !except.Contains(segment)))];
     }
 
-    /// <summary>Copies what lives in a segment; the flush at the end removes it.</summary>
+    /// <summary>Copies a segment's live records. The final flush removes the segment.</summary>
     private async Task CopyLiveAsync(LogSegment segment, ReadPace pace, CancellationToken cancellationToken)
     {
         SliverLog log = _writer.Log;
@@ -154,7 +154,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         finally
         {
             copies.ForEach(static copy => copy.Dispose());
-            // On a full disk what has been copied makes room for the rest.
+            // Flush even after a failure, because on a full disk the copied records free space for the rest.
             await _writer.FlushAsync();
         }
     }
@@ -167,7 +167,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             await Task.Delay(PauseCheck, _options.Time, cancellationToken);
     }
 
-    /// <summary>Takes a turn to append those of the copies that are still live.</summary>
+    /// <summary>Appends the copies that are still live, on the write queue.</summary>
     private async Task AppendCopiesAsync(SliverLog log, List<RecordCopy> copies)
     {
         await _writer.Queue.RunAsync(async () =>
@@ -182,7 +182,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
         copies.ForEach(static copy => copy.Dispose());
     }
 
-    /// <summary>Puts the entries of each blob into one bundle. A part stays a part even when alone: lookups rely on that.</summary>
+    /// <summary>
+    /// Groups each blob's entries into one bundle. A single part is bundled too, because lookups rely on parts staying parts.
+    /// </summary>
     private static List<LogEntry> Arrange(List<RecordCopy> copies)
     {
         List<LogEntry> entries = [];
@@ -240,7 +242,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 }
 
-/// <summary>A record that was read to be appended once more.</summary>
+/// <summary>A record that was read in order to be appended again.</summary>
 internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, PooledPayload? Payload) : IDisposable
 {
     /// <summary>The entry to append.</summary>
@@ -260,28 +262,29 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
 
 /// <summary>The live bytes of a segment, and its size on the disk.</summary>
 /// <param name="Segment">The segment.</param>
-/// <param name="LiveBytes">Bytes of the records in it that count.</param>
-/// <param name="AllocatedBytes">Bytes of its blocks.</param>
-/// <param name="MayGo">Whether it may be rewritten: nothing is appended to it any more, and all of it is durable.</param>
+/// <param name="LiveBytes">The size of the segment's live records.</param>
+/// <param name="AllocatedBytes">The disk space that the segment uses.</param>
+/// <param name="MayGo">Whether the segment may be rewritten, because it is closed and fully durable.</param>
 internal readonly record struct SegmentCost(LogSegment Segment, long LiveBytes, long AllocatedBytes, bool MayGo);
 
 /// <summary>
-/// Decides which segment is worth being rewritten: its live records copied to the end of the log, so that it can be removed.
+/// Chooses the segments that are worth rewriting. A rewrite copies a segment's live records to the end of the log, so that the segment can
+/// be removed.
 /// </summary>
 internal static class SegmentChoice
 {
-    // Disk for every byte of live records. With their headers that makes 1.3 for what was stored, beside one segment.
+    // The maximum disk space per byte of live records. Including their headers, that is 1.3 times the stored data, plus one segment.
     private const double SpaceMax = 1.2;
 
-    // Copying a twelfth of a segment at most writes less than a tenth of what was stored, copies of copies included.
+    // Copying at most a twelfth of a segment keeps all rewrites, including repeated ones, below a tenth of the stored data.
     private const int CheapShare = 12;
 
-    // Less is what any file leaves of its blocks.
+    // Any file can waste up to this much through block rounding.
     private const long WasteMin = 8 << 10;
 
     /// <summary>
-    /// The segment that frees most for every byte copied; null when none is worth it. Expensive ones are only taken while the store takes
-    /// more of the disk than it should.
+    /// Returns the segment that frees the most space per byte copied, or null if none is worth rewriting. Expensive segments are chosen
+    /// only while the store exceeds its space target.
     /// </summary>
     public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)
     {
@@ -293,11 +296,11 @@ internal static class SegmentChoice
             .Select(static cost => cost.Segment)
             .FirstOrDefault();
 
-        // The first test saves opening most segments for their length.
+        // The first comparison avoids opening most segments to get their length.
         bool IsCheap(SegmentCost cost) => cost.LiveBytes <= segmentBytes / CheapShare && cost.LiveBytes <= cost.Segment.End / CheapShare;
     }
 
-    /// <summary>Whether the store takes more of the disk than it should.</summary>
+    /// <summary>Returns whether the store exceeds its space target.</summary>
     private static bool IsOver(IReadOnlyList<SegmentCost> segments, long segmentBytes) =>
         segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
 }

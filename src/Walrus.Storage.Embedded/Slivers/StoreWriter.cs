@@ -7,8 +7,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Everything that changes a store. Each change takes a turn in one queue, is appended to the log, and is then entered in the index;
-/// a flush syncs the log and frees what was deleted before it.
+/// Performs all changes to a store. Each change goes through a single queue, is appended to the log, and is then applied to the index. A
+/// flush syncs the log and frees the space of earlier deletions.
 /// </summary>
 internal sealed class StoreWriter : IAsyncDisposable
 {
@@ -16,13 +16,13 @@ internal sealed class StoreWriter : IAsyncDisposable
     private readonly EmbeddedStoreOptions _options;
     private readonly GroupCommit _commit;
 
-    // Held while files are synced or removed, so that neither meets the other.
+    // Held while files are synced or removed, so that the two never overlap.
     private readonly SemaphoreSlim _files = new(1, 1);
 
-    // Entries behind the durable point, in the order of the log, and where copied ones were before.
+    // The entries after the durable point, in log order, with the previous location of each copied entry.
     private readonly Queue<(EntryKey Key, LogLocation Location, LogLocation? Former)> _unsynced = [];
 
-    // Kept from batch to batch.
+    // These collections are reused across batches.
     private readonly HashSet<EntryKey> _seen = [];
     private readonly List<LogEntry> _entries = [];
     private volatile SliverLog _log;
@@ -50,21 +50,21 @@ internal sealed class StoreWriter : IAsyncDisposable
 
     public HiddenEntries Hidden { get; } = new();
 
-    /// <summary>Why the disk cannot be read; null if it can.</summary>
+    /// <summary>The reason why the disk cannot be read, or null if it can.</summary>
     public string? Failure => _failure;
 
     public StoreIndex Index { get; }
 
-    /// <summary>The segments; a wipe replaces them.</summary>
+    /// <summary>The current log. A wipe replaces it.</summary>
     public SliverLog Log => _log;
 
-    /// <summary>Why the last write was refused; null while writes succeed.</summary>
+    /// <summary>The reason why the last write was rejected, or null while writes succeed.</summary>
     public string? Refusal => _log.Broken ?? _refusal;
 
-    /// <summary>Entries that were dropped because a read found them damaged.</summary>
+    /// <summary>The number of entries that were dropped because a read found them damaged.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
-    /// <summary>Takes a turn to append the records without payload that <paramref name="choose"/> finds necessary.</summary>
+    /// <summary>Appends the payload-free records that <paramref name="choose"/> returns, on the write queue.</summary>
     /// <returns>The number of entries that they delete.</returns>
     public async ValueTask<int> NoteAsync(Func<SliverCatalog, List<LogEntry>> choose, CancellationToken cancellationToken)
     {
@@ -74,7 +74,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         return removed;
     }
 
-    /// <summary>In the writer's turn: one gathering write to the log, then one batch in the index.</summary>
+    /// <summary>
+    /// Appends entries to the log with one vectored write, then applies them to the index as one batch. Must run on the write queue.
+    /// </summary>
     /// <returns>The number of entries that were deleted.</returns>
     public async ValueTask<int> AppendAsync(List<LogEntry> entries)
     {
@@ -100,7 +102,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         return isEntered ? removed : entries.Count;
     }
 
-    /// <summary>Ends the open batch: everything that was appended is in the books now.</summary>
+    /// <summary>Commits the open batch, after which the index reflects everything that was appended.</summary>
     public void Commit(SliverBooks books)
     {
         books.Mark = _log.LastMark ?? books.Mark;
@@ -181,7 +183,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Syncs, records that in log and index so that the next start has nothing to walk, and closes both.</summary>
+    /// <summary>
+    /// Syncs the log, records that in the log and the index so that the next start has nothing to replay, and closes both.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         try
@@ -198,7 +202,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
         catch (StoreUnwritableException)
         {
-            // Only flushed writes were promised.
+            // Only flushed writes are guaranteed to be durable.
         }
         await Queue.DisposeAsync();
         Index.Dispose();
@@ -248,13 +252,13 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
         catch (Exception error)
         {
-            // The writer must continue: the error belongs to the puts of this batch.
+            // Keep the writer running, and fail only the puts in this batch.
             requests.ForEach(request => request.SetException(error));
         }
         _entries.Clear();
     }
 
-    /// <summary>The entries that are not held yet; several of one request make a bundle.</summary>
+    /// <summary>Selects the entries that are not stored yet. Multiple entries from one request become a bundle.</summary>
     private List<LogEntry> SelectNew(SliverBooks books, List<PutRequest> requests)
     {
         _seen.Clear();
@@ -276,7 +280,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         return _entries;
     }
 
-    /// <summary>Appends, and remembers a refusal for the statistics.</summary>
+    /// <summary>Appends entries, and records a failure for the statistics.</summary>
     private async ValueTask<int> AppendForCallerAsync(List<LogEntry> entries)
     {
         try
@@ -312,7 +316,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         return erased + await AppendForCallerAsync(notes);
     }
 
-    /// <summary>One commit for all waiting flushes: sync, free what was deleted, move the durable point.</summary>
+    /// <summary>Performs one commit for all waiting flushes. It syncs the log, frees deleted data and advances the durable point.</summary>
     private async Task SyncAndSettleAsync()
     {
         await _files.WaitAsync();
@@ -357,8 +361,8 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// After a failed sync the system may consider pages clean that never reached the disk. Nothing behind the durable point can be
-    /// trusted, so it is dropped.
+    /// Drops everything after the durable point. That data cannot be trusted, because after a failed sync the system may mark pages as
+    /// clean although they never reached the disk.
     /// </summary>
     private async ValueTask RollBackAsync()
     {
@@ -370,7 +374,7 @@ internal sealed class StoreWriter : IAsyncDisposable
                     books.Undo(key, location, former);
             }
             Commit(books);
-            // The log is about to be cut to before what the index has seen of it.
+            // The log is about to be truncated to a point before the index's position.
             books.Invalidate();
         });
         _unsynced.Clear();
@@ -390,7 +394,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         _log.Broken = "the store is being wiped";
         try
         {
-            // The identity goes first: a wipe that is cut short must not look like the old store.
+            // Delete the identity file first, so that an interrupted wipe does not look like the old store.
             _device.Delete(LogFormat.IdentityFile);
             foreach (LogSegment segment in _log.Snapshot())
                 _log.Remove(segment);

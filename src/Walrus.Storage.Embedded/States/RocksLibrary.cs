@@ -12,7 +12,7 @@ internal static class RocksLibrary
     private static bool IsMusl => RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal);
 
     /// <summary>Returns whether the library can be called.</summary>
-    /// <param name="programs">Folders of other programs, to borrow it from if this one has none.</param>
+    /// <param name="programs">The folders of other programs, from which the library is loaded if this program does not include it.</param>
     public static bool TryLoad(params IEnumerable<string> programs)
     {
         if (IsCallable())

@@ -4,14 +4,14 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>An entry of a blob and its location. The index stores these fields as they lie in memory.</summary>
+/// <summary>An entry of a blob and its location. The index stores this struct in its in-memory layout.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct IndexRow(uint Slot, LogLocation Location)
 {
-    /// <summary>The rows of a value of the index.</summary>
+    /// <summary>Interprets an index value as rows.</summary>
     public static ReadOnlySpan<IndexRow> Read(ReadOnlySpan<byte> value) => MemoryMarshal.Cast<byte, IndexRow>(value);
 
-    /// <summary>The position of a slot in sorted rows, or the complement of where it belongs.</summary>
+    /// <summary>Returns the index of a slot in sorted rows, or the bitwise complement of its insertion point.</summary>
     public static int Search(ReadOnlySpan<IndexRow> rows, uint slot) => rows.BinarySearch(new BySlot(slot));
 
     /// <summary>The location of a slot in sorted rows.</summary>
@@ -38,8 +38,8 @@ internal readonly record struct IndexRow(uint Slot, LogLocation Location)
 }
 
 /// <summary>
-/// The writer's side of the entries that lie in bundles: one value of sorted rows for each blob, however many slivers it has. There is
-/// no key by shard, so a count for each slot tells without a walk that a shard is not held.
+/// The writer's view of the entries that are stored in bundles. Each blob has one index value of sorted rows, regardless of its number of
+/// slivers. There is no key by shard, so a row count per slot is used to detect absent shards without a scan.
 /// </summary>
 internal sealed class BundleTable(IndexDatabase database)
 {
@@ -47,10 +47,10 @@ internal sealed class BundleTable(IndexDatabase database)
     private readonly Dictionary<BlobId, List<IndexRow>> _open = [];
     private readonly Dictionary<uint, uint> _counts = ReadCounts(database);
 
-    /// <summary>Rows that the open batch holds in memory.</summary>
+    /// <summary>The number of rows that the open batch holds in memory.</summary>
     public int Pending { get; private set; }
 
-    /// <summary>Whether any blob had a row for this slot at the last commit. For any thread.</summary>
+    /// <summary>Returns whether any blob had a row for this slot at the last commit. Thread-safe.</summary>
     public static bool HasSlot(IndexDatabase database, uint slot)
     {
         using IndexValue value = database.Get(IndexLayout.SlotCounts);
@@ -58,7 +58,7 @@ internal sealed class BundleTable(IndexDatabase database)
         return numbers[..(numbers.Length / 2)].Contains(slot);
     }
 
-    /// <summary>The location of an entry, the open batch included.</summary>
+    /// <summary>Finds the location of an entry, taking the open batch into account.</summary>
     public LogLocation? Find(EntryKey key)
     {
         if (_open.TryGetValue(key.Blob, out List<IndexRow>? rows))
@@ -67,8 +67,8 @@ internal sealed class BundleTable(IndexDatabase database)
         return IndexRow.Find(IndexRow.Read(value.Bytes), key.Slot);
     }
 
-    /// <summary>Adds an entry that is not held.</summary>
-    /// <returns>Whether it is the first of its bundle.</returns>
+    /// <summary>Adds an entry that is not yet in the table.</summary>
+    /// <returns>Whether the entry is the first of its bundle.</returns>
     public bool Add(EntryKey key, LogLocation location)
     {
         List<IndexRow> rows = Open(key.Blob);
@@ -79,8 +79,8 @@ internal sealed class BundleTable(IndexDatabase database)
         return isFirst;
     }
 
-    /// <summary>Removes an entry that is held at this location.</summary>
-    /// <returns>Whether it was the last of its bundle.</returns>
+    /// <summary>Removes the entry that is stored at this location.</summary>
+    /// <returns>Whether the entry was the last of its bundle.</returns>
     public bool Remove(EntryKey key, LogLocation location)
     {
         List<IndexRow> rows = Open(key.Blob);

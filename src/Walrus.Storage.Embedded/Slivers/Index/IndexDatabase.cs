@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>The index cannot be read or written. It holds nothing that the segments do not hold, so it is rebuilt from them.</summary>
+/// <summary>The index cannot be read or written. All its contents derive from the segments, so it can be rebuilt from them.</summary>
 internal sealed class IndexFailedException(string message, Exception? inner = null) : Exception(message, inner)
 {
     // RocksDB's C interface reports errors only as text.
@@ -11,12 +11,12 @@ internal sealed class IndexFailedException(string message, Exception? inner = nu
     public bool IsUnwritable => WriteErrors.Any(text => Message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }
 
-/// <summary>Sees one key and value of a range; false ends the walk.</summary>
+/// <summary>Visits one key and value of a range. Returns false to stop the scan.</summary>
 internal delegate bool IndexVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
 /// <summary>
-/// An ordered map in RocksDB, without a log of its own: after a crash it is as it was at some earlier batch, whole, and the
-/// segments tell the rest. Any thread may read; the one batch belongs to the store's writer.
+/// An ordered map in RocksDB, with the write-ahead log disabled. After a crash, it reverts to an earlier complete batch, and the rest is
+/// replayed from the segments. Any thread may read, but only the store's writer may use the batch.
 /// </summary>
 internal sealed unsafe class IndexDatabase : IDisposable
 {
@@ -25,20 +25,20 @@ internal sealed unsafe class IndexDatabase : IDisposable
     private const string Settings =
         "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;max_open_files=256;"
         + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
-        // In one piece, the filter of a large file would not fit in a shard of the cache, and would be read for every lookup.
+        // Unpartitioned, the filter of a large file would not fit in a cache shard, and would be read for every lookup.
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
         // The segments are the write-ahead log, so the database's own stays empty.
         + "wal_recovery_mode=kTolerateCorruptedTailRecords;"
         // A store has one writer.
         + "allow_concurrent_memtable_write=false;write_buffer_size=4M;max_write_buffer_number=2;"
-        // Nearly all keys that are looked up before a write are new: a filter says so sooner than a search of the write buffer.
+        // Nearly all keys that are looked up before a write are new. A filter detects that faster than a write buffer search.
         + "memtable_prefix_bloom_size_ratio=0.05;memtable_whole_key_filtering=true;"
         // A disk may have room for flushes, but not for a compaction. Writes and flushes would then wait for it forever.
         + "level0_slowdown_writes_trigger=1000000;level0_stop_writes_trigger=1000000;"
         + "soft_pending_compaction_bytes_limit=0;hard_pending_compaction_bytes_limit=0;"
         + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
 
-    // All indexes of a process share cache and write buffers, so that their memory has one bound however many nodes it hosts.
+    // All indexes in a process share the cache and write buffers, so memory use is bounded regardless of the number of nodes.
     private static readonly nint SharedOptions = CreateSharedOptions();
     private static readonly nint WriteOptions = CreateWriteOptions();
     private static readonly nint ReadOptions = Rocks.CreateReadOptions();
@@ -61,16 +61,16 @@ internal sealed unsafe class IndexDatabase : IDisposable
         _batch = Rocks.CreateBatch();
     }
 
-    /// <summary>Changes in the open batch.</summary>
+    /// <summary>The number of changes in the open batch.</summary>
     public int Pending { get; private set; }
 
-    /// <summary>Keys that were looked up or walked over since it was opened.</summary>
+    /// <summary>The number of keys that were looked up or scanned since the database was opened.</summary>
     public long Reads => Interlocked.Read(ref _reads);
 
     private nint Handle => _database != 0 ? _database : throw new ObjectDisposedException(nameof(EmbeddedSliverStore));
 
     /// <summary>Opens the index in a folder, or creates one.</summary>
-    /// <exception cref="IndexFailedException">It is damaged, or the disk refuses.</exception>
+    /// <exception cref="IndexFailedException">The index is damaged, or a disk operation fails.</exception>
     public static IndexDatabase Open(string folder)
     {
         try
@@ -85,7 +85,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         return new IndexDatabase(folder, environment: 0);
     }
 
-    /// <summary>Creates an index that is gone with its process: for disks that cannot keep one.</summary>
+    /// <summary>Creates an in-memory index, for disks that cannot store one.</summary>
     public static IndexDatabase CreateInMemory() => new("/index", Rocks.CreateMemoryEnvironment());
 
     /// <summary>Copies the last persisted state of the index in a folder into memory. It writes nothing to the folder.</summary>
@@ -114,7 +114,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         }
     }
 
-    /// <summary>The value of a key, to be disposed; empty when there is none.</summary>
+    /// <summary>Returns the value of a key, which the caller must dispose. The value is empty if the key does not exist.</summary>
     public IndexValue Get(scoped ReadOnlySpan<byte> key)
     {
         nint error = 0;
@@ -124,10 +124,10 @@ internal sealed unsafe class IndexDatabase : IDisposable
         return new IndexValue(slice);
     }
 
-    /// <summary>Shows every key that begins with <paramref name="prefix"/>, in order, from <paramref name="start"/> on.</summary>
+    /// <summary>Visits the keys that begin with <paramref name="prefix"/> in order, starting at <paramref name="start"/>.</summary>
     public void Walk(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> start, IndexVisitor visit)
     {
-        // Without a bound, RocksDB would step over every deleted key behind the range in search of a live one.
+        // Without a bound, RocksDB would step over every deleted key after the range in search of a live one.
         const int boundLength = IndexLayout.KeyLengthMax + 1;
         byte* bound = stackalloc byte[boundLength];
         new Span<byte>(bound, boundLength).Fill(byte.MaxValue);
@@ -168,7 +168,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         Pending++;
     }
 
-    /// <summary>Makes all changes of the open batch, or none. They are visible at once, and persistent some time later.</summary>
+    /// <summary>Applies the open batch atomically. The changes are visible immediately, and are persisted later.</summary>
     public void Commit()
     {
         nint error = 0;
@@ -178,7 +178,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         Pending = 0;
     }
 
-    /// <summary>Makes persistent everything that was committed, now or in the background.</summary>
+    /// <summary>Persists all committed changes, either synchronously or in the background.</summary>
     public void Persist(bool wait)
     {
         nint error = 0;
@@ -227,7 +227,7 @@ internal readonly unsafe ref struct IndexValue(nint slice)
 {
     private readonly nint _slice = slice;
 
-    /// <summary>Its bytes, valid until it is disposed.</summary>
+    /// <summary>The bytes of the value, which are valid until it is disposed.</summary>
     public ReadOnlySpan<byte> Bytes { get; } = slice == 0 ? default : new(Rocks.SliceValue(slice, out nint length), (int)length);
 
     public void Dispose()

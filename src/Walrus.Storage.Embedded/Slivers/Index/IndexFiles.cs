@@ -9,13 +9,13 @@ namespace Walrus.Storage.Slivers.Index;
 /// <param name="folder">The parent folder, or null to keep the index only in memory.</param>
 internal sealed class IndexFiles(string? folder)
 {
-    // The folder of the index in use; 0 if that is in memory.
+    // The folder number of the index in use, or 0 if that index is in memory.
     private int _current;
 
     // The folder of the index that was opened last, which may still turn out not to match the log.
     private int _candidate;
 
-    /// <summary>Why the index is in memory although it has a folder; null if it is not.</summary>
+    /// <summary>The error that forced the index from its folder into memory, or null if there was none.</summary>
     public string? WriteError { get; private set; }
 
     /// <summary>Opens the newest index, or creates the first.</summary>
@@ -23,10 +23,10 @@ internal sealed class IndexFiles(string? folder)
     public SliverBooks OpenNewest(Guid storeId) => Newest() is > 0 and int number ? Open(number, storeId) : Create(storeId);
 
     /// <summary>Creates an empty index.</summary>
-    /// <exception cref="IndexFailedException">The disk refuses.</exception>
+    /// <exception cref="IndexFailedException">The index cannot be written to the disk.</exception>
     public SliverBooks Create(Guid storeId) => folder is null ? CreateInMemory(storeId, cause: null) : Open(Newest() + 1, storeId);
 
-    /// <summary>Continues in memory with the newest index, whose disk takes no writes. Its files are kept for the next start.</summary>
+    /// <summary>Copies the newest index into memory because its disk is not writable. Its files are kept for the next start.</summary>
     /// <exception cref="IndexFailedException">There is no such index, or it is damaged.</exception>
     public SliverBooks CopyToMemory(Guid storeId, IndexFailedException cause)
     {
@@ -34,7 +34,7 @@ internal sealed class IndexFiles(string? folder)
         return Newest() is > 0 and int number ? SliverBooks.Open(IndexDatabase.CopyToMemory(PathOf(number)), storeId) : throw cause;
     }
 
-    /// <summary>Creates an empty index that ends with its process.</summary>
+    /// <summary>Creates an empty in-memory index.</summary>
     public SliverBooks CreateInMemory(Guid storeId, IndexFailedException? cause)
     {
         (_candidate, WriteError) = (0, cause?.Message);

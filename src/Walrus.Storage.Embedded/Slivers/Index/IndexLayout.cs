@@ -5,15 +5,15 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>
-/// The keys of the index, each a letter and big-endian parts, so that ranges lie together in the order they are asked for.
-/// Values are little-endian: <see cref="IndexValues"/>.
+/// Encodes the keys of the index. Each key is a letter followed by big-endian fields, so that ranges are contiguous and in query order.
+/// Values are little-endian; see <see cref="IndexValues"/>.
 /// </summary>
 internal static class IndexLayout
 {
     /// <summary>Version of the layout. An index of another version is rebuilt from the segments.</summary>
     public const uint Version = 1;
 
-    /// <summary>Longest key in bytes.</summary>
+    /// <summary>The maximum length of a key in bytes.</summary>
     public const int KeyLengthMax = 1 + Bytes32.Length + sizeof(uint);
 
     private const byte EntryLetter = (byte)'e', ShardLetter = (byte)'s', BlobLetter = (byte)'b', ExpiryLetter = (byte)'x';
@@ -29,49 +29,49 @@ internal static class IndexLayout
     /// <summary>The key of the newest <see cref="LogMark"/> that the index has seen.</summary>
     public static ReadOnlySpan<byte> Mark => [MarkLetter];
 
-    /// <summary>Prefix of everything that is said of segments.</summary>
+    /// <summary>The prefix of the segment usage keys.</summary>
     public static ReadOnlySpan<byte> Segments => [SegmentLetter];
 
-    /// <summary>Prefix of everything that can be given back, in the order it was deleted.</summary>
+    /// <summary>The prefix of the reclaimable ranges, which are sorted in order of deletion.</summary>
     public static ReadOnlySpan<byte> AllGarbage => [GarbageLetter];
 
-    /// <summary>Prefix of all blobs.</summary>
+    /// <summary>The prefix of the blob keys.</summary>
     public static ReadOnlySpan<byte> Blobs => [BlobLetter];
 
-    /// <summary>Prefix of the rows of all blobs.</summary>
+    /// <summary>The prefix of the keys of all blobs' bundle rows.</summary>
     public static ReadOnlySpan<byte> AllRows => [RowsLetter];
 
-    /// <summary>The key of the number of rows that each slot has.</summary>
+    /// <summary>The key of the row counts per slot.</summary>
     public static ReadOnlySpan<byte> SlotCounts => [CountsLetter];
 
-    /// <summary>Prefix of the ends of blobs, in the order of epochs.</summary>
+    /// <summary>The prefix of the blob expiry keys, which are sorted by epoch.</summary>
     public static ReadOnlySpan<byte> Expiries => [ExpiryLetter];
 
-    /// <summary>The locations of all entries of a blob that lie in bundles.</summary>
+    /// <summary>The key of the locations of a blob's bundled entries.</summary>
     public static ReadOnlySpan<byte> Rows(BlobId blob, Span<byte> space) => Write(space, RowsLetter, blob);
 
-    /// <summary>The location of an entry that has a record of its own: blob, slot.</summary>
+    /// <summary>The key of an entry that has its own record. It consists of the blob id and the slot.</summary>
     public static ReadOnlySpan<byte> Entry(EntryKey key, Span<byte> space) => Write(space, EntryLetter, key.Blob, key.Slot);
 
-    /// <summary>All entries of a blob.</summary>
+    /// <summary>The prefix of a blob's entry keys.</summary>
     public static ReadOnlySpan<byte> EntriesOf(BlobId blob, Span<byte> space) => Write(space, EntryLetter, blob);
 
-    /// <summary>That a shard holds a sliver: slot, blob.</summary>
+    /// <summary>The key that lists a sliver under its shard. It consists of the slot and the blob id.</summary>
     public static ReadOnlySpan<byte> InShard(EntryKey key, Span<byte> space) => Write(space, ShardLetter, key.Slot, key.Blob);
 
-    /// <summary>All slivers of one shard and axis.</summary>
+    /// <summary>The prefix of the keys of all slivers of one shard and axis.</summary>
     public static ReadOnlySpan<byte> OfSlot(uint slot, Span<byte> space) => Write(space, ShardLetter, slot);
 
-    /// <summary>The entry count and end of a blob.</summary>
+    /// <summary>The key of a blob's entry count and end epoch.</summary>
     public static ReadOnlySpan<byte> Blob(BlobId blob, Span<byte> space) => Write(space, BlobLetter, blob);
 
-    /// <summary>When a blob ends: epoch, blob.</summary>
+    /// <summary>The key of a blob's expiry. It consists of the epoch and the blob id.</summary>
     public static ReadOnlySpan<byte> Expiry(Epoch end, BlobId blob, Span<byte> space) => Write(space, ExpiryLetter, end.Value, blob);
 
-    /// <summary>The usage of a segment.</summary>
+    /// <summary>The key of a segment's usage.</summary>
     public static ReadOnlySpan<byte> Segment(uint number, Span<byte> space) => Write(space, SegmentLetter, number);
 
-    /// <summary>A deleted range, stored as the payload of a record that would cover it.</summary>
+    /// <summary>The key of a deleted range, which is stored as the payload location of a record that would cover it.</summary>
     public static ReadOnlySpan<byte> Garbage(LogPoint deletion, LogRange range, Span<byte> space)
     {
         space[0] = GarbageLetter;
@@ -82,22 +82,22 @@ internal static class IndexLayout
         return space[..17];
     }
 
-    /// <summary>Reads the key of an entry, or of a sliver in a shard.</summary>
+    /// <summary>Parses an entry key or a by-shard sliver key.</summary>
     public static EntryKey ReadEntry(ReadOnlySpan<byte> key) => key[0] == EntryLetter
         ? new EntryKey(new BlobId(key.Slice(1, Bytes32.Length)), BinaryPrimitives.ReadUInt32BigEndian(key[(1 + Bytes32.Length)..]))
         : new EntryKey(new BlobId(key.Slice(5, Bytes32.Length)), BinaryPrimitives.ReadUInt32BigEndian(key[1..]));
 
-    /// <summary>Reads the key of a blob.</summary>
+    /// <summary>Parses the blob id from a key.</summary>
     public static BlobId ReadBlob(ReadOnlySpan<byte> key) => new(key.Slice(1, Bytes32.Length));
 
-    /// <summary>Reads when which blob ends.</summary>
+    /// <summary>Parses the end epoch and blob id from an expiry key.</summary>
     public static (Epoch End, BlobId Blob) ReadExpiry(ReadOnlySpan<byte> key) =>
         (new Epoch(BinaryPrimitives.ReadUInt32BigEndian(key[1..])), new BlobId(key.Slice(5, Bytes32.Length)));
 
-    /// <summary>Reads the number of a segment.</summary>
+    /// <summary>Parses the segment number from a key.</summary>
     public static uint ReadSegment(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key[1..]);
 
-    /// <summary>Reads which range was deleted by which record.</summary>
+    /// <summary>Parses a deleted range and the position of the record that deleted it.</summary>
     public static Garbage ReadGarbage(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var deletion = new LogPoint(BinaryPrimitives.ReadUInt32BigEndian(key[1..]), BinaryPrimitives.ReadUInt32BigEndian(key[5..]));

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>
-/// Verifies the list of files of a RocksDB database before the database reads it: one flipped bit in the kind of a record makes one of a
-/// kind that a manifest never has, and on that the database would look for the next record for ever.
+/// Verifies a RocksDB manifest before the database reads it. A single flipped bit can turn a record's type into one that manifests never
+/// use, which makes RocksDB loop forever looking for the next record.
 /// </summary>
 internal static class IndexManifest
 {
@@ -12,10 +12,10 @@ internal static class IndexManifest
     private const int HeaderLength = 7;
     private const int KindOffset = 6;
 
-    // Whole records, and the first, middle and last parts of those that reach over the end of a block.
+    // The valid types are a full record, and the first, middle and last fragments of a record that spans blocks.
     private const int KindMax = 4;
 
-    /// <summary>Verifies every manifest in a folder; there is none in a new one.</summary>
+    /// <summary>Verifies every manifest in a folder. A new folder has none.</summary>
     /// <exception cref="IndexFailedException">A record is damaged.</exception>
     /// <exception cref="IOException">The disk cannot be read.</exception>
     public static void Verify(string folder)
@@ -33,7 +33,8 @@ internal static class IndexManifest
     }
 
     /// <summary>
-    /// Whether every record of a block has its checksum; a part that is missing at the end of the file was not written whole.
+    /// Returns whether every record in a block matches its checksum. A truncated record at the end of the file is a torn write and is
+    /// accepted.
     /// </summary>
     private static bool Holds(ReadOnlySpan<byte> block)
     {
@@ -53,6 +54,6 @@ internal static class IndexManifest
         return true;
     }
 
-    /// <summary>How RocksDB writes a checksum down.</summary>
+    /// <summary>Masks a checksum the way RocksDB stores it.</summary>
     private static uint Mask(uint checksum) => ((checksum >> 15) | (checksum << 17)) + 0xa282ead8;
 }

@@ -2,14 +2,14 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>Opens the books that belong to a log, and brings them up to it: from the index when it holds, else from the segments.</summary>
+/// <summary>Opens a log's index and brings it up to date. If the existing index is not usable, rebuilds it from the segments.</summary>
 internal sealed class IndexOpening(
     IndexFiles files, IReadOnlyList<LogSegment> segments, IReadOnlyList<LogSegment> headless, Guid storeId)
 {
     private readonly uint _seed = LogFormat.SeedOf(storeId);
     private IndexFailedException? _failure;
 
-    /// <summary>Gets the number of the first segment that is about to be walked.</summary>
+    /// <summary>Called before a scan with the number of the first segment to be scanned.</summary>
     public Func<uint, ValueTask> BeforeWalk { get; init; } = static _ => ValueTask.CompletedTask;
 
     /// <inheritdoc cref="LogRecovery.IsRunning"/>
@@ -18,7 +18,7 @@ internal sealed class IndexOpening(
     /// <summary>The findings of the walk.</summary>
     public LogRecovery Recovery { get; private set; } = null!;
 
-    /// <summary>Whether the index had to be rebuilt although there was one.</summary>
+    /// <summary>Whether an existing index had to be rebuilt.</summary>
     public bool WasRebuilt { get; private set; }
 
     /// <summary>Whether the old index had live records in a segment that is gone.</summary>

@@ -4,52 +4,52 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>The entry count and end of a blob.</summary>
-/// <param name="Entries">Entries held of it.</param>
-/// <param name="End">Epoch at whose start it ends; 0 when it has no end.</param>
-/// <param name="EndRecord">The record that says so.</param>
+/// <summary>The entry count and end epoch of a blob.</summary>
+/// <param name="Entries">The number of stored entries.</param>
+/// <param name="End">The epoch at whose start the blob expires, or 0 if it has none.</param>
+/// <param name="EndRecord">The position of the record that set the end epoch.</param>
 internal readonly record struct IndexedBlob(int Entries, Epoch End, LogPoint EndRecord)
 {
-    /// <summary>Whether it has an end.</summary>
+    /// <summary>Whether the blob has an end epoch.</summary>
     public bool HasEnd => End.Value > 0;
 }
 
 /// <summary>The usage of a segment.</summary>
-/// <param name="Live">Records in it that still count.</param>
-/// <param name="LiveBytes">Their bytes, headers included.</param>
-/// <param name="PendingGarbage">Deleted records that may not be erased yet, because their deletion is not durable.</param>
-/// <param name="HasDeletes">Whether records in it delete something; they must outlive what they delete.</param>
+/// <param name="Live">The number of live records.</param>
+/// <param name="LiveBytes">The size of the live records, including their headers.</param>
+/// <param name="PendingGarbage">The number of deleted records that cannot be erased yet, because their deletion is not durable.</param>
+/// <param name="HasDeletes">Whether the segment has deletion records, which must outlive the records that they delete.</param>
 /// <param name="HasUnerased">
-/// Whether deleted records may still be read in it, and would be taken for held without the records that delete them.
+/// Whether the segment may have deleted records that are still readable. Without their deletion records, they would appear to be live.
 /// </param>
-/// <param name="AllocatedBytes">Its disk space, once it is closed; 0 if that is not known.</param>
+/// <param name="AllocatedBytes">The disk space of a closed segment, or 0 if it is unknown.</param>
 internal readonly record struct SegmentUse(
     int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasUnerased, long AllocatedBytes);
 
 /// <summary>Tells whether an index may lack entries that the store once had.</summary>
-/// <param name="Id">Drawn when the index was made.</param>
-/// <param name="LastLoss">Where the log ended when a single entry was last dropped.</param>
+/// <param name="Id">A random id that is assigned when the index is created.</param>
+/// <param name="LastLoss">The end of the log when a single entry was last dropped.</param>
 internal sealed record IndexHistory(Guid Id, LogPoint LastLoss);
 
-/// <summary>To which state of the log the index belongs, and what it counts.</summary>
-/// <param name="StoreId">The store.</param>
-/// <param name="Applied">Every record before this point is in the index, and none behind it.</param>
-/// <param name="Durable">Up to where the log was known to be durable then.</param>
-/// <param name="Blobs">Blobs of which something is held.</param>
-/// <param name="Slivers">Slivers held.</param>
-/// <param name="LiveBytes">Bytes of payload held.</param>
+/// <summary>The log position that the index reflects, and the index's totals.</summary>
+/// <param name="StoreId">The id of the store.</param>
+/// <param name="Applied">The index contains every record before this point, and none after it.</param>
+/// <param name="Durable">The point up to which the log was known to be durable at that time.</param>
+/// <param name="Blobs">The number of blobs that have at least one entry.</param>
+/// <param name="Slivers">The number of stored slivers.</param>
+/// <param name="LiveBytes">The total size of the stored payloads.</param>
 internal sealed record IndexState(Guid StoreId, LogPoint Applied, LogPoint Durable, long Blobs, long Slivers, long LiveBytes);
 
-/// <summary>The values of the index as bytes.</summary>
+/// <summary>Serializes the values of the index.</summary>
 internal static class IndexValues
 {
     public const int LocationLength = 12, BlobLength = 16, UseLength = 25, StateLength = 60, GarbageLength = 44, HistoryLength = 24;
     public const int MarkLength = 32;
 
-    // The second is only set by programs that erase what they delete: of what others wrote, remains have to be expected.
+    // Only releases that erase deleted records set ErasedFlag. Segments from other releases may still contain deleted records.
     private const byte DeletesFlag = 1, ErasedFlag = 2;
 
-    // Earlier releases clear it when they change a segment.
+    // Earlier releases clear this flag when they change a segment.
     private const byte SizeFlag = 4;
 
     public static void Write(LogLocation location, Span<byte> bytes)
@@ -138,7 +138,7 @@ internal static class IndexValues
         BinaryPrimitives.WriteInt64LittleEndian(bytes[52..], state.LiveBytes);
     }
 
-    /// <summary>The state, or null when it is of another version of the layout.</summary>
+    /// <summary>Parses the state, or returns null if it has a different layout version.</summary>
     public static IndexState? ReadState(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32LittleEndian(bytes) != IndexLayout.Version
         ? null
         : new IndexState(

@@ -39,7 +39,7 @@ internal static unsafe partial class Rocks
     [LibraryImport(Library, EntryPoint = "rocksdb_writeoptions_set_no_slowdown")]
     public static partial void SetNoSlowdown(nint options, byte failsInsteadOfWaiting);
 
-    /// <summary>Lets a flush begin at once. Otherwise it first waits for compactions, even if it should not wait for its result.</summary>
+    /// <summary>Lets a flush start immediately. Otherwise, even a background flush first waits for compactions.</summary>
     [LibraryImport(Library, EntryPoint = "rocksdb_flushoptions_set_allow_write_stall")]
     public static partial void SetAllowWriteStall(nint options, byte allows);
 

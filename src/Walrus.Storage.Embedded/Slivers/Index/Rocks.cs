@@ -14,7 +14,7 @@ internal static unsafe partial class Rocks
     static Rocks() => NativeLibrary.SetDllImportResolver(typeof(Rocks).Assembly, RocksLibrary.Resolve);
 
     /// <summary>Throws and frees the error that a function reported, if any. RocksDB requires that it was 0 before the call.</summary>
-    /// <exception cref="IndexFailedException">There is one.</exception>
+    /// <exception cref="IndexFailedException">The function reported an error.</exception>
     public static void Check(nint error)
     {
         if (Marshal.PtrToStringUTF8(error) is not { } message)

@@ -5,9 +5,9 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>
-/// The books of a store: which entries are held and where, what each segment is used for, and what can be given back to the file
-/// system once the record that deleted it is durable. Changed by the writer alone, batch by batch; a batch is visible to others
-/// when it is committed. After an <see cref="IndexFailedException"/> these books are closed and new ones opened.
+/// The index of a store. It tracks the location of each entry, the usage of each segment, and the ranges that can be freed once their
+/// deletion is durable. Only the writer changes it, in batches that become visible to readers when they are committed. After an
+/// <see cref="IndexFailedException"/>, the instance is closed and replaced.
 /// </summary>
 internal sealed class SliverBooks : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class SliverBooks : IDisposable
     private const int ChangesAtATime = 8192;
     private const int BlobsAtATime = 512;
 
-    // Bounds the walk after a crash. Rows are too short to fill RocksDB's write buffer soon enough.
+    // These limits bound the log replay after a crash. Rows are too small to fill RocksDB's write buffer soon enough.
     private const int MaxUnpersistedParts = 32 << 10;
     private const long MaxUnpersistedBytes = 1 << 30;
 
@@ -59,8 +59,8 @@ internal sealed class SliverBooks : IDisposable
         Mark = Catalog.ReadMark(_state.Applied);
     }
 
-    /// <summary>The books in a database, which they own from now on.</summary>
-    /// <exception cref="IndexFailedException">It is neither empty nor a valid index of this store.</exception>
+    /// <summary>Opens the index in a database, and takes ownership of the database.</summary>
+    /// <exception cref="IndexFailedException">The database is neither empty nor a valid index of this store.</exception>
     public static SliverBooks Open(IndexDatabase database, Guid storeId)
     {
         try
@@ -74,13 +74,13 @@ internal sealed class SliverBooks : IDisposable
         }
     }
 
-    /// <summary>Answers from the index; open to all threads.</summary>
+    /// <summary>Queries the committed state of the index. Thread-safe.</summary>
     public SliverCatalog Catalog { get; }
 
-    /// <summary>To which state of the log the index belonged at the last commit, and what it counts.</summary>
+    /// <summary>The log position and totals as of the last commit.</summary>
     public IndexState State => _state;
 
-    /// <summary>The identity of the index, and its last loss; open to all threads.</summary>
+    /// <summary>The id of the index and its most recent loss. Thread-safe.</summary>
     public IndexHistory History => _history;
 
     /// <summary>The newest mark of the log that the index has seen. Null if the index is new, or from an earlier release.</summary>
@@ -92,22 +92,22 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>The usage of a segment.</summary>
     public SegmentUse UseOf(uint segment) => _uses.GetValueOrDefault(segment);
 
-    /// <summary>Segments that the books know.</summary>
+    /// <summary>The segments that the index knows about.</summary>
     public IReadOnlyCollection<uint> KnownSegments => _uses.Keys;
 
-    /// <summary>The location of an entry, the open batch included; null when it is not held.</summary>
+    /// <summary>Finds the location of an entry, taking the open batch into account. Returns null if it is not stored.</summary>
     public LogLocation? Find(EntryKey key) =>
         _bundles.Find(key) ?? (_entries.TryGetValue(key, out LogLocation? changed) ? changed : Catalog.FindSingle(key));
 
-    /// <summary>The entry count and end of a blob, the open batch included.</summary>
+    /// <summary>Returns the entry count and end epoch of a blob, taking the open batch into account.</summary>
     public IndexedBlob FindBlob(BlobId blob) => _blobs.TryGetValue(blob, out IndexedBlob changed) ? changed : Catalog.FindBlob(blob);
 
-    /// <summary>Enters a record of the log, or a part of a bundle.</summary>
+    /// <summary>Applies a log record or a bundle part to the index.</summary>
     /// <param name="kind">The kind of record.</param>
-    /// <param name="key">Its subject.</param>
-    /// <param name="location">Its location.</param>
-    /// <param name="former">For a put, where the entry has been held so far.</param>
-    /// <returns>The number of entries that it deletes.</returns>
+    /// <param name="key">The record's key.</param>
+    /// <param name="location">The record's location.</param>
+    /// <param name="former">For a put, the entry's previous location.</param>
+    /// <returns>The number of entries that the record deletes.</returns>
     public int Apply(LogRecordKind kind, EntryKey key, LogLocation location, LogLocation? former)
     {
         switch (kind)
@@ -135,7 +135,7 @@ internal sealed class SliverBooks : IDisposable
         };
     }
 
-    /// <summary>Takes back a put that did not reach the disk whole; the record that it replaced counts again.</summary>
+    /// <summary>Reverts a put that was not completely written, and restores the record that it replaced.</summary>
     public void Undo(EntryKey key, LogLocation location, LogLocation? former)
     {
         Remove(key, location);
@@ -150,7 +150,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Removes an entry whose bytes have been erased already.</summary>
     public void RemoveErased(EntryKey key, LogLocation location) => Remove(key, location);
 
-    /// <summary>Notes that an entry was lost when the log ended at this point.</summary>
+    /// <summary>Records that an entry was lost when the log ended at this point.</summary>
     public void NoteLoss(LogPoint end) => _history = _history with { LastLoss = end };
 
     /// <summary>The next page of ranges whose deletion is durable. Each range is returned once.</summary>
@@ -171,7 +171,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Records that a segment may still have readable records that were deleted.</summary>
     public void NoteUnerased(uint segment) => Change(segment, UseOf(segment) with { HasUnerased = true });
 
-    /// <summary>Notes that nothing more has to be done about a deleted record.</summary>
+    /// <summary>Records that a deleted range needs no further processing.</summary>
     public void SettleGarbage(LogPoint deletion, LogRange range)
     {
         _database.Delete(IndexLayout.Garbage(deletion, range, stackalloc byte[IndexLayout.KeyLengthMax]));
@@ -180,7 +180,7 @@ internal sealed class SliverBooks : IDisposable
         Change(range.Segment, use with { PendingGarbage = use.PendingGarbage - 1 });
     }
 
-    /// <summary>Forgets a segment that was removed.</summary>
+    /// <summary>Removes a deleted segment from the index.</summary>
     public void RemoveSegment(uint segment)
     {
         _database.Delete(IndexLayout.Segment(segment, stackalloc byte[IndexLayout.KeyLengthMax]));
@@ -189,9 +189,9 @@ internal sealed class SliverBooks : IDisposable
         _usesChanged.Remove(segment);
     }
 
-    /// <summary>Ends the batch: others see its changes from now on.</summary>
-    /// <param name="applied">Behind the last record that is in the books.</param>
-    /// <param name="durable">Up to where the log is known to be durable.</param>
+    /// <summary>Commits the open batch, which makes its changes visible to readers.</summary>
+    /// <param name="applied">The point after the last record that was applied to the index.</param>
+    /// <param name="durable">The point up to which the log is known to be durable.</param>
     public void Commit(LogPoint applied, LogPoint durable)
     {
         Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
@@ -228,7 +228,7 @@ internal sealed class SliverBooks : IDisposable
             Commit(applied, durable);
     }
 
-    /// <summary>Makes persistent what was committed.</summary>
+    /// <summary>Persists all committed changes.</summary>
     public void Persist() => _database.Persist(wait: true);
 
     /// <summary>Persists a new identity and the measured sizes, so that a crash does not make the index look rebuilt.</summary>
@@ -240,7 +240,7 @@ internal sealed class SliverBooks : IDisposable
         _database.Persist(wait: false);
     }
 
-    /// <summary>Says that the index belongs to no state of the log any more, so that the next start rebuilds it.</summary>
+    /// <summary>Marks the index as no longer matching the log, so that the next start rebuilds it.</summary>
     public void Invalidate()
     {
         _database.Delete(IndexLayout.State);
@@ -289,7 +289,7 @@ internal sealed class SliverBooks : IDisposable
         _entries[key] = location;
     }
 
-    /// <summary>Removes a held entry; true when it was the last part of a bundle.</summary>
+    /// <summary>Removes a stored entry. Returns true if it was the last part of a bundle.</summary>
     private bool Remove(EntryKey key, LogLocation location)
     {
         Count(key, location, -1);
@@ -308,7 +308,7 @@ internal sealed class SliverBooks : IDisposable
         return false;
     }
 
-    /// <summary>Removes a held entry; its bytes are erased once the log is durable beyond <paramref name="deletion"/>.</summary>
+    /// <summary>Removes a stored entry. Its bytes are erased once the log is durable beyond <paramref name="deletion"/>.</summary>
     private void Discard(EntryKey key, LogLocation location, LogLocation deletion)
     {
         Garbage garbage = new(deletion.Record, location.Range) { Blob = key.Blob, DeletionBundle = deletion.Bundle };
@@ -329,7 +329,7 @@ internal sealed class SliverBooks : IDisposable
 
     private int DeleteBlob(BlobId blob, LogPoint record)
     {
-        // The catalog does not see what the open batch changes of this blob.
+        // The catalog cannot see the open batch's changes to this blob.
         if (_blobs.ContainsKey(blob))
             Commit(record, State.Durable);
         List<IndexRow> rows = Catalog.EntriesOf(blob);
@@ -344,7 +344,7 @@ internal sealed class SliverBooks : IDisposable
     private int DeleteShard(ShardIndex shard, LogLocation deletion)
     {
         LogPoint record = deletion.Record;
-        // Each page is committed as not yet applied: after a crash the record is applied to the rest.
+        // Commit each page without marking the record as applied, so that after a crash it is replayed for the remaining slivers.
         int removed = 0;
         Commit(record, State.Durable);
         Axis[] axes = [Axis.Primary, Axis.Secondary];
@@ -354,7 +354,7 @@ internal sealed class SliverBooks : IDisposable
                 Catalog.ListSlivers(shard, listed, after, BlobsAtATime) is { Count: > 0 } page;
                 after = page[^1].Blob)
             {
-                // Both slivers of a pair at once, so that the rows of their blob are written once.
+                // Delete both slivers of a pair together, so that the blob's rows are written only once.
                 removed += page.Sum(sliver => axes.Sum(axis => DeleteEntry(EntryKey.Sliver(sliver with { Axis = axis }), deletion)));
                 Commit(record, State.Durable);
             }
@@ -362,7 +362,7 @@ internal sealed class SliverBooks : IDisposable
         return removed;
     }
 
-    /// <summary>Notes when a blob ends, and which record says so; epoch 0: it has no end any more.</summary>
+    /// <summary>Records a blob's end epoch and the record that set it. Epoch 0 clears the end epoch.</summary>
     private void SetEnd(BlobId blob, Epoch end, LogPoint record)
     {
         IndexedBlob known = FindBlob(blob);

@@ -5,12 +5,12 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>
-/// Answers what is held and where, from the index, for any thread. An entry has a key of its own or a row among those of its blob.
-/// Rewriting turns keys into rows and never back, so reading the keys first misses no entry that moves in between.
+/// Thread-safe queries over the index. An entry has either its own key or a row in its blob's value. Rewriting turns keys into rows but
+/// never the reverse, so reading the keys first cannot miss an entry that moves concurrently.
 /// </summary>
 internal sealed class SliverCatalog(IndexDatabase database)
 {
-    /// <summary>The location of an entry; null when it is not held.</summary>
+    /// <summary>Returns the location of an entry, or null if it is not stored.</summary>
     public LogLocation? Find(EntryKey key)
     {
         if (FindSingle(key) is { } single)
@@ -26,21 +26,21 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return value.Bytes.IsEmpty ? null : IndexValues.ReadLocation(value.Bytes);
     }
 
-    /// <summary>The entries of a blob that lie in bundles, by slot.</summary>
+    /// <summary>Returns a blob's bundled entries, ordered by slot.</summary>
     public IndexRow[] RowsOf(BlobId blob)
     {
         using IndexValue value = database.Get(IndexLayout.Rows(blob, stackalloc byte[IndexLayout.KeyLengthMax]));
         return IndexRow.Read(value.Bytes).ToArray();
     }
 
-    /// <summary>The number of entries of a blob, and its end.</summary>
+    /// <summary>Returns the entry count and end epoch of a blob.</summary>
     public IndexedBlob FindBlob(BlobId blob)
     {
         using IndexValue value = database.Get(IndexLayout.Blob(blob, stackalloc byte[IndexLayout.KeyLengthMax]));
         return value.Bytes.IsEmpty ? default : IndexValues.ReadBlob(value.Bytes);
     }
 
-    /// <summary>One page of blob ids in order.</summary>
+    /// <summary>Returns one page of blob ids, in order.</summary>
     public List<BlobId> ListBlobs(BlobId? after, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
@@ -57,7 +57,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>The entries held of a blob, by slot; metadata last.</summary>
+    /// <summary>Returns a blob's entries ordered by slot, with the metadata last.</summary>
     public List<IndexRow> EntriesOf(BlobId blob)
     {
         List<IndexRow> found = [];
@@ -77,10 +77,10 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>The slivers held of a blob, by shard and axis.</summary>
+    /// <summary>Returns a blob's slivers, ordered by shard and axis.</summary>
     public List<SliverKey> ListSlivers(BlobId blob)
     {
-        // Usually all entries lie in bundles. Counting them is cheaper than a walk that finds no others.
+        // Usually all entries are in bundles. Comparing the counts is cheaper than a scan that finds no other entries.
         IndexRow[] bundled = RowsOf(blob);
         List<IndexRow> rows = bundled.Length == FindBlob(blob).Entries ? [.. bundled] : EntriesOf(blob);
         if (rows is [.., { Slot: EntryKey.MetadataSlot }])
@@ -88,11 +88,11 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return rows.ConvertAll(row => new EntryKey(blob, row.Slot).ToSliverKey());
     }
 
-    /// <summary>Whether any sliver of a shard is held.</summary>
+    /// <summary>Returns whether any sliver of a shard is stored.</summary>
     public bool HoldsShard(ShardIndex shard) =>
         ListSlivers(shard, Axis.Primary, null, 1).Count > 0 || ListSlivers(shard, Axis.Secondary, null, 1).Count > 0;
 
-    /// <summary>One page of the slivers of one shard and axis, by blob.</summary>
+    /// <summary>Returns one page of the slivers of one shard and axis, ordered by blob.</summary>
     public List<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
@@ -116,13 +116,13 @@ internal sealed class SliverCatalog(IndexDatabase database)
             BlobId blob = IndexLayout.ReadBlob(key);
             if (blob != after && IndexRow.Search(IndexRow.Read(value), slot) >= 0)
                 found.Add(new SliverKey(blob, shard, axis));
-            // Nothing behind a full page of either kind belongs to this page.
+            // Stop once either the keys or the rows fill the page, because later blobs cannot belong to it.
             return found.Count - singles < limit && (singles < limit || blob.CompareTo(found[singles - 1].Blob) < 0);
         });
         return singles == 0 ? found : [.. found.Distinct().Order().Take(limit)];
     }
 
-    /// <summary>Whether a record of the log still counts.</summary>
+    /// <summary>Returns whether a log record is still live.</summary>
     public bool IsLive(LogRecordHeader record, LogLocation location) => record.Kind switch
     {
         LogRecordKind.Put => Find(record.Key) == location,
@@ -177,7 +177,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return uses;
     }
 
-    /// <summary>The history of the index; null if it is new, or an earlier release made it.</summary>
+    /// <summary>Reads the history of the index. Returns null if the index is new or was created by an earlier release.</summary>
     public IndexHistory? ReadHistory()
     {
         using IndexValue value = database.Get(IndexLayout.History);
@@ -191,8 +191,8 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return IndexValues.ReadMark(value.Bytes, applied);
     }
 
-    /// <summary>The state of the log that the index belongs to; null when it is empty.</summary>
-    /// <exception cref="IndexFailedException">It was invalidated, or is of another version.</exception>
+    /// <summary>Reads the log position and totals of the index. Returns null if the index is empty.</summary>
+    /// <exception cref="IndexFailedException">The index was invalidated, or has a different version.</exception>
     public IndexState? ReadState()
     {
         using IndexValue value = database.Get(IndexLayout.State);

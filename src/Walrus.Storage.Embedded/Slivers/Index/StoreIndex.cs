@@ -2,10 +2,10 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>The index of an open store: lets readers in, and replaces it with one rebuilt from the segments when it fails.</summary>
+/// <summary>Guards reader access to an open store's index, and rebuilds the index from the segments when it fails.</summary>
 /// <param name="opened">The store as it was opened.</param>
 /// <param name="queue">The queue of the store's writer.</param>
-/// <param name="currentLog">The log, which a wipe replaces.</param>
+/// <param name="currentLog">Returns the current log, which changes when the store is wiped.</param>
 internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<SliverLog> currentLog) : IDisposable
 {
     private readonly ReaderWriterLockSlim _lock = new(LockRecursionPolicy.NoRecursion);
@@ -15,19 +15,19 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     private long _damaged = opened.Damaged;
     private bool _disposed;
 
-    /// <summary>The number of times it was rebuilt.</summary>
+    /// <summary>The number of times that the index was rebuilt.</summary>
     public long Rebuilds => Interlocked.Read(ref _rebuilds);
 
-    /// <summary>Damaged places that walks over the segments have found.</summary>
+    /// <summary>The number of damaged ranges that segment scans have found.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
     /// <inheritdoc cref="IndexFiles.WriteError"/>
     public string? WriteError => _files.WriteError;
 
-    /// <summary>The location of an entry; null when it is not held. Not for the writer's turn.</summary>
+    /// <summary>Returns the location of an entry, or null if it is not stored. Do not call this on the write queue.</summary>
     public LogLocation? Find(EntryKey key) => Ask(key, static (books, key) => books.Catalog.Find(key));
 
-    /// <summary>Asks the index from outside the writer's turn; the caller waits while a damaged one is rebuilt.</summary>
+    /// <summary>Queries the index from outside the write queue. If the index is damaged, blocks until it has been rebuilt.</summary>
     /// <exception cref="ObjectDisposedException">The store is closed.</exception>
     public TResult Ask<TArgument, TResult>(TArgument argument, Func<SliverBooks, TArgument, TResult> question)
     {
@@ -43,7 +43,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>Asks the index in the writer's turn; a damaged one is rebuilt first.</summary>
+    /// <summary>Queries the index on the write queue. If the index is damaged, rebuilds it first.</summary>
     public async ValueTask<T> AskInTurnAsync<T>(Func<SliverBooks, T> question)
     {
         try
@@ -57,7 +57,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>In the writer's turn: enters what the log says already. If that fails, a rebuilt index learns it from the log.</summary>
+    /// <summary>
+    /// Applies a change that is already in the log. If that fails, rebuilds the index from the log. Must run on the write queue.
+    /// </summary>
     /// <returns>False when the index was rebuilt.</returns>
     public async ValueTask<bool> ChangeAsync(Action<SliverBooks> change)
     {
@@ -73,7 +75,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>In the writer's turn: frees space. If the index fails meanwhile, its replacement is used to try again.</summary>
+    /// <summary>Frees space, and retries with a rebuilt index if the index fails. Must run on the write queue.</summary>
     public async ValueTask ReclaimAsync(Func<LogReclaim, ValueTask> reclaim)
     {
         try
@@ -90,7 +92,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     /// <summary>In the writer's turn: replaces the index with one that is made from the log. Readers use the old one meanwhile.</summary>
     public ValueTask RebuildAsync(CancellationToken cancellationToken) => RebuildAsync(_books, failure: null, cancellationToken);
 
-    /// <summary>In the writer's turn: starts an empty index for a new identity.</summary>
+    /// <summary>Starts an empty index for a new store id. Must run on the write queue.</summary>
     public void Reset(Guid storeId)
     {
         try

@@ -21,16 +21,16 @@ internal sealed class CachedHandle : IDisposable
     private int _users;
     private bool _disposed;
 
-    /// <param name="device">Where the file is.</param>
-    /// <param name="name">Its name.</param>
-    /// <param name="created">Its handle, if it has just been created.</param>
+    /// <param name="device">The device that holds the file.</param>
+    /// <param name="name">The name of the file.</param>
+    /// <param name="created">The open handle, if the file has just been created.</param>
     public CachedHandle(IStorageDevice device, string name, IStorageFile? created) =>
         (_device, _name, _file, _node) = (device, name, created, new(this));
 
-    /// <summary>Why the file could last be opened for reading only; null if it could be opened for writing.</summary>
+    /// <summary>The reason why the file was last opened read-only, or null if it was opened for writing.</summary>
     public string? ReadOnlyCause { get; private set; }
 
-    /// <summary>Whether it stays open after its last user. Set this only during a lease.</summary>
+    /// <summary>Whether the file stays open after its last lease ends. Set this only during a lease.</summary>
     public bool IsPinned { get; set; }
 
     /// <summary>Opens the file if necessary, and keeps it open until the lease is disposed.</summary>
@@ -49,7 +49,7 @@ internal sealed class CachedHandle : IDisposable
             lock (Gate)
             {
                 ObjectDisposedException.ThrowIf(_disposed, this);
-                // Another thread may have been faster.
+                // Another thread may have opened the file first.
                 if (_file is null)
                     (_file, ReadOnlyCause, opened) = (opened, readOnlyCause, null);
                 return AddUser(_file);
@@ -98,7 +98,7 @@ internal sealed class CachedHandle : IDisposable
         {
             if (--_users > 0 || _disposed)
                 return;
-            // A read-only handle is not kept, because the cause may pass.
+            // A read-only handle is not cached, because the cause may be temporary.
             if (ReadOnlyCause is not null)
                 evicted = Evict();
             else if (!IsPinned)
@@ -120,7 +120,7 @@ internal sealed class CachedHandle : IDisposable
         return Interlocked.Exchange(ref _file, null);
     }
 
-    /// <summary>One use of the open file.</summary>
+    /// <summary>Keeps the file open until it is disposed.</summary>
     public readonly struct Lease(CachedHandle owner, IStorageFile file) : IDisposable
     {
         public IStorageFile File => file;

@@ -35,10 +35,10 @@ internal sealed class Confirmation(Garbage garbage)
 /// <summary>Decides from the log's own headers, without the index, which records are dead.</summary>
 internal sealed class DeadRecords(SliverLog log)
 {
-    // One deletion of a shard confirms many ranges in a row.
+    // Caches the last deletion record, because one shard deletion confirms many consecutive ranges.
     private LogRecordHeader? _lastDeletion;
 
-    /// <summary>Compares each record in the range with the record that is said to delete it.</summary>
+    /// <summary>Checks each record in the range against the record that, according to the index, deletes it.</summary>
     /// <returns>Null if the disk cannot be read at the moment.</returns>
     public async ValueTask<Confirmation?> ConfirmAsync(Garbage garbage)
     {

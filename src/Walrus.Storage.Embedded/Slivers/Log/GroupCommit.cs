@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>Lets many callers share one commit: all that arrive while one is running share the next.</summary>
-/// <param name="commit">Makes durable everything that was there when it began.</param>
+/// <summary>Lets many callers share one commit. All callers that arrive during a commit share the next one.</summary>
+/// <param name="commit">Makes durable everything that was written before it started.</param>
 internal sealed class GroupCommit(Func<Task> commit)
 {
     private readonly Lock _gate = new();
@@ -35,7 +35,7 @@ internal sealed class GroupCommit(Func<Task> commit)
             }
             catch (Exception error)
             {
-                // Every error belongs to those who wait for this commit.
+                // Pass any error to the callers that are waiting for this commit.
                 waiting.SetException(error);
             }
         }

@@ -3,14 +3,14 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Checks that an index was made from this log, and not from a longer, shorter or diverged copy of it. It reads one record header, so
-/// a start does not walk the disk.
+/// Checks that an index was built from this log, and not from a longer, shorter or diverged copy of it. It reads only one record header, so
+/// startup does not scan the disk.
 /// </summary>
 internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segments, uint seed)
 {
     private readonly Dictionary<uint, LogSegment> _present = segments.ToDictionary(static segment => segment.Number);
 
-    /// <summary>Whether a segment is gone in which the index has live records.</summary>
+    /// <summary>Whether a segment with live records is missing.</summary>
     public bool LacksSegments => books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !_present.ContainsKey(number));
 
     public async ValueTask<bool> IsMatchAsync(CancellationToken cancellationToken)
@@ -24,7 +24,7 @@ internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segm
         return books.Mark is { } mark ? await HasMarkAsync(mark, cancellationToken) : !MayBeWrongSinceEarlierRelease();
     }
 
-    /// <summary>Segments are never removed from the index's durable point on.</summary>
+    /// <summary>Checks that all segments from the index's durable point onward exist, since those are never removed.</summary>
     private bool HasRecentSegments()
     {
         uint last = Math.Max(segments.Count > 0 ? segments[^1].Number : 0, books.State.Applied.Segment);

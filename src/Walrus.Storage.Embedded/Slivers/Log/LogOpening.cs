@@ -4,21 +4,20 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Opens a store's files: lock, identity, segments, index. On a disk that takes no writes it opens what can be read, and
-/// says why it cannot be written. Old segments that the index covers are not opened: the scrub checks them.
+/// Opens a store's lock, identity file, segments and index. If the disk is not writable, opens the store read-only and records the reason.
+/// Old segments that the index covers are not opened, because the scrub checks them.
 /// </summary>
 internal sealed class LogOpening(IStorageDevice device, string? indexFolder, EmbeddedStoreOptions options)
 {
     // Inspected before the index is touched, so that a store of a later version is refused unchanged.
     private const int NewestSegments = 8;
 
-    // Segments whose header is damaged. Records know their store and place themselves, so this costs nothing but the count.
+    // Segments with a damaged header. Each record identifies its own store and position, so no data is lost and the damage is only counted.
     private readonly List<LogSegment> _headless = [];
     private IDisposable? _lock;
     private string? _unwritable;
     private long _damaged;
 
-    /// <summary>Opens everything.</summary>
     public async ValueTask<OpenedLog> RunAsync(CancellationToken cancellationToken)
     {
         List<LogSegment> segments = [];
@@ -68,7 +67,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A disk that cannot even take a lock has no other writer either.
+            // If the lock file cannot be written, no other process can write to this disk either.
             _unwritable = error.Message;
         }
     }
@@ -110,7 +109,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         return isWhole;
     }
 
-    /// <summary>A crash while a segment was created leaves less than a header, and nothing behind it.</summary>
+    /// <summary>Deletes a segment whose creation was interrupted by a crash. It has an incomplete header and no records.</summary>
     private void DropTorn(List<LogSegment> segments, LogSegment torn)
     {
         segments.Remove(torn);
@@ -142,7 +141,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
         catch (IndexFailedException)
         {
-            // The first query fails as well, and has it rebuilt.
+            // The first query will fail too, and trigger a rebuild.
             log.SetDurable(books.State.Durable);
         }
     }
@@ -160,14 +159,14 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
     }
 }
 
-/// <summary>A store's files, opened, and its index, brought up to them.</summary>
-/// <param name="Lock">The lock; null on a disk that takes none.</param>
+/// <summary>The open files of a store, and its up-to-date index.</summary>
+/// <param name="Lock">The lock, or null if the disk is not writable.</param>
 /// <param name="Log">The segments.</param>
 /// <param name="Files">The folders of the index.</param>
-/// <param name="Books">What is held.</param>
-/// <param name="Damaged">Damaged places found.</param>
-/// <param name="CutBytes">Bytes dropped because they were not written whole.</param>
-/// <param name="WasRebuilt">Whether there was an index that did not hold, or did not fit the log.</param>
+/// <param name="Books">The index.</param>
+/// <param name="Damaged">The number of damaged ranges that were found.</param>
+/// <param name="CutBytes">The number of bytes that were discarded because they were incompletely written.</param>
+/// <param name="WasRebuilt">Whether an existing index was rebuilt because it was damaged or did not match the log.</param>
 /// <param name="LacksSegments">Whether segments with live records are known to be gone.</param>
 internal sealed record OpenedLog(
     IDisposable? Lock, SliverLog Log, IndexFiles Files, SliverBooks Books, long Damaged, long CutBytes, bool WasRebuilt,

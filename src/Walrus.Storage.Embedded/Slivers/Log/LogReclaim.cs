@@ -4,8 +4,8 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Frees the space of deleted records once their deletion is durable. The index only nominates ranges and segments: no byte is freed
-/// until the log has confirmed that it is dead. Runs in the writer's turn.
+/// Frees the space of deleted records once their deletion is durable. The index only proposes ranges and segments. Nothing is freed until
+/// the log has confirmed that it is dead. Must run on the write queue.
 /// </summary>
 internal sealed class LogReclaim(SliverLog log, SliverBooks books)
 {
@@ -59,7 +59,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         foreach (Garbage garbage in IndexRow.ToGarbage(blob, rows, log.End))
             dead.AddRange((await _dead.ConfirmAsync(garbage, deletion)).Dead);
 
-        // The index goes first. After a crash in between, it must not claim entries that are gone.
+        // Update the index first, so that after a crash it does not list entries that have been erased.
         rows.ForEach(row => books.RemoveErased(new EntryKey(blob, row.Slot), row.Location));
         books.Commit(books.State.Applied, books.State.Durable);
         books.Persist();

@@ -5,35 +5,35 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>A record, or a part of a bundle, to append.</summary>
-/// <param name="Kind">The kind of record; parts are puts.</param>
-/// <param name="Key">Its subject.</param>
-/// <param name="Payload">The bytes to keep; empty unless it is a put.</param>
-/// <param name="PayloadChecksum">Their checksum.</param>
+/// <param name="Kind">The kind of record. Bundle parts are puts.</param>
+/// <param name="Key">The record's key.</param>
+/// <param name="Payload">The bytes to store. Only puts have a payload.</param>
+/// <param name="PayloadChecksum">The checksum of the payload.</param>
 internal readonly record struct LogEntry(LogRecordKind Kind, EntryKey Key, ReadOnlyMemory<byte> Payload, uint PayloadChecksum)
 {
-    /// <summary>Whether it is a part of the bundle that was started before it.</summary>
+    /// <summary>Whether the entry is a part of the preceding bundle.</summary>
     public bool IsPart { get; init; }
 
-    /// <summary>Whether its payload need not be cached.</summary>
+    /// <summary>Whether the payload may bypass the page cache.</summary>
     public bool IsRarelyRead { get; init; }
 
     /// <summary>For a copy, the location of the original.</summary>
     public LogLocation? Former { get; init; }
 
-    /// <summary>Bytes of its header.</summary>
+    /// <summary>The length of the entry's header in bytes.</summary>
     public int HeaderLength => IsPart ? LogRecords.PartHeaderLength : LogRecordHeader.Length;
 
-    /// <summary>A record without payload.</summary>
+    /// <summary>Creates a record without a payload.</summary>
     public static LogEntry Note(LogRecordKind kind, EntryKey key) => new(kind, key, ReadOnlyMemory<byte>.Empty, Checksum.Of([]));
 
-    /// <summary>A put. The checksum is taken here, on the caller's thread, so that the writer only writes.</summary>
+    /// <summary>Creates a put. The checksum is computed here, on the caller's thread, to keep that work off the writer.</summary>
     public static LogEntry Put(EntryKey key, ReadOnlyMemory<byte> payload)
     {
         SliverStoreLimits.Check(payload);
         return new(LogRecordKind.Put, key, payload, Checksum.Of(payload.Span));
     }
 
-    /// <summary>Makes one bundle of the entries from <paramref name="first"/> on, which are puts of one blob.</summary>
+    /// <summary>Combines the entries from <paramref name="first"/> onward into a bundle. They must be puts of the same blob.</summary>
     public static void Bundle(List<LogEntry> entries, int first)
     {
         foreach (ref LogEntry entry in CollectionsMarshal.AsSpan(entries)[first..])
@@ -43,29 +43,29 @@ internal readonly record struct LogEntry(LogRecordKind Kind, EntryKey Key, ReadO
 }
 
 /// <summary>The location of a payload.</summary>
-/// <param name="Segment">Number of the segment.</param>
-/// <param name="Offset">Where the payload begins in it.</param>
-/// <param name="Length">Bytes of the payload.</param>
-/// <param name="Bundle">Offset of the bundle that it is a part of; 0 when it has a record of its own.</param>
+/// <param name="Segment">The segment number.</param>
+/// <param name="Offset">The offset of the payload in the segment.</param>
+/// <param name="Length">The length of the payload in bytes.</param>
+/// <param name="Bundle">The offset of the containing bundle, or 0 if the payload has its own record.</param>
 [StructLayout(LayoutKind.Sequential)]
 internal readonly record struct LogLocation(uint Segment, uint Offset, int Length, uint Bundle = 0)
 {
-    /// <summary>Whether it is a part of a bundle.</summary>
+    /// <summary>Whether the payload is a part of a bundle.</summary>
     public bool IsPart => Bundle != 0;
 
-    /// <summary>Bytes of the header before it.</summary>
+    /// <summary>The length of the header that precedes the payload.</summary>
     public int HeaderLength => IsPart ? LogRecords.PartHeaderLength : LogRecordHeader.Length;
 
-    /// <summary>The start of that header.</summary>
+    /// <summary>The position of the header.</summary>
     public LogPoint Record => new(Segment, Offset - (uint)HeaderLength);
 
-    /// <summary>Header and payload.</summary>
+    /// <summary>The range that covers the header and the payload.</summary>
     public LogRange Range => new(Record, HeaderLength + Length);
 
-    /// <summary>The header of its bundle.</summary>
+    /// <summary>The range of the containing bundle's header.</summary>
     public LogRange BundleHeader => new(new LogPoint(Segment, Bundle), LogRecordHeader.Length);
 
-    /// <summary>The payload behind the header at a place.</summary>
+    /// <summary>Returns the location of the payload that follows the header at the given position.</summary>
     public static LogLocation Of(LogPoint header, int length, uint bundle = 0) =>
         new(header.Segment, header.Offset + (uint)(bundle != 0 ? LogRecords.PartHeaderLength : LogRecordHeader.Length), length, bundle);
 }
@@ -77,19 +77,19 @@ internal readonly record struct LogMark(LogPoint Place, Guid Opening)
 {
     private const int OpeningLength = 16;
 
-    /// <summary>The record keeps <see cref="Opening"/> in place of a blob id.</summary>
+    /// <summary>The record's key, which stores <see cref="Opening"/> in place of a blob id.</summary>
     public EntryKey Key => new(new BlobId([.. Opening.ToByteArray(), .. new byte[Bytes32.Length - OpeningLength]]), 0);
 
     public static LogMark Of(LogRecordHeader header) => new(header.Place, new Guid(header.Key.Blob.Bytes.ToArray()[..OpeningLength]));
 }
 
-/// <summary>Consecutive bytes of a segment.</summary>
+/// <summary>A contiguous byte range in a segment.</summary>
 internal readonly record struct LogRange(LogPoint Start, int Length)
 {
-    /// <summary>Number of the segment.</summary>
+    /// <summary>The segment number.</summary>
     public uint Segment => Start.Segment;
 
-    /// <summary>The point behind the last byte.</summary>
+    /// <summary>The point after the last byte.</summary>
     public LogPoint End => new(Segment, Start.Offset + (uint)Length);
 
     /// <summary>The bytes that it shares with another range of the same segment. The length is not positive if there are none.</summary>
@@ -115,12 +115,12 @@ internal readonly record struct LogRange(LogPoint Start, int Length)
 }
 
 /// <summary>
-/// Writes and verifies the headers in a segment. A bundle is a record header that names a blob, followed by parts: slivers or metadata,
-/// each with a short header and checksums of its own, so that it is read, found damaged and erased alone.
+/// Writes and verifies the headers in a segment. A bundle is a record header that names a blob, followed by parts that hold slivers or
+/// metadata. Each part has its own short header and checksums, so it can be read, verified and erased independently.
 /// </summary>
 internal static class LogRecords
 {
-    /// <summary>Bytes of the header of a part.</summary>
+    /// <summary>The length of a part's header in bytes.</summary>
     public const int PartHeaderLength = 20;
 
     /// <summary>The first bytes of every record and every part.</summary>
@@ -145,7 +145,9 @@ internal static class LogRecords
             header[16..], PartChecksum(header, seed, location.Record, entry.Key.Blob, location.Bundle));
     }
 
-    /// <summary>Reads the header of a part as a put; false when it is damaged, or of another store, place, blob or bundle.</summary>
+    /// <summary>
+    /// Parses a part's header as a put. Returns false if it is damaged or belongs to another store, position, blob or bundle.
+    /// </summary>
     public static bool TryReadPart(
         ReadOnlySpan<byte> bytes, uint seed, LogPoint place, BlobId blob, uint bundle, out LogRecordHeader header)
     {
@@ -160,7 +162,7 @@ internal static class LogRecords
         return header.PayloadLength is >= 0 and <= SliverStoreLimits.PayloadBytesMax;
     }
 
-    /// <summary>The payload in a pooled buffer, or null when it is incomplete, damaged, or another one.</summary>
+    /// <summary>Reads a payload into a pooled buffer. Returns null if it is incomplete, damaged or not the expected entry.</summary>
     public static async ValueTask<PooledPayload?> ReadAsync(
         LogSegment segment, EntryKey key, LogLocation location, uint seed, CancellationToken cancellationToken)
     {
@@ -192,7 +194,7 @@ internal static class LogRecords
         return isValid ? header : null;
     }
 
-    /// <summary>Whether header and payload match their checksums and are the entry that is expected there.</summary>
+    /// <summary>Returns whether the header and payload match their checksums and belong to the expected entry.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> bytes, EntryKey key, LogLocation location, uint seed)
     {
         bool hasHeader = location.IsPart
@@ -202,7 +204,7 @@ internal static class LogRecords
             && Checksum.Of(bytes[location.HeaderLength..]) == header.PayloadChecksum;
     }
 
-    // Covers what a record header spells out and a part's header omits.
+    // The checksum also covers the fields that a record header stores but a part's header omits.
     private static uint PartChecksum(ReadOnlySpan<byte> header, uint seed, LogPoint place, BlobId blob, uint bundle)
     {
         Span<byte> covered = stackalloc byte[60];

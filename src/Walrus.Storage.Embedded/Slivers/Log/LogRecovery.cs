@@ -3,13 +3,12 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Brings the books up to the log by walking the record headers behind the point that the books know to be durable; new books, by
-/// walking all. Payloads are verified only behind the last durable point; damage before it is counted, and what was not written
-/// whole behind it is dropped.
+/// Brings the index up to date by scanning the record headers after its durable point, or all headers if the index is new. Payloads are
+/// verified only after the last durable point. Damage before that point is counted, and incomplete records after it are discarded.
 /// </summary>
-/// <param name="books">The books.</param>
+/// <param name="books">The index.</param>
 /// <param name="seed">Binds records to their store.</param>
-/// <param name="headless">Segments whose own header is damaged.</param>
+/// <param name="headless">The segments whose header is damaged.</param>
 internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<LogSegment> headless)
 {
     private readonly LogPoint _start = books.State.Durable;
@@ -21,23 +20,23 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <summary>Whether the store is open. Every record was then written whole, so nothing is cut, whatever the disk returns.</summary>
     public bool IsRunning { get; init; }
 
-    /// <summary>Up to where the log says that it was durable.</summary>
+    /// <summary>The point up to which the log records that it was durable.</summary>
     public LogPoint Durable { get; private set; } = books.State.Durable;
 
-    /// <summary>Whether a segment is gone in which the books have live records.</summary>
+    /// <summary>Whether a segment with live records is missing.</summary>
     public bool LacksSegments { get; private set; }
 
-    /// <summary>Damaged places before the durable point.</summary>
+    /// <summary>The number of damaged ranges before the durable point.</summary>
     public long Damaged { get; private set; }
 
-    /// <summary>Bytes behind the durable point that were not written whole.</summary>
+    /// <summary>The number of incompletely written bytes after the durable point.</summary>
     public long CutBytes { get; private set; }
 
     /// <summary>Records that were not written whole, but precede others that were: they have to be erased.</summary>
     public List<LogRange> Torn { get; } = [];
 
-    /// <summary>Walks the segments, in order; the last one's end is set to where the next record goes.</summary>
-    /// <returns>False when the books do not fit the log: they have to be rebuilt.</returns>
+    /// <summary>Scans the segments in order, and sets the last segment's end to the next append position.</summary>
+    /// <returns>False if the index does not match the log and must be rebuilt.</returns>
     public async ValueTask<bool> RunAsync(IReadOnlyList<LogSegment> segments, CancellationToken cancellationToken)
     {
         LogMatch match = new(books, segments, seed);
@@ -53,7 +52,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         if (_badBlocks is [.., LogRange bad] && bad.End > Durable)
             throw new IOException($"{LogFormat.SegmentName(bad.Segment)} cannot be read at offset {bad.Start.Offset}.");
         LogPoint end = segments is [.., LogSegment last] ? new LogPoint(last.Number, (uint)last.End) : default;
-        // Deletions were durable before what they delete was erased; anything else that the index knows has to be there.
+        // A record is erased only after its deletion is durable. Any other data that the index has applied must still exist.
         if (end < _applied || _holes.Any(hole => hole.Start < _applied && !(hole.IsErased && hole.Start < Durable)))
             return false;
         CountHoles(headless);
@@ -127,7 +126,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     private async ValueTask<bool> VerifyUnprovenAsync(IReadOnlyList<LogSegment> segments, CancellationToken cancellationToken)
     {
         Dictionary<uint, LogSegment> byNumber = segments.ToDictionary(segment => segment.Number);
-        // From the back, so that bad records at the very end are cut and need no deletion.
+        // Iterate backward, so that bad records at the very end can be truncated instead of erased.
         for (int i = _unproven.Count - 1; i >= 0; i--)
         {
             (EntryKey key, LogLocation location, LogLocation? former) = _unproven[i];

@@ -2,39 +2,39 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>One segment. Only the writer changes it, apart from its holes.</summary>
-/// <param name="file">Its file.</param>
-/// <param name="number">Its number.</param>
-/// <param name="end">Its length; null for a closed segment that has not been inspected.</param>
+/// <summary>A segment of the log. Only the writer changes it, except for syncing its holes.</summary>
+/// <param name="file">The segment's file.</param>
+/// <param name="number">The segment number.</param>
+/// <param name="end">The segment's length, or null for a closed segment that has not been inspected.</param>
 internal sealed class LogSegment(IStorageFile file, uint number, long? end)
 {
     private long? _end = end;
 
-    /// <summary>The file.</summary>
     public IStorageFile File { get; } = file;
 
-    /// <summary>The segment's number.</summary>
     public uint Number { get; } = number;
 
-    /// <summary>False when it has the version of programs that do not know bundles: those must refuse a segment that has any.</summary>
+    /// <summary>
+    /// False if the segment's format version predates bundles. Older releases would accept it, so it must not contain any.
+    /// </summary>
     public bool TakesBundles { get; set; } = true;
 
-    /// <summary>Behind the last record: where the next one goes.</summary>
+    /// <summary>The offset after the last record, where the next one is appended.</summary>
     public long End { get => _end ?? File.Length; set => _end = value; }
 
-    /// <summary>False for an old segment that the start has not opened, because the index covers it.</summary>
+    /// <summary>False for an old segment that was not opened at startup, because the index covers it.</summary>
     public bool IsInspected => _end is not null;
 
-    /// <summary>Up to where it is known to have been synced since it was opened.</summary>
+    /// <summary>The offset up to which the segment is known to have been synced since it was opened.</summary>
     public long Synced { get; set; } = end ?? 0;
 
-    /// <summary>Whether what was erased in it could be read again after a power failure; after a start that is not known.</summary>
+    /// <summary>Whether erased records could reappear after a power failure. After a restart, this is assumed to be true.</summary>
     public bool HasUnsyncedHoles { get; set; } = end is null or > LogFormat.HeaderLength;
 
-    /// <summary>Whether it has records that the index does not account for. It is kept, and the index is rebuilt.</summary>
+    /// <summary>Whether the segment has records that the index does not account for. If so, it is kept and the index is rebuilt.</summary>
     public bool ContradictsIndex { get; set; }
 
-    /// <summary>Whether the index has been rebuilt because of this segment. That happens once between two starts.</summary>
+    /// <summary>Whether the index has been rebuilt because of this segment. That happens at most once per process lifetime.</summary>
     public bool HasCausedRebuild { get; set; }
 
     /// <summary>Whether an error has prevented an erasure or its removal. The rewriter tries again later.</summary>
@@ -48,7 +48,7 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
         return LogFormat.TryRead(header.AsSpan(0, read), File.Name, Number, out _);
     }
 
-    /// <summary>Makes durable what was erased in it; holes that are made while it syncs count for the next time.</summary>
+    /// <summary>Makes the segment's erasures durable. Holes that are punched during the sync are left for the next one.</summary>
     public async ValueTask SyncHolesAsync()
     {
         HasUnsyncedHoles = false;

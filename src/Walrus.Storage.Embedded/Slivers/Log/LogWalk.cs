@@ -4,8 +4,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Walks the record headers of one segment. Where a header is damaged it looks for the next good one, so that a wrong bit costs
-/// one record and not the rest of the file. By default it walks up to the segment's present end. It disposes its window.
+/// Scans the record headers of one segment, by default up to its current end. After a damaged header it searches for the next valid one, so
+/// that a flipped bit loses one record rather than the rest of the file. It takes ownership of the window.
 /// </summary>
 internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? end = null, IFileWindow? window = null) : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     private readonly long _length = end ?? segment.End;
     private long _next = Math.Max(start, LogFormat.HeaderLength);
 
-    // Offset of the bundle that the walk is in, which lasts until the next record; 0 outside one.
+    // The offset of the current bundle, which extends to the next record, or 0 outside a bundle.
     private uint _bundle;
 
     /// <summary>Whether it asks the file system for the end of a hole, instead of reading the zeros.</summary>
@@ -22,16 +22,20 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     /// <summary>The record found last. Each part of a bundle appears as a put.</summary>
     public LogRecordHeader Header { get; private set; }
 
-    /// <summary>The location of its payload.</summary>
+    /// <summary>The location of the current record's payload.</summary>
     public LogLocation Location { get; private set; }
 
-    /// <summary>Unreadable bytes before that record, from where to where; empty when it follows the one before.</summary>
+    /// <summary>
+    /// The range of unreadable bytes before the current record. It is empty if the record directly follows the previous one.
+    /// </summary>
     public (long From, long To) Hole { get; private set; }
 
-    /// <summary>Whether that hole reads as zeros: what was deleted was erased there, or nothing was ever written.</summary>
+    /// <summary>Whether the hole contains only zeros, which means that it was erased or never written.</summary>
     public bool IsHoleBlank { get; private set; }
 
-    /// <summary>Finds the next whole record; false at the end, with <see cref="Hole"/> as what lies behind the last record.</summary>
+    /// <summary>
+    /// Finds the next complete record. Returns false at the end, and sets <see cref="Hole"/> to the bytes after the last record.
+    /// </summary>
     public async ValueTask<bool> NextAsync(CancellationToken cancellationToken)
     {
         long begin = _next;
@@ -45,7 +49,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
         return found < _length;
     }
 
-    /// <summary>Behind that record.</summary>
+    /// <summary>The point after the current record.</summary>
     public LogPoint Next => new(segment.Number, (uint)_next);
 
     /// <summary>Lets a walk start at a part, whose header does not name its blob and bundle.</summary>
@@ -75,7 +79,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
         IsHoleBlank = true;
         for (long piece = from; piece < _length; piece += stride)
         {
-            // Each piece overlaps the next by the mark, so that none is missed at the border.
+            // Consecutive reads overlap by the length of the magic number, so that one on the boundary is not missed.
             ReadOnlyMemory<byte> bytes = await _window.ReadAsync(piece, stride + LogRecords.CommonMagic.Length, cancellationToken);
             int blank = bytes.Span[..Math.Min(stride, bytes.Length)].IndexOfAnyExcept((byte)0);
             if (blank < 0)

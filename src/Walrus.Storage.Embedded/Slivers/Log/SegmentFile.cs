@@ -129,7 +129,10 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         sizes.Invalidate(number, this);
     }
 
-    /// <summary>An I/O error makes readers have the entry healed. A lack of handles or permissions must not cause that.</summary>
+    /// <summary>
+    /// Opens the file for a read. An I/O error makes readers recover the entry, so errors such as a lack of handles or permissions are
+    /// thrown as a different exception.
+    /// </summary>
     private Lease AcquireForReading()
     {
         try
@@ -144,7 +147,7 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
 
     private static bool IsDamage(Exception error) => error is FileNotFoundException || DamageErrors.Contains(error.HResult);
 
-    /// <summary>For calls that are allowed to do nothing.</summary>
+    /// <summary>Opens the file for a best-effort operation. Returns null if that fails.</summary>
     private Lease? TryAcquire()
     {
         try

@@ -30,7 +30,7 @@ internal sealed class SegmentSizes
             return Refresh(segment);
     }
 
-    /// <summary>Starts to count a segment, with the size that the index has saved; 0 if it has none.</summary>
+    /// <summary>Starts tracking a segment, using the size that was saved in the index, or 0 if there is none.</summary>
     public void Add(LogSegment segment, long saved)
     {
         lock (_lock)
@@ -54,7 +54,7 @@ internal sealed class SegmentSizes
         }
     }
 
-    /// <summary>Has a segment measured again when its size is next needed.</summary>
+    /// <summary>Marks a segment to be measured again when its size is next needed.</summary>
     public void Invalidate(uint segment, IStorageFile file)
     {
         lock (_lock)
@@ -90,7 +90,7 @@ internal sealed class SegmentSizes
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            // Reads and writes report a failing disk. The scrub has the segment measured again.
+            // Reads and writes will report a failing disk, and the scrub will trigger a new measurement.
             return known;
         }
     }

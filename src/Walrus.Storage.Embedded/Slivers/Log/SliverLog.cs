@@ -4,15 +4,15 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// The segments of a store and the end to which records are appended. Appending, cutting and removing are the writer's alone;
-/// <see cref="SyncAsync"/> and the counts may be called by others.
+/// The append-only log of a store, which consists of segments. Only the writer may append, truncate or remove segments. Other threads may
+/// call <see cref="SyncAsync"/> and read the counts.
 /// </summary>
 internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions options, Guid storeId) : IDisposable
 {
-    // The disk may begin with so much at once, while the processor verifies what comes next; less it takes with the sync.
+    // Appends of at least this size start write-back immediately, while the CPU verifies later data. Smaller ones wait for the sync.
     private const long LargeAppendBytes = 256 << 10;
 
-    // From here on, filling the page cache costs more than waiting for the disk before the sync.
+    // At or above this size, filling the page cache costs more than waiting for a direct write before the sync.
     private const long UncachedAppendBytes = 256 << 10;
 
     private static readonly ReadOnlyMemory<byte> Zeros = new byte[64 << 10];
@@ -27,13 +27,13 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     private LogPoint _durable;
     private LogPoint _marked;
 
-    /// <summary>Identity that binds every record to this store.</summary>
+    /// <summary>The id that binds every record to this store.</summary>
     public Guid StoreId { get; } = storeId;
 
-    /// <summary>Binds the checksums of its records to this store.</summary>
+    /// <summary>The checksum seed, which binds the records to this store.</summary>
     public uint Seed { get; } = LogFormat.SeedOf(storeId);
 
-    /// <summary>The disk space of its segments.</summary>
+    /// <summary>The disk space of the segments.</summary>
     public SegmentSizes Sizes { get; } = new();
 
     /// <summary>The number of segments.</summary>
@@ -46,13 +46,13 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Why nothing can be appended until the store is opened again, or null.</summary>
+    /// <summary>The reason why appends fail until the store is reopened, or null.</summary>
     public string? Broken { get; set; }
 
     /// <summary>The last mark of the durable point that was written since the log was opened.</summary>
     public LogMark? LastMark { get; private set; }
 
-    /// <summary>Behind the last record.</summary>
+    /// <summary>The point after the last record.</summary>
     public LogPoint End
     {
         get
@@ -62,14 +62,14 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>The segment with this number; null when it is no longer there.</summary>
+    /// <summary>Returns the segment with this number, or null if it no longer exists.</summary>
     public LogSegment? Find(uint number)
     {
         lock (_gate)
             return _segments.GetValueOrDefault(number);
     }
 
-    /// <summary>The first segment whose number is in this range, both ends included.</summary>
+    /// <summary>Returns the first segment whose number is in the inclusive range.</summary>
     public LogSegment? FindFirst(uint from, uint to)
     {
         for (uint number = from; number <= to; number++)
@@ -87,9 +87,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             return [.. _segments.Values];
     }
 
-    /// <summary>Takes over what was found on the device.</summary>
-    /// <param name="segments">The segments, walked.</param>
-    /// <param name="durable">Up to where the log says it is durable; what lies behind is unsynced.</param>
+    /// <summary>Takes ownership of the segments that were found on the device.</summary>
+    /// <param name="segments">The scanned segments.</param>
+    /// <param name="durable">The point up to which the log records that it is durable. Later data is treated as unsynced.</param>
     public void Adopt(IEnumerable<LogSegment> segments, LogPoint durable)
     {
         lock (_gate)
@@ -105,10 +105,12 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Appends records, normally with one gathering write.</summary>
-    /// <param name="entries">The records; none: only what marks the durable point, if it has moved.</param>
-    /// <returns>The location of each.</returns>
-    /// <exception cref="StoreUnwritableException">The device refused; nothing was appended.</exception>
+    /// <summary>Appends records, normally with one vectored write.</summary>
+    /// <param name="entries">
+    /// The records. If the list is empty, only a mark for the durable point is written, and only if that point has moved.
+    /// </param>
+    /// <returns>The location of each record.</returns>
+    /// <exception cref="StoreUnwritableException">The write failed, and nothing was appended.</exception>
     public async ValueTask<LogLocation[]> AppendAsync(List<LogEntry> entries)
     {
         if (Broken is { } reason)
@@ -150,7 +152,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Up to where the log is known to be durable.</summary>
+    /// <summary>The point up to which the log is known to be durable.</summary>
     public LogPoint DurablePoint
     {
         get
@@ -160,8 +162,8 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Makes durable what was appended before the call; others may append concurrently. One caller at a time.</summary>
-    /// <returns>Up to where the log is durable now. It counts only after <see cref="SetDurable"/>.</returns>
+    /// <summary>Makes all earlier appends durable. Appends may run concurrently, but only one sync may run at a time.</summary>
+    /// <returns>The new durable point. It takes effect only after <see cref="SetDurable"/>.</returns>
     /// <exception cref="IOException">It is unknown what is durable beyond <see cref="DurablePoint"/>.</exception>
     public async ValueTask<LogPoint> SyncAsync()
     {
@@ -186,14 +188,14 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         return end;
     }
 
-    /// <summary>Says that everything before this point is durable; the next append writes it down.</summary>
+    /// <summary>Sets the durable point. The next append records it in the log.</summary>
     public void SetDurable(LogPoint point)
     {
         lock (_gate)
             _durable = point;
     }
 
-    /// <summary>Writes a segment's header once more.</summary>
+    /// <summary>Rewrites a segment's header.</summary>
     public async ValueTask MendHeaderAsync(LogSegment segment)
     {
         segment.End = Math.Max(segment.End, LogFormat.HeaderLength);
@@ -246,7 +248,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             segment.File.Dispose();
     }
 
-    /// <summary>Segments are never removed during a sync, so those found here stay.</summary>
+    /// <summary>Evicts old data from the page cache. Segments are never removed during a sync, so the ones found here stay valid.</summary>
     private void TrimCache()
     {
         while (_cached.TryTakeOldest(out CachedStretch old))
@@ -258,7 +260,10 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     private LogPoint EndUnderGate => _segments.Count == 0 ? default : new LogPoint(_segments.Keys[^1], (uint)_segments.Values[^1].End);
 
-    /// <summary>Fills the buffers of one gathering write: headers into <paramref name="headers"/>, payloads by reference.</summary>
+    /// <summary>
+    /// Builds the buffer list for one vectored write. Headers are written to <paramref name="headers"/>, and payloads are added by
+    /// reference.
+    /// </summary>
     private LogLocation[] LayOut(LogPoint place, LogPoint? durable, List<LogEntry> entries, Memory<byte> headers)
     {
         if (durable is { } mark)
@@ -287,7 +292,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         return locations;
     }
 
-    /// <summary>Writes what was laid out. A long run of rarely read entries at its end bypasses the cache.</summary>
+    /// <summary>Writes the prepared buffers. A long run of rarely read entries at the end bypasses the page cache.</summary>
     private async ValueTask WriteBuffersAsync(LogSegment segment, List<LogEntry> entries, long length)
     {
         int lastRead = entries.FindLastIndex(static entry => !entry.IsRarelyRead && !entry.Payload.IsEmpty), cachedBuffers = _buffers.Count;
@@ -368,7 +373,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>A failed write may have left whole records behind the end, which a later walk would take for good.</summary>
+    /// <summary>
+    /// Truncates a failed write, which may have left complete records past the end that a later scan would treat as valid.
+    /// </summary>
     private void CutBack(LogSegment segment)
     {
         try
@@ -383,16 +390,17 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 }
 
 /// <summary>
-/// Which bytes of a log the system's cache is left with: the newest. What a node is given is written once and read rarely; cached without
-/// end it displaces what is read, and on machines whose memory is promised more than once a fresh page costs many times the write.
+/// Tracks the newest bytes of a log, which are the only ones left in the page cache. A node's data is written once and rarely read, so
+/// caching all of it would evict data that is being read. On hosts that overcommit memory, a fresh page also costs many times more than the
+/// write itself.
 /// </summary>
-/// <param name="limit">Bytes that stay.</param>
+/// <param name="limit">The number of bytes to keep cached.</param>
 internal sealed class CachedTail(long limit)
 {
     private readonly Queue<CachedStretch> _stretches = new();
     private long _bytes;
 
-    /// <summary>Takes note that a segment was synced up to <paramref name="end"/>.</summary>
+    /// <summary>Records that a segment was synced up to <paramref name="end"/>.</summary>
     public void Add(LogSegment segment, long end)
     {
         if (end > segment.Synced)
@@ -400,11 +408,11 @@ internal sealed class CachedTail(long limit)
             _stretches.Enqueue(new CachedStretch(segment, segment.Synced, end - segment.Synced));
             _bytes += end - segment.Synced;
         }
-        // A log that was cut ends before what had been synced.
+        // After a truncation, the end may be lower than the previously synced offset.
         segment.Synced = end;
     }
 
-    /// <summary>The oldest stretch, if there are more bytes than stay.</summary>
+    /// <summary>Dequeues the oldest range if the cached size exceeds the limit.</summary>
     public bool TryTakeOldest(out CachedStretch oldest)
     {
         oldest = default;
@@ -416,5 +424,5 @@ internal sealed class CachedTail(long limit)
     }
 }
 
-/// <summary>Bytes of a segment that were synced together.</summary>
+/// <summary>A range of a segment that was synced together.</summary>
 internal readonly record struct CachedStretch(LogSegment Segment, long Offset, long Length);

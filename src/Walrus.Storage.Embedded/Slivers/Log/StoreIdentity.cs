@@ -2,13 +2,13 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>The file that holds a store's random identity. Every segment repeats it, so that it can be mended.</summary>
+/// <summary>The file that holds a store's random id. Every segment repeats the id, so the file can be repaired.</summary>
 internal sealed class StoreIdentity(IStorageDevice device, Func<Guid> newId)
 {
-    /// <summary>The identity on the device; mended from a segment when its file is damaged, new when there is nothing at all.</summary>
-    /// <param name="onDamaged">Told when the file was damaged or missing beside segments.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="StoreUnwritableException">There is none yet, and the disk does not take one.</exception>
+    /// <summary>Returns the store's id. A damaged file is repaired from a segment, and a new id is created if none can be found.</summary>
+    /// <param name="onDamaged">Called if the file is damaged or missing although segments exist.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreUnwritableException">There is no id yet, and the disk is not writable.</exception>
     public async ValueTask<Guid> FindOrCreateAsync(Action onDamaged, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> names = device.List();
@@ -31,12 +31,12 @@ internal sealed class StoreIdentity(IStorageDevice device, Func<Guid> newId)
         }
         catch (StoreUnwritableException) when (found is not null)
         {
-            // It can be read from the segments as long as the disk takes no writes.
+            // While the disk is not writable, the id can still be read from the segments.
             return found.Value;
         }
     }
 
-    /// <summary>Writes the identity, replacing the one before.</summary>
+    /// <summary>Writes the id, replacing the previous one.</summary>
     public async ValueTask<Guid> ReplaceAsync(Guid storeId)
     {
         try

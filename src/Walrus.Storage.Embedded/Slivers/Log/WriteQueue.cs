@@ -3,12 +3,12 @@ using System.Threading.Channels;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// The one writer of a store and the bounded queue before it. Puts that wait together are written together; everything else runs
-/// alone, in its turn.
+/// The bounded queue that feeds a store's single writer. Consecutive puts are written as one batch. All other work runs exclusively, in
+/// queue order.
 /// </summary>
 internal sealed class WriteQueue : IAsyncDisposable
 {
-    /// <summary>Entries that fill a batch: their headers and payloads fit one gathering write of the system (1024 pieces).</summary>
+    /// <summary>The number of entries that fills a batch. Their headers and payloads fit in one vectored write (1024 buffers).</summary>
     public const int BatchCountMax = 500;
 
     private readonly Channel<IWriteRequest> _requests;
@@ -16,8 +16,8 @@ internal sealed class WriteQueue : IAsyncDisposable
     private readonly Func<List<PutRequest>, ValueTask> _putAll;
     private readonly Task _writer;
 
-    /// <param name="length">Requests that may wait.</param>
-    /// <param name="batchBytes">Bytes of payload after which a batch is full.</param>
+    /// <param name="length">The maximum number of queued requests.</param>
+    /// <param name="batchBytes">The payload size in bytes at which a batch is full.</param>
     /// <param name="putAll">Writes a batch and completes its requests; must not throw.</param>
     public WriteQueue(int length, int batchBytes, Func<List<PutRequest>, ValueTask> putAll)
     {
@@ -27,12 +27,12 @@ internal sealed class WriteQueue : IAsyncDisposable
         _writer = Task.Run(WriteAllAsync);
     }
 
-    /// <summary>Waits for room and for the put; false when the entry is held already.</summary>
+    /// <summary>Queues a put and waits for it to complete. Returns false if the entry is already stored.</summary>
     public ValueTask<bool> PutAsync(LogEntry put, CancellationToken cancellationToken) =>
         PutOneAsync(new PutRequest(new[] { put }, put.Payload.Length), cancellationToken);
 
-    /// <summary>Puts entries of one blob in one turn, or in several when they are more than a batch.</summary>
-    /// <returns>The number of entries that were not held before.</returns>
+    /// <summary>Puts entries of one blob in a single request, or in several requests if they exceed one batch.</summary>
+    /// <returns>The number of newly stored entries.</returns>
     public async ValueTask<int> PutAsync(ArraySegment<LogEntry> puts, CancellationToken cancellationToken)
     {
         int stored = 0;
@@ -50,7 +50,7 @@ internal sealed class WriteQueue : IAsyncDisposable
         return stored;
     }
 
-    /// <summary>Waits for room and runs the work in the writer's turn.</summary>
+    /// <summary>Queues work to run exclusively on the writer, and waits for it to complete.</summary>
     public async ValueTask RunAsync(Func<ValueTask> work, CancellationToken cancellationToken = default)
     {
         var request = new ExclusiveRequest(work);
@@ -97,7 +97,7 @@ internal sealed class WriteQueue : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes puts until the batch is full or something else comes, which is returned.</summary>
+    /// <summary>Dequeues puts until the batch is full. If it reaches an exclusive request first, it returns that request.</summary>
     private ExclusiveRequest? TakeBatch(List<PutRequest> batch)
     {
         long bytes = 0, count = 0;
@@ -113,28 +113,31 @@ internal sealed class WriteQueue : IAsyncDisposable
     }
 }
 
-/// <summary>Something that waits for the store's writer.</summary>
+/// <summary>A request in the write queue.</summary>
 internal interface IWriteRequest;
 
-/// <summary>Entries of one blob to keep; completes with the number that were new. It is its own promise, to spare an object.</summary>
+/// <summary>
+/// A request to store entries of one blob, which completes with the number of new entries. It is its own completion source, to save an
+/// allocation.
+/// </summary>
 internal sealed class PutRequest(ArraySegment<LogEntry> puts, long bytes)
     : TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously), IWriteRequest
 {
-    /// <summary>The entries; their payloads are still the caller's.</summary>
+    /// <summary>The entries. The caller still owns their payloads.</summary>
     public ArraySegment<LogEntry> Puts => puts;
 
-    /// <summary>Bytes of all payloads.</summary>
+    /// <summary>The total size of the payloads in bytes.</summary>
     public long Bytes => bytes;
 
-    /// <summary>The number of them that the writer found to be new.</summary>
+    /// <summary>The number of entries that the writer found to be new.</summary>
     public int Accepted { get; set; }
 }
 
-/// <summary>Work that must not meet an append: runs in the writer's turn.</summary>
+/// <summary>Work that runs on the write queue, so that it never overlaps an append.</summary>
 internal sealed class ExclusiveRequest(Func<ValueTask> work)
     : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IWriteRequest
 {
-    /// <summary>Does the work; its error belongs to the caller.</summary>
+    /// <summary>Runs the work, and passes any exception to the caller.</summary>
     public async ValueTask RunAsync()
     {
         try

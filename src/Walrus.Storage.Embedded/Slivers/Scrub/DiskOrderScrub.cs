@@ -17,7 +17,7 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
     // A suspect waits for at most this many further segments: nine hours at the default rate.
     private const int MaxSuspectDelay = 1024;
 
-    // The cost of a blob's lookup, for the rate.
+    // The number of bytes that a blob lookup counts for in the rate limit.
     private const int BytesPerLookup = 1 << 10;
 
     private readonly EvidenceSlots _slots = new(device, "scrub");

@@ -3,16 +3,16 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Slivers.Scrub;
 
-/// <summary>Reads a file front to back in long runs that bypass the page cache. It reads no byte twice, so the disk never seeks.</summary>
+/// <summary>Reads a file sequentially in long runs that bypass the page cache. No byte is read twice, so the disk never seeks.</summary>
 /// <param name="file">The file.</param>
-/// <param name="end">Where to stop.</param>
-/// <param name="onRead">Gets the length of each run.</param>
+/// <param name="end">The offset at which reading stops.</param>
+/// <param name="onRead">Called with the length of each run.</param>
 internal sealed class ScrubWindow(IStorageFile file, long end, Func<long, CancellationToken, ValueTask> onRead) : IFileWindow
 {
-    /// <summary>The most that a caller may ask for at a time.</summary>
+    /// <summary>The maximum number of bytes that a caller may request at a time.</summary>
     public const int MaxLength = 128 << 10;
 
-    // Whole pages, within one huge page.
+    // A whole number of pages that fits in one huge page.
     private const int RunBytes = (2 << 20) - MaxLength;
 
     private readonly RunBuffer _buffer = RunBuffer.Rent((int)Math.Clamp(end, 1, RunBytes + MaxLength));

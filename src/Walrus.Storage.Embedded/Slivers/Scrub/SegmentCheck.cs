@@ -31,7 +31,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         }
         catch (Exception error) when (error is IOException || (error is ObjectDisposedException && log.Find(segment.Number) is null))
         {
-            // A sector is unreadable, or the segment is gone. Reading its entries one by one tells which are lost.
+            // A sector is unreadable, or the segment is gone. Reading its entries individually will show which ones are lost.
             return false;
         }
     }
@@ -65,7 +65,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             await writer.Queue.RunAsync(() => log.MendHeaderAsync(segment), cancellationToken);
     }
 
-    /// <summary>Where every deleted record has been erased, all others are live.</summary>
+    /// <summary>If all deleted records in the segment have been erased, the remaining ones are live and need no index lookup.</summary>
     private bool IsLive(LogWalk walk) => IsErased
         ? walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End
         : writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
@@ -90,7 +90,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             checksum = Checksum.Of(piece.Span, checksum);
         }
 
-        // The record may just have been erased. An ordinary read tells that from damage.
+        // The record may have just been erased. A normal read distinguishes that from damage.
         return checksum == walk.Header.PayloadChecksum
             ? new ScrubReport(Entries: 1, payload.Length, Damaged: 0)
             : await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
