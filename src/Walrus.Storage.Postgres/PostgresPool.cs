@@ -4,7 +4,7 @@ using Npgsql;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A share in this process's connections to one database. The journal, Orleans and S3 all draw from one pool, and
+/// A reference-counted handle to this process's connection pool for one database. The journal, Orleans and S3 all use the same pool, so
 /// <c>Maximum Pool Size</c> limits the whole process. Both ends drop a connection whose peer has been silent for 15 seconds.
 /// </summary>
 internal sealed class PostgresPool : IDisposable
@@ -21,7 +21,7 @@ internal sealed class PostgresPool : IDisposable
     private const string EndWhenSilent =
         "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 1; SET tcp_keepalives_count = 5; SET tcp_user_timeout = 15000";
 
-    // Every process declares its limit in its application name. All other clients count with the sessions that they have now.
+    // Each Walrus process declares its limit in its application name. Other clients are counted by their current sessions.
     private const string Demand = """
         SELECT coalesce(sum(greatest(sessions, substring(name FROM '^walrus max=(\d{1,6}) ')::int - 1)), 0)::int AS demand,
             count(*) FILTER (WHERE name LIKE 'walrus max=%')::int AS processes,
@@ -41,13 +41,15 @@ internal sealed class PostgresPool : IDisposable
     /// <summary>Opens pooled connections. Do not dispose it.</summary>
     public NpgsqlDataSource Source => _shared.Source;
 
-    /// <summary>The most connections that this process opens.</summary>
+    /// <summary>The maximum number of connections that this process opens.</summary>
     public int Limit => _shared.Settings.MaxPoolSize;
 
     /// <summary>Host and port, for messages.</summary>
     public string Server => $"{_shared.Settings.Host}:{_shared.Settings.Port}";
 
-    /// <summary>Returns a share in the pool for this connection string, without connecting. The pool closes with its last share.</summary>
+    /// <summary>
+    /// Returns a handle to the pool for this connection string, without connecting. The pool closes with its last handle.
+    /// </summary>
     /// <param name="connectionString">The database.</param>
     /// <param name="prepares">Whether a new pool prepares frequent statements, which a pooler in transaction mode may not support.</param>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>
@@ -94,8 +96,10 @@ internal sealed class PostgresPool : IDisposable
         }
     }
 
-    /// <summary>Says why the server's clients would not fit if each used its whole limit; null if they would.</summary>
-    /// <exception cref="NpgsqlException">The server cannot be asked.</exception>
+    /// <summary>
+    /// Describes the shortage if the server's clients could together exceed its connection limit. Otherwise returns null.
+    /// </summary>
+    /// <exception cref="NpgsqlException">The query fails.</exception>
     public async Task<string?> FindShortageAsync()
     {
         await using NpgsqlCommand ask = Source.CreateCommand(Demand);

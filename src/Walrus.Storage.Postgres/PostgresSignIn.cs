@@ -6,10 +6,10 @@ namespace Walrus.Storage;
 
 /// <summary>A source of passwords that expire.</summary>
 /// <param name="Fetch">Returns a token that stays valid for longer than the interval.</param>
-/// <param name="Interval">How often a data source asks for it.</param>
+/// <param name="Interval">How often a data source refreshes the token.</param>
 internal sealed record PostgresTokens(Func<CancellationToken, ValueTask<string>> Fetch, TimeSpan Interval);
 
-/// <summary>Every data source of a process begins here, so that all of them sign in to a database in the same way.</summary>
+/// <summary>Creates all data sources in a process, so that they authenticate to a database in the same way.</summary>
 internal static class PostgresSignIn
 {
     private const int RetriesPerInterval = 12;
@@ -28,7 +28,7 @@ internal static class PostgresSignIn
         if (HasPassword(settings) || !Logins.TryGetValue((settings.Host, settings.Port, settings.Username), out PostgresTokens? tokens))
             return builder;
 
-        // The server receives the token itself, and Npgsql's default would send it to anyone who answers.
+        // The token is sent as a plain password, and by default Npgsql would send it without verifying the server.
         if (settings.SslMode == SslMode.Prefer && !IsLocal($"{settings.Host}"))
             builder.ConnectionStringBuilder.SslMode = SslMode.VerifyFull;
         return builder.UsePeriodicPasswordProvider((_, stop) => tokens.Fetch(stop), tokens.Interval, tokens.Interval / RetriesPerInterval);

@@ -6,12 +6,12 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Storage.Clusters;
 
 /// <summary>A cluster's state in the database.</summary>
-/// <param name="Founding">Its genesis and imported keys; null until it is founded.</param>
+/// <param name="Founding">The cluster's genesis and imported keys, or null until it is founded.</param>
 /// <param name="Nodes">The nodes that hosts with this secret have announced, whether or not the ledger knows them.</param>
 internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<AnnouncedNode> Nodes)
 {
     /// <summary>
-    /// The nodes that would found the cluster now. One on loopback is left out if there are others, which cannot reach it.
+    /// The nodes that would become founders now. Loopback nodes are excluded if there are remote nodes, which could not reach them.
     /// </summary>
     public IReadOnlyList<AnnouncedNode> Founders =>
         [.. Nodes.Where(node => node.IsWaiting && !(IPAddress.IsLoopback(node.Address) && Remote is not null))];
@@ -21,10 +21,10 @@ internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<Anno
         Nodes.FirstOrDefault(node => (node.IsWaiting || Founding is not null) && !IPAddress.IsLoopback(node.Address));
 }
 
-/// <summary>The choices that a cluster's genesis fixes.</summary>
-/// <param name="Nodes">How many nodes must be waiting.</param>
-/// <param name="Shards">Shards of the network.</param>
-/// <param name="Epoch">Epoch duration.</param>
+/// <summary>The settings that are fixed in a cluster's genesis.</summary>
+/// <param name="Nodes">The number of nodes that must be waiting.</param>
+/// <param name="Shards">The number of shards in the network.</param>
+/// <param name="Epoch">The duration of an epoch.</param>
 /// <param name="Development">Whether there is a funded development account.</param>
 internal sealed record ClusterPlan(int Nodes, int Shards, TimeSpan Epoch, bool Development = false);
 
@@ -37,13 +37,13 @@ internal sealed class ClusterException(string problem, string remedy, Exception?
 }
 
 /// <summary>
-/// Where the hosts of a cluster with a secret meet. Storage nodes announce themselves in the database; the founder writes
-/// a genesis with those that are waiting. The genesis is sealed with the secret, so a host with another secret cannot join.
-/// Every method throws <see cref="ClusterException"/>, and changes nothing then.
+/// Coordinates the hosts of a cluster that share a secret. Storage nodes announce themselves in the database, and the founder writes a
+/// genesis that contains the waiting nodes. The genesis is sealed with the secret, so a host with a different secret cannot join. On
+/// failure, every method throws <see cref="ClusterException"/> and changes nothing.
 /// </summary>
 internal sealed class ClusterRegistry : IAsyncDisposable
 {
-    /// <summary>How often those who wait for the founding look again.</summary>
+    /// <summary>How often a host polls while it waits for the cluster to be founded.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private const string NetworkName = "walrus";
@@ -66,7 +66,7 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         }
         catch (Exception invalid) when (invalid is ArgumentException or FormatException or KeyNotFoundException)
         {
-            // Its message may quote the password.
+            // Omit the inner exception, because its message may contain the password.
             throw new ClusterException(
                 "The database's connection string is invalid.", "Expected Host=…;Username=…;Password=…;Database=….");
         }
@@ -82,14 +82,14 @@ internal sealed class ClusterRegistry : IAsyncDisposable
     public Task<ClusterState> ReadAsync(CancellationToken cancellationToken) =>
         TransactAsync(static (_, state) => Task.FromResult(state), cancellationToken);
 
-    /// <summary>Announces a node, or repeats that. An empty name gets the next free one.</summary>
+    /// <summary>Announces a node, or renews its announcement. A node without a name is assigned the next free name.</summary>
     public Task<AnnouncedNode> AnnounceAsync(AnnouncedNode node, CancellationToken cancellationToken) => TransactAsync(
         async (tables, state) =>
         {
             node = node with { Name = node.Name.Length > 0 ? node.Name : ChooseName(node.Url, state), Fingerprint = _fingerprint };
             if (state.Founding is null && state.Nodes.FirstOrDefault(IsRival) is { } rival)
             {
-                // The other one may be this host before a restart, so another start can succeed.
+                // The conflicting entry may be from this host before a restart, so a later attempt can succeed.
                 throw new ClusterException(
                     $"{node.Name} at {node.Url} conflicts with {rival.Name} at {rival.Url}, which is waiting too.",
                     "Give each node its own name, address and data folder.", new TimeoutException());
@@ -102,7 +102,7 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         },
         cancellationToken);
 
-    /// <summary>Writes the genesis if there is none and enough nodes are waiting. All that are waiting become founders.</summary>
+    /// <summary>Writes the genesis if there is none and enough nodes are waiting. All waiting nodes become founders.</summary>
     public Task<ClusterState> TryFoundAsync(ClusterPlan plan, CancellationToken cancellationToken) => TransactAsync(
         async (tables, state) =>
         {
@@ -118,10 +118,10 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         },
         cancellationToken);
 
-    /// <summary>Puts a network with key files under the secret. Later imports add the keys of other hosts.</summary>
-    /// <param name="folder">The key files.</param>
-    /// <param name="genesis">The network's genesis; null takes it from the ledger in this database.</param>
-    /// <param name="cancellationToken">Ends the import.</param>
+    /// <summary>Imports a network's key files and seals them with the secret. Later imports add the keys of other hosts.</summary>
+    /// <param name="folder">The folder with the key files.</param>
+    /// <param name="genesis">The network's genesis, or null to read it from the ledger in this database.</param>
+    /// <param name="cancellationToken">Cancels the import.</param>
     public Task<SealedFounding> ImportAsync(string folder, Genesis? genesis, CancellationToken cancellationToken) => TransactAsync(
         async (tables, state) =>
         {
@@ -144,7 +144,7 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         },
         cancellationToken);
 
-    /// <summary>Puts the founding of a backup back. An existing one stays, because it may have more keys.</summary>
+    /// <summary>Restores the founding record from a backup. An existing record is kept, because it may have more keys.</summary>
     public Task<SealedFounding> RestoreAsync(SealedFounding founding, CancellationToken cancellationToken) => TransactAsync(
         async (tables, state) =>
         {
@@ -212,7 +212,8 @@ internal sealed class ClusterRegistry : IAsyncDisposable
     }
 
     /// <summary>
-    /// Before the founding, the hosts that are waiting decide which secret is right. A mistyped one is forgotten when its host stops.
+    /// Reads the state and checks the secret. Before the cluster is founded, the secret must match that of the waiting hosts. A mistyped
+    /// secret stops counting once its host stops.
     /// </summary>
     private async Task<ClusterState> ReadStateAsync(ClusterTables tables)
     {

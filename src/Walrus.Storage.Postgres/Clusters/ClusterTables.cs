@@ -9,25 +9,27 @@ using Walrus.Storage.Journals;
 namespace Walrus.Storage.Clusters;
 
 /// <summary>A storage node as its host describes it to the cluster.</summary>
-/// <param name="Name">Its name, from which its keys derive.</param>
-/// <param name="Url">Where others reach it.</param>
-/// <param name="Address">The address at which its process talks to the others.</param>
-/// <param name="Capacity">Encoded bytes that it can store.</param>
+/// <param name="Name">The node's name, from which its keys are derived.</param>
+/// <param name="Url">The URL at which the node is reachable.</param>
+/// <param name="Address">The address that the node's process uses for cluster traffic.</param>
+/// <param name="Capacity">The node's capacity in encoded bytes.</param>
 internal sealed record AnnouncedNode(string Name, Uri Url, IPAddress Address, long Capacity)
 {
-    /// <summary>Whether its host has announced it in the last seconds. Hosts repeat that only until the cluster is founded.</summary>
+    /// <summary>
+    /// Whether the node was announced in the last few seconds. Hosts renew announcements only until the cluster is founded.
+    /// </summary>
     public bool IsWaiting { get; init; }
 
-    /// <summary>Tells hosts with different secrets apart, and reveals nothing about them.</summary>
+    /// <summary>Distinguishes hosts with different secrets, without revealing the secrets.</summary>
     public string Fingerprint { get; init; } = "";
 }
 
-/// <summary>One transaction on the tables of a cluster. It holds a lock, so hosts that start together take turns.</summary>
+/// <summary>One transaction on a cluster's tables. It holds a lock, which serializes hosts that start at the same time.</summary>
 internal sealed class ClusterTables(NpgsqlConnection connection, CancellationToken cancellationToken)
 {
     private const int Version = 1;
 
-    // A process that freezes in its turn holds the others up for seconds only.
+    // With the timeout, a process that freezes while holding the lock blocks the others for only a few seconds.
     private const string Lock = """
         SET LOCAL idle_in_transaction_session_timeout = '15s';
         SELECT pg_advisory_xact_lock(hashtextextended('walrus cluster', 0))

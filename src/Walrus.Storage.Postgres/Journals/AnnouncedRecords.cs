@@ -4,25 +4,25 @@ using System.Globalization;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Small records travel in the notice of their append, so followers have them one round trip before a query could return them.
-/// A notice is the first position, then each record in base64, separated by spaces. Whatever is missing here is read from the table.
+/// Caches the small records that arrive in append notifications, which saves followers a round trip. A notification consists of the first
+/// position and then each record in Base64, separated by spaces. Records that are not cached are read from the table.
 /// </summary>
 internal sealed class AnnouncedRecords
 {
-    // PostgreSQL refuses a notice of 8000 bytes.
+    // PostgreSQL rejects a notification payload of 8000 bytes or more.
     private const int MaxNoticeLength = 7_900;
     private const int MaxKept = 64;
 
     private readonly Queue<JournalRecord> _records = [];
 
-    /// <summary>The notice for an append; empty if the records are too large.</summary>
+    /// <summary>Builds the notification for an append. It is empty if the records are too large.</summary>
     public static string ToNotice(long position, IReadOnlyList<ReadOnlyMemory<byte>> records) =>
         records.Sum(static record => Base64.GetMaxEncodedToUtf8Length(record.Length) + 1L) > MaxNoticeLength
             ? ""
             : string.Join(' ', [position.ToString(CultureInfo.InvariantCulture), .. records.Select(
                 static record => Convert.ToBase64String(record.Span))]);
 
-    /// <summary>Keeps the records of a notice. Ignores a notice of any other form.</summary>
+    /// <summary>Caches the records in a notification. Malformed notifications are ignored.</summary>
     public void Add(string notice)
     {
         string[] words = notice.Split(' ');
@@ -37,7 +37,7 @@ internal sealed class AnnouncedRecords
         }
     }
 
-    /// <summary>Whether the record at this position is here. Drops all earlier ones.</summary>
+    /// <summary>Returns whether the record at this position is cached, and discards all earlier records.</summary>
     public bool Has(long position)
     {
         lock (_records)
@@ -48,7 +48,7 @@ internal sealed class AnnouncedRecords
         }
     }
 
-    /// <summary>Hands out a record only once, so that a later read, such as the scrub's, checks the table.</summary>
+    /// <summary>Returns each record only once, so that a later read, such as a scrub, checks the table.</summary>
     public JournalRecord? Take(long position)
     {
         lock (_records)

@@ -3,7 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Holds rows against their checksums, each of which covers all records up to it, so that a missing, moved or foreign row shows.
+/// Verifies rows against their checksums. Each checksum covers all records up to that row, so missing, reordered or foreign rows are
+/// detected.
 /// </summary>
 internal sealed class PostgresChain(string location, long from)
 {
@@ -21,8 +22,10 @@ internal sealed class PostgresChain(string location, long from)
         return Checksum.Of(bytes, Checksum.Of(place, chain));
     }
 
-    /// <summary>Takes the next row; the one before the first that was asked for only tells its checksum.</summary>
-    /// <exception cref="JournalCorruptedException">It is not the row that follows, or is damaged.</exception>
+    /// <summary>
+    /// Verifies the next row. The row before the requested range only supplies the initial checksum, and is not returned.
+    /// </summary>
+    /// <exception cref="JournalCorruptedException">The row is out of sequence or damaged.</exception>
     public JournalRecord? Accept(long position, uint chain, byte[] bytes)
     {
         if (position != _next)
@@ -33,8 +36,8 @@ internal sealed class PostgresChain(string location, long from)
         return position < from ? null : new JournalRecord(position, bytes);
     }
 
-    /// <summary>Says that there are no more rows.</summary>
-    /// <exception cref="JournalCorruptedException">There should be.</exception>
+    /// <summary>Checks that the rows have reached the given head.</summary>
+    /// <exception cref="JournalCorruptedException">Rows are missing.</exception>
     public void RequireEnd(long head)
     {
         if (_next < head)

@@ -4,13 +4,12 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A journal in a PostgreSQL database: one row a record, each with a checksum over all records up to it. The writer is the session
-/// that holds an advisory lock, and appends by the same session, so that a writer that loses the one has lost the other; every append
-/// names the head it expects.
+/// A journal in a PostgreSQL database. Each record is a row with a checksum over all records up to it. The writer holds an advisory lock
+/// and appends in the same session, so it cannot append after losing the lock. Every append also states the head that it expects.
 /// </summary>
 public sealed class PostgresLedgerJournal : ILedgerJournal
 {
-    // The first page is small, for readers of a few records; later ones are larger.
+    // The first page is small, for readers that need only a few records. Later pages are larger.
     private const int FirstPageBytes = 64 << 10;
     private const int PageBytesMax = 4 << 20;
     private const int PageRowsMax = 16_384;
@@ -30,12 +29,12 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     private bool _isOutcomeUnknown;
     private uint _chain;
 
-    // Durable head while this instance is the writer, else -1; read without the semaphore.
+    // The durable head while this instance is the writer, otherwise -1. It is read without the semaphore.
     private long _head = -1;
     private volatile bool _disposed;
 
-    /// <summary>A journal in the database of this connection string. Connects to nothing yet.</summary>
-    /// <exception cref="ArgumentException">The connection string or the schema's name is not of its form.</exception>
+    /// <summary>Creates a journal in the given database. No connection is opened yet.</summary>
+    /// <exception cref="ArgumentException">The connection string or the schema name is invalid.</exception>
     public PostgresLedgerJournal(string connectionString, PostgresJournalOptions? options = null)
     {
         _options = options ?? new PostgresJournalOptions();
@@ -43,15 +42,13 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         _location = _schema.Describe(connectionString);
         _pool = PostgresPool.Acquire(connectionString);
         _notices = new PostgresNotices(_pool.CreateSessions(), _schema.Listen, _appended, _options);
-        // The lock lives as long as its session: it must not go back to a pool.
+        // The lock is tied to its session, so the session must not return to a pool.
         int keepAlive = Math.Max(1, (int)_options.SilenceLimit.TotalSeconds / 3);
         _writers = _pool.CreateSessions(session => (session.KeepAlive, session.CancellationTimeout) = (keepAlive, -1));
     }
 
-    /// <summary>
-    /// Finds out whether the connection string leads to sessions that can hold the writer's lock, before anything depends on it.
-    /// </summary>
-    /// <exception cref="SharedSessionException">A pooler is in the way.</exception>
+    /// <summary>Checks in advance that the connection string provides dedicated sessions, which the writer's lock requires.</summary>
+    /// <exception cref="SharedSessionException">A connection pooler shares sessions between clients.</exception>
     /// <exception cref="IOException">The database cannot be reached.</exception>
     public async Task CheckConnectionAsync(CancellationToken cancellationToken = default)
     {
@@ -131,7 +128,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Waits for an append in progress, closes the session and with it gives the lock back.</summary>
+    /// <summary>Waits for any append in progress and closes the session, which releases the lock.</summary>
     public async ValueTask DisposeAsync()
     {
         await _writer.WaitAsync();
@@ -195,7 +192,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         catch (IOException error) when (error.InnerException is PostgresException missing
             && missing.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
         {
-            // No writer has been here yet.
+            // No writer has created the tables yet.
             return 0;
         }
     }
@@ -293,8 +290,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// A writer that has stopped responding is replaced. A process that was never the writer does not wait for another.
-    /// A former writer may find its own lost session still alive at the server.
+    /// Takes the writer's lock, replacing a holder that has stopped responding. A process that was never the writer fails immediately if
+    /// the holder is alive. A former writer waits, because its own lost session may still exist on the server.
     /// </summary>
     private async Task LockAsync(NpgsqlConnection session, CancellationToken cancellationToken)
     {
@@ -328,8 +325,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         new($"The ledger journal in {_location} cannot be reached: {_pool.Explain(error)}", error);
 
     /// <summary>
-    /// Records from a position on, as many as fit into so many bytes but at least one. All of them are here before the caller works on the
-    /// first, so that no connection waits for the caller.
+    /// Reads as many records from a position as fit in the byte limit, and at least one. The page is fully buffered, so that no connection
+    /// is held while the caller processes it.
     /// </summary>
     private Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(
         long from, long end, int bytes, CancellationToken cancellationToken) =>
@@ -360,7 +357,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// The head, and the checksum over everything before it. Older records are verified when they are read, and by the scrub.
+    /// Reads the head and the checksum of all records before it. Older records are verified when they are read or scrubbed.
     /// </summary>
     private async Task<(long Head, uint Chain)> FindTailAsync(NpgsqlConnection session, CancellationToken cancellationToken)
     {

@@ -3,8 +3,8 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A session that is notified of every append, from the first time that a reader waits for one.
-/// While it is broken, or a notice is lost with it, those who wait look by themselves now and then. It owns its source of sessions.
+/// Listens for append notifications, starting when a reader first waits for one. If the session is broken or a notification is lost,
+/// waiting readers fall back to polling. This class owns its data source.
 /// </summary>
 internal sealed class PostgresNotices : IAsyncDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lazy<Task> _listening;
 
-    // Any role may send a notice, so records count only from a session of this role. Only the listening loop uses these.
+    // Any role can send a notification, so only records from sessions with our role are trusted. Only the listener loop uses these.
     private int _sender;
     private (int Process, bool IsTrusted) _checked;
 
@@ -25,10 +25,10 @@ internal sealed class PostgresNotices : IAsyncDisposable
         _listening = new Lazy<Task>(() => Task.Run(ListenAsync));
     }
 
-    /// <summary>The records that came with notices.</summary>
+    /// <summary>The records that arrived in notifications.</summary>
     public AnnouncedRecords Records { get; } = new();
 
-    /// <summary>Whether a notice brings the record at this position before <paramref name="query"/> completes.</summary>
+    /// <summary>Returns whether a notification delivers the record at this position before <paramref name="query"/> completes.</summary>
     public async Task<bool> BringsAsync(long position, Task query)
     {
         for (Task next = _appended.Next; !Records.Has(position); next = _appended.Next)
@@ -41,7 +41,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Completes when <paramref name="appended"/> does, or when it is time to look.</summary>
+    /// <summary>Completes when <paramref name="appended"/> completes or the poll interval elapses.</summary>
     public async Task WaitAsync(Task appended, CancellationToken cancellationToken)
     {
         _ = _listening.Value;
@@ -72,7 +72,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
                 await using NpgsqlCommand listen = new(_listen, session);
 #pragma warning restore CA2100
                 await listen.ExecuteNonQueryAsync(_stopping.Token);
-                // What was appended before the session listened.
+                // Wake the readers, in case records were appended before the session started listening.
                 _appended.Set();
                 while (true)
                 {
@@ -82,10 +82,10 @@ internal sealed class PostgresNotices : IAsyncDisposable
             }
             catch (NpgsqlException)
             {
-                // The next session may reach a server with another history.
+                // The next session may connect to a server with a different history.
                 Records.Clear();
                 (_sender, _checked) = (0, default);
-                // Waiting readers poll until then, and report the error if that fails too.
+                // Until the session reconnects, waiting readers poll, and report the error if polling fails too.
                 await Task.Delay(
                     _options.PollInterval, _options.Time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

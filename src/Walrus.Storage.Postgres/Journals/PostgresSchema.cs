@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>The tables of a journal and everything that is said to them.</summary>
+/// <summary>The tables of a journal and the SQL statements that use them.</summary>
 internal sealed class PostgresSchema
 {
     /// <summary>Version of the tables. Increment when they change.</summary>
@@ -15,7 +15,7 @@ internal sealed class PostgresSchema
         Name = name;
     }
 
-    /// <summary>The schema's name, which needs no quotes inside quotes.</summary>
+    /// <summary>The schema name, which is safe to use in quoted identifiers without escaping.</summary>
     public string Name { get; }
 
     private string Channel => "journal " + Name;
@@ -27,28 +27,29 @@ internal sealed class PostgresSchema
         WHERE locktype = 'advisory' AND granted AND datname = current_database() AND (classid::bigint << 32) + objid::bigint = {Key}
         """;
 
-    /// <summary>Takes the lock that only one session of the database can hold.</summary>
+    /// <summary>Tries to take the advisory lock, which only one session can hold.</summary>
     public string TryLock => $"SELECT pg_try_advisory_lock({Key})";
 
     /// <summary>
-    /// Ends the session that holds the lock if its client has sent nothing for $1 seconds, in a statement or between two, and tells whether
-    /// it did. A writer that lives sends something more often; one that works on a statement or waits for a standby waits for no client.
+    /// Terminates the session that holds the lock if its client has sent nothing for $1 seconds, during or between statements. Returns
+    /// whether it did. A healthy writer sends keepalives more often, and a session that is executing a statement or waiting for a standby
+    /// is not waiting for its client.
     /// </summary>
     public string EndSilentHolder =>
         $"SELECT coalesce(bool_or(pg_terminate_backend(pid)), false) {Holders} "
         + "AND wait_event = 'ClientRead' AND state_change < clock_timestamp() - $1 * interval '1 second'";
 
-    /// <summary>Whether this session is still that of process $1, has the lock, and waits for commits to be durable.</summary>
+    /// <summary>Checks that this session still runs in backend process $1, holds the lock, and uses synchronous commits.</summary>
     public string IsWriter =>
         "SELECT pg_backend_pid() = $1 AND current_setting('synchronous_commit') = 'on' "
         + $"AND EXISTS (SELECT {Holders} AND pid = pg_backend_pid())";
 
-    /// <summary>The process that serves the session.</summary>
+    /// <summary>Returns the id of the backend process that serves the session.</summary>
     public const string Process = "SELECT pg_backend_pid()";
 
     /// <summary>
-    /// The first statements of a writer's session. The server gives up a client whose machine is gone within seconds, not hours, and frees
-    /// its lock. A frozen process keeps its connection alive all the same: see <see cref="EndSilentHolder"/>.
+    /// Initializes a writer's session, so that the server drops a client whose machine has vanished within seconds rather than hours, and
+    /// releases its lock. A frozen process still keeps its connection alive; see <see cref="EndSilentHolder"/>.
     /// </summary>
     public const string BeginSession = """
         SET synchronous_commit = on;
@@ -59,10 +60,10 @@ internal sealed class PostgresSchema
         SET tcp_user_timeout = 7000
         """;
 
-    /// <summary>Whether there are tables.</summary>
+    /// <summary>Checks whether the tables exist.</summary>
     public string Exists => $"SELECT to_regclass('\"{Name}\".format') IS NOT NULL";
 
-    /// <summary>Creates them.</summary>
+    /// <summary>Creates the tables.</summary>
     public string Create => $"""
         CREATE SCHEMA IF NOT EXISTS "{Name}";
         CREATE TABLE "{Name}".format (version integer NOT NULL);
@@ -72,8 +73,8 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Says which version there is, by a write that changes nothing: once a standby has it, it has everything before it too, so that
-    /// nothing is acknowledged that a writer before this one left behind and no standby ever got.
+    /// Reads the version with a no-op update. Once a standby has this write, it has all earlier ones too. This keeps the new writer from
+    /// acknowledging records that its predecessor wrote but never replicated.
     /// </summary>
     public string Confirm => $"UPDATE \"{Name}\".format SET version = version RETURNING version";
 
@@ -81,12 +82,12 @@ internal sealed class PostgresSchema
     public const string IsAtWork =
         "SELECT state = 'active' OR state_change > clock_timestamp() - interval '1 minute' FROM pg_stat_activity WHERE pid = $1";
 
-    /// <summary>The head.</summary>
+    /// <summary>Returns the position of the next record.</summary>
     public string Head => $"SELECT coalesce(max(position) + 1, 0) FROM \"{Name}\".record";
 
     /// <summary>
-    /// The records from $1 to before $2 in order, as many as fit into $3 bytes but at least one, and before them the one that tells the
-    /// first one's checksum, without its bytes. The length of a value is known without reading it.
+    /// Selects the records from $1 up to but excluding $2, in order, as many as fit in $3 bytes and at least one. Also selects the
+    /// preceding row without its bytes, to supply the initial checksum. PostgreSQL knows a value's length without reading the value.
     /// </summary>
     public string Read => $"""
         SELECT position, chain, bytes FROM (
@@ -97,8 +98,8 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Appends at $1 the chains $2 and bytes $3, all or nothing, and only when $1 is the head and the session that of process $4;
-    /// sends the notice $5 to those who listen, and returns how many records it added.
+    /// Atomically appends the checksums $2 and bytes $3 at position $1, provided that $1 is the head and the session runs in backend
+    /// process $4. Sends the notification $5 to listeners, and returns the number of added records.
     /// </summary>
     public string Append => $"""
         WITH added AS (
@@ -121,7 +122,7 @@ internal sealed class PostgresSchema
         return $"{builder.Host}:{builder.Port}/{builder.Database}, schema {Name}";
     }
 
-    /// <summary>A command with its parameters in order.</summary>
+    /// <summary>Creates a command with positional parameters.</summary>
     public static NpgsqlCommand Command(NpgsqlConnection connection, string text, params object[] values)
     {
         NpgsqlCommand command = connection.CreateCommand();

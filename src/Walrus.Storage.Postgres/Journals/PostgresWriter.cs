@@ -4,8 +4,8 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// The session that holds the journal's lock and appends. Its statements have no client-side timeout:
-/// a database whose standby is down answers a commit that is cancelled with success and a warning, although the standby does not have it.
+/// The session that holds the journal's lock and appends records. Its statements have no client-side timeout. If a commit is cancelled
+/// while the standby is down, the database reports success with a warning, although the standby does not have the commit.
 /// </summary>
 internal sealed class PostgresWriter : IAsyncDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     private readonly string _location;
     private string? _warning;
 
-    // A statement that the database never answered. The session closes when it has ended, which takes Npgsql a while.
+    // A statement that the database never responded to. The session is closed once it ends, which takes Npgsql a while.
     private Task? _abandoned;
 
     private PostgresWriter(NpgsqlConnection session, PostgresPool others, PostgresJournalOptions options, string location)
@@ -24,13 +24,13 @@ internal sealed class PostgresWriter : IAsyncDisposable
         session.Notice += (_, notice) => Hear(notice.Notice);
     }
 
-    /// <summary>Begins a session.</summary>
-    /// <param name="source">Makes its connection, which goes to no pool.</param>
-    /// <param name="others">Makes those that ask after it.</param>
-    /// <param name="options">How long it waits.</param>
-    /// <param name="location">Which journal.</param>
+    /// <summary>Opens a writer session.</summary>
+    /// <param name="source">Creates the session's unpooled connection.</param>
+    /// <param name="others">Provides the connections that check on this session.</param>
+    /// <param name="options">The timeouts.</param>
+    /// <param name="location">The journal's location, for messages.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="SharedSessionException">The connection has no session of its own.</exception>
+    /// <exception cref="SharedSessionException">The connection does not have a dedicated session.</exception>
     public static async Task<PostgresWriter> BeginAsync(
         NpgsqlDataSource source, PostgresPool others, PostgresJournalOptions options, string location, CancellationToken cancellationToken)
     {
@@ -50,19 +50,19 @@ internal sealed class PostgresWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>The database's process that serves the session. A pooler tells clients another number when they connect.</summary>
+    /// <summary>The id of the backend process that serves the session. A pooler reports a different id when a client connects.</summary>
     public int Process { get; private set; }
 
-    /// <summary>For questions, which change nothing.</summary>
+    /// <summary>The underlying connection, for read-only queries.</summary>
     public NpgsqlConnection Session => _session;
 
-    /// <summary>Runs a statement that writes, and returns when what it wrote is as durable as the database promises.</summary>
-    /// <exception cref="NpgsqlException">It is not, or that is unknown.</exception>
+    /// <summary>Runs a write statement, and returns once the write is as durable as the database guarantees.</summary>
+    /// <exception cref="NpgsqlException">The write failed, or its outcome is unknown.</exception>
     public async Task<object?> WriteAsync(string text, object[] values, CancellationToken cancellationToken)
     {
         _warning = null;
         var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        // Npgsql blocks a new statement while its keepalive waits for an answer.
+        // Npgsql blocks a new statement while its keepalive waits for a response.
         Task<object?> answer = Task.Run(() => ExecuteAsync(text, values, givingUp.Token), CancellationToken.None);
         if (!await IsAnsweredAsync(answer))
         {
@@ -82,8 +82,8 @@ internal sealed class PostgresWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks, in a statement of its own, whether lock and settings are still those of this session.</summary>
-    /// <exception cref="SharedSessionException">They are not.</exception>
+    /// <summary>Checks in a separate statement that this session still has its lock and settings.</summary>
+    /// <exception cref="SharedSessionException">The session has lost its lock or settings.</exception>
     public async Task RequireLockAsync(PostgresSchema schema, CancellationToken cancellationToken)
     {
         await using NpgsqlCommand ask = PostgresSchema.Command(_session, schema.IsWriter, Process);
@@ -111,7 +111,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
         await _session.DisposeAsync();
     }
 
-    /// <summary>A pooler that gives away sessions by the statement gives the one that was free last to the next who asks.</summary>
+    /// <summary>Detects a statement-level pooler, which assigns the most recently released session to the next client.</summary>
     private async Task RequireOwnSessionAsync(NpgsqlConnection second, CancellationToken cancellationToken)
     {
         Process = await FindProcessAsync(_session, cancellationToken);
@@ -126,7 +126,8 @@ internal sealed class PostgresWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// A statement that takes long may wait for a standby, or its answer may never come: the database says which, or nothing.
+    /// Waits for a statement's response. A slow statement may be waiting for a standby, or its response may be lost, so keep waiting only
+    /// while the database reports that the session is working.
     /// </summary>
     private async Task<bool> IsAnsweredAsync(Task answer)
     {
@@ -164,7 +165,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
 /// <summary>
 /// A connection pooler shares sessions among clients, so by the next statement a lock or a setting may belong to another client.
 /// </summary>
-/// <param name="location">Which journal.</param>
+/// <param name="location">The journal's location.</param>
 public sealed class SharedSessionException(string location)
     : StorageException(
         $"The ledger needs a direct connection or session mode: a pooler shares the sessions of {location} among its clients.");
