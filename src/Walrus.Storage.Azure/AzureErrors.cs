@@ -4,25 +4,25 @@ using Azure.Identity;
 
 namespace Walrus.Storage;
 
-/// <summary>Errors of Azure storage in the terms of this project.</summary>
+/// <summary>Translates Azure Storage errors into this project's exceptions.</summary>
 internal static class AzureErrors
 {
     /// <summary>
-    /// Whether the service, the way to it, or its token provider failed. A time limit of the client's own shows as a cancellation
-    /// around another; one that the caller asked for has none inside. After several tries the client gathers what each of them met.
+    /// Returns whether the service, the network or the token provider failed. A client timeout appears as a cancellation with an inner
+    /// exception, whereas a cancellation by the caller has none. After several retries, the client aggregates the errors of all attempts.
     /// </summary>
     public static bool IsFailure(Exception error) => error switch
     {
         RequestFailedException or IOException or TimeoutException or AuthenticationFailedException => true,
-        // A connection that is reset while it is being made comes through as it is.
+        // The client does not wrap the error if a connection is reset while it is being established.
         HttpRequestException or SocketException => true,
         AggregateException many => many.InnerExceptions.All(IsFailure),
         OperationCanceledException { InnerException: OperationCanceledException or TimeoutException } => true,
         _ => false,
     };
 
-    /// <summary>Asks the service something.</summary>
-    /// <exception cref="IOException">It did not answer as it should.</exception>
+    /// <summary>Sends a request to the service and translates its errors.</summary>
+    /// <exception cref="IOException">The request failed.</exception>
     public static async Task<T> AskAsync<T>(Uri where, Func<Task<T>> ask, CancellationToken cancellationToken)
     {
         try
@@ -31,7 +31,7 @@ internal static class AzureErrors
         }
         catch (AggregateException) when (cancellationToken.IsCancellationRequested)
         {
-            // The caller gave up between two tries.
+            // The caller cancelled between two attempts.
             throw new OperationCanceledException(cancellationToken);
         }
         catch (Exception error) when (error is not IOException && IsFailure(error))
@@ -40,10 +40,10 @@ internal static class AzureErrors
         }
     }
 
-    /// <summary>The service did not answer as it should; without the query of the address, which may hold a signature.</summary>
+    /// <summary>Creates the exception for a failed request. It omits the URL's query string, which may contain a signature.</summary>
     public static IOException Unreachable(Uri where, Exception error) => new(Describe(where, error), error);
 
-    /// <summary>The error and its address, in one line.</summary>
+    /// <summary>Formats the error and its URL as one line.</summary>
     public static string Describe(Uri where, Exception error)
     {
         string what = (error is AggregateException { InnerExceptions: [.., Exception last] } ? last : error) switch
@@ -56,6 +56,6 @@ internal static class AzureErrors
         return $"{where.GetLeftPart(UriPartial.Path)}: {what}.";
     }
 
-    /// <summary>Whether a condition on what must be there, or must not, did not hold.</summary>
+    /// <summary>Returns whether a request failed because of a conflict or an unmet precondition.</summary>
     public static bool IsConditionNotMet(RequestFailedException error) => error.Status is 409 or 412;
 }

@@ -5,7 +5,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>A segment's blob, read by position in pieces: small ones for who wants a record, larger ones for who reads on.</summary>
+/// <summary>Reads a segment's blob by position. Downloads start small for single records, and grow for sequential reads.</summary>
 internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
 {
     private const int FirstPieceBytes = 16 << 10;
@@ -25,7 +25,7 @@ internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
         {
             bool isReadingOn = _piece.Length > 0 && offset >= _begin && offset <= _begin + _piece.Length;
             _pieceBytes = isReadingOn ? Math.Min(_pieceBytes * 4, PieceBytesMax) : FirstPieceBytes;
-            // The head of a segment is read alone.
+            // Read a segment's header without reading ahead.
             _piece = await DownloadAsync(offset, offset == 0 ? buffer.Length : Math.Max(buffer.Length, _pieceBytes), cancellationToken);
             _begin = offset;
         }
@@ -61,7 +61,7 @@ internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
             }
             catch (RequestFailedException error) when (error.Status == 416)
             {
-                // Nothing is there yet.
+                // The range is past the end of the blob.
                 return [];
             }
         },

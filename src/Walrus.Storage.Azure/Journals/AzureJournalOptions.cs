@@ -9,15 +9,17 @@ public sealed record AzureJournalOptions
     public string Prefix { get; init; } = "ledger/";
 
     /// <summary>
-    /// A segment is closed once it has reached this many bytes (4 MiB): as many are read before a writer appends, on a slow link too.
+    /// The size in bytes at which a segment is closed (4 MiB). A new writer reads up to this much before it can append, even over a slow
+    /// link.
     /// </summary>
     public long SegmentBytes { get; init; } = 4 << 20;
 
-    /// <summary>Blocks a segment may have; the service allows 50 000, of which one is kept for its end.</summary>
+    /// <summary>The maximum number of blocks in a segment. The service allows 50,000, and one is reserved for the seal.</summary>
     public int SegmentBlocks { get; init; } = 49_999;
 
     /// <summary>
-    /// Most bytes sent at once (1 MiB); every version of the service takes 4 MiB, and a slow link takes longer than callers wait.
+    /// The maximum number of bytes per request (1 MiB). Every service version accepts 4 MiB, but over a slow link that would exceed
+    /// callers' timeouts.
     /// </summary>
     public int BlockBytes { get; init; } = 1 << 20;
 
@@ -27,12 +29,12 @@ public sealed record AzureJournalOptions
     /// </summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The longest pause between two looks, unless the reader hears that there is more.</summary>
+    /// <summary>The maximum interval between polls. A reader polls sooner if it is told that there are new records.</summary>
     public TimeSpan MaxPollInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Clock of the poll interval.</summary>
+    /// <summary>The clock that is used for polling.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Makes the identity of a new journal; from the operating system's generator.</summary>
+    /// <summary>Generates the id of a new journal. The default uses the operating system's random number generator.</summary>
     public Func<Guid> NewId { get; init; } = () => new Guid(RandomNumberGenerator.GetBytes(16));
 }

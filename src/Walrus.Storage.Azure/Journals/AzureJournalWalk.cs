@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Walks the records of a journal in Azure from segment to segment, verifying each, up to what is there now; may be called again later.
+/// Reads and verifies the records of an Azure journal across segments, up to its current end. It can resume after the journal grows.
 /// </summary>
 internal sealed class AzureJournalWalk : IDisposable
 {
@@ -12,7 +12,8 @@ internal sealed class AzureJournalWalk : IDisposable
     private JournalWalk _walk;
 
     /// <summary>
-    /// Begins at the first record of a segment; with <paramref name="hashes"/> it checks what segments say of each other.
+    /// Starts at the first record of a segment. If <paramref name="hashes"/> is set, also verifies each segment against the hash in its
+    /// successor.
     /// </summary>
     public AzureJournalWalk(AzureSegments segments, AzureSegmentHead head, long number, bool hashes = false)
         : this(segments, head, head.Start(number), new AzureJournalFile(segments.Blob(number)))
@@ -21,17 +22,17 @@ internal sealed class AzureJournalWalk : IDisposable
         Hash?.AppendData(head.ToBytes());
     }
 
-    /// <summary>Begins at a point of a segment, in a file that may have some of its bytes.</summary>
+    /// <summary>Starts at a point in a segment, using a file that may already have some of its bytes buffered.</summary>
     public AzureJournalWalk(AzureSegments segments, AzureSegmentHead head, JournalPoint start, AzureJournalFile file)
     {
         (_segments, Head, _file) = (segments, head, file);
         _walk = new JournalWalk(_file, head.Header.Seed, start);
     }
 
-    /// <summary>The segment the walk is in.</summary>
+    /// <summary>The header of the current segment.</summary>
     public AzureSegmentHead Head { get; private set; }
 
-    /// <summary>Hash over what was walked of it.</summary>
+    /// <summary>The hash of the part of the current segment that has been read.</summary>
     public IncrementalHash? Hash { get; }
 
     /// <summary>The walk's current position.</summary>
@@ -40,11 +41,11 @@ internal sealed class AzureJournalWalk : IDisposable
     /// <summary>Why the walk stopped before the end of the segment, or null.</summary>
     public string? Flaw => _walk.Flaw;
 
-    /// <summary>The record read last; valid until the next read.</summary>
+    /// <summary>The most recently read record. It is valid until the next read.</summary>
     public ReadOnlyMemory<byte> Record => _walk.Record;
 
-    /// <summary>Reads one record; false at the head.</summary>
-    /// <exception cref="JournalCorruptedException">Something before the head is damaged or missing.</exception>
+    /// <summary>Reads the next record. Returns false at the head of the journal.</summary>
+    /// <exception cref="JournalCorruptedException">A record before the head is damaged or missing.</exception>
     public async ValueTask<bool> NextAsync(CancellationToken cancellationToken)
     {
         while (!await _walk.NextAsync(cancellationToken))
@@ -54,7 +55,7 @@ internal sealed class AzureJournalWalk : IDisposable
                 return false;
             if (await _segments.FindHeadAsync(Point.Segment + 1, cancellationToken) is not { } next)
                 return false;
-            // It may have grown before it was ended, after the look that found nothing.
+            // The segment may have grown between the last read and its sealing.
             if (Point.Offset < next.PreviousLength && await _walk.NextAsync(cancellationToken))
                 break;
             GoOn(next, Point.Segment + 1);
@@ -73,7 +74,7 @@ internal sealed class AzureJournalWalk : IDisposable
         Hash?.Dispose();
     }
 
-    /// <summary>Continues with the next segment, which says where this one ends.</summary>
+    /// <summary>Moves to the next segment, whose header records where this one ends.</summary>
     private void GoOn(AzureSegmentHead next, long number)
     {
         if (Point.Offset < next.PreviousLength)

@@ -4,9 +4,9 @@ using Azure.Storage.Blobs;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A journal in append blobs: segments of checksummed records chained one to the next. There is no lock; every append names the
-/// length that the segment must have, so that of two writers one is told that the other was here, and a segment is sealed before
-/// the next is started. The bytes are described in <c>docs/reference/storage-format.md</c>.
+/// A journal in append blobs, stored as segments of records with chained checksums. There is no lock. Instead, every append is conditional
+/// on the segment's length, so one of two competing writers gets a conflict, and each segment is sealed before the next is started. The
+/// format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class AzureLedgerJournal : ILedgerJournal
 {
@@ -20,18 +20,18 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     private AzureTail? _tail;
     private bool _isOutcomeUnknown;
 
-    // Durable head while this instance is the writer, else -1; read without the semaphore.
+    // The durable head while this instance is the writer, otherwise -1. It is read without the semaphore.
     private long _head = -1;
 
     // The highest head that this instance has seen, from any writer.
     private long _seen;
     private volatile bool _disposed;
 
-    // The walk that knows the head of another writer; one caller at a time.
+    // Guards the walk that follows another writer's head.
     private readonly SemaphoreSlim _follower = new(1, 1);
     private AzureJournalWalk? _following;
 
-    /// <summary>A journal in this container, which is created when it does not exist. Asks for nothing yet.</summary>
+    /// <summary>Creates a journal in the given container, which is created if it does not exist. No request is sent yet.</summary>
     public AzureLedgerJournal(BlobContainerClient container, AzureJournalOptions? options = null)
     {
         _options = options ?? new AzureJournalOptions();
@@ -216,7 +216,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         return tail.End.Position;
     }
 
-    /// <summary>Another writer was here first: the head is his, until this one acquires again.</summary>
+    /// <summary>Handles a conflict with another writer. This instance stops being the writer until it acquires the journal again.</summary>
     private async Task<Exception> LostAsync(long expected)
     {
         CloseTail();
@@ -237,7 +237,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         _appended.Set();
     }
 
-    /// <summary>The head as it is in the blobs now.</summary>
+    /// <summary>Reads the current head from the blobs.</summary>
     private async Task<long> FollowAsync(CancellationToken cancellationToken)
     {
         await _follower.WaitAsync(cancellationToken);
@@ -260,7 +260,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Goes past a record that is there.</summary>
+    /// <summary>Reads the next record, which must exist.</summary>
     private async ValueTask StepAsync(AzureJournalWalk walk, long end, CancellationToken cancellationToken)
     {
         if (!await walk.NextAsync(cancellationToken))
@@ -270,8 +270,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// A walk that begins at or before a record below the head. Heads are small and never change: half of the segments are passed over at
-    /// each look, and no segment is looked at twice.
+    /// Starts a walk at or before a record below the head, using a binary search over the segment headers. Headers are small and immutable,
+    /// so each is downloaded only once.
     /// </summary>
     private async Task<AzureJournalWalk> BeginAsync(long from, CancellationToken cancellationToken)
     {
@@ -304,19 +304,19 @@ public sealed class AzureLedgerJournal : ILedgerJournal
 }
 
 /// <summary>
-/// Prepares a writer for appending: checks that all segments are there, walks the last one, refuses damage, and seals a segment
-/// whose end never was whole. An append blob cannot be cut; the next segment says how much of it counts. Those before the last were whole
-/// when it was started, and are verified when they are read.
+/// Prepares a writer for appending. Checks that all segments exist, scans the last one, throws on corruption, and seals a segment with a
+/// torn tail. An append blob cannot be truncated, so the next segment records its valid length. Earlier segments were complete when the
+/// last one was started, and are verified when they are read.
 /// </summary>
 internal sealed class AzureRecovery(AzureSegments segments, JournalIndex index, Func<Guid> newId)
 {
-    /// <summary>The tail to append to.</summary>
+    /// <summary>Returns the tail to append to.</summary>
     public async Task<AzureTail> RunAsync(CancellationToken cancellationToken)
     {
         await segments.CreateContainerAsync(cancellationToken);
         while (true)
         {
-            // Another writer may be faster at any step; then its work is what is found at the next look.
+            // Another writer may win the race at any step. The next attempt then continues from that writer's changes.
             if (await TryAsync(cancellationToken) is { } tail)
                 return tail;
         }

@@ -4,12 +4,11 @@ using System.Globalization;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// The first bytes of a segment in Azure: the header that local segments have, and behind it what the segment before it was, so that
-/// this one says where that one ends and what it held.
+/// The header of a segment in Azure. It extends the local segment header with the length and hash of the previous segment.
 /// </summary>
-/// <param name="Header">Journal, first position, chain.</param>
-/// <param name="PreviousLength">Bytes of the segment before it that count; 0 for the first.</param>
-/// <param name="PreviousHash">SHA-256 of these bytes; zeros for the first.</param>
+/// <param name="Header">The journal id, first position and chain value.</param>
+/// <param name="PreviousLength">The valid length of the previous segment in bytes, or 0 for the first segment.</param>
+/// <param name="PreviousHash">The SHA-256 hash of those bytes, or zeros for the first segment.</param>
 internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long PreviousLength, byte[] PreviousHash)
 {
     /// <summary>Length in bytes.</summary>
@@ -22,20 +21,20 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
     private const string Suffix = ".journal";
 
     /// <summary>
-    /// The bytes that end a segment for good: a former writer can no longer append at the position it expects. It is
-    /// not a record, so a walk ends before it.
+    /// The bytes that permanently close a segment, so that a former writer can no longer append at the position it expects. They are not a
+    /// valid record, so a scan stops before them.
     /// </summary>
     public static byte[] Seal { get; } = [.. "WJSEALED: go on with the next one"u8[..32]];
 
     private static ReadOnlySpan<byte> Magic => "WALPREV1"u8;
 
-    /// <summary>Before the first record of segment <paramref name="number"/>.</summary>
+    /// <summary>Returns the point before the first record of segment <paramref name="number"/>.</summary>
     public JournalPoint Start(long number) => new(number, Length, Header.First, Header.Chain);
 
-    /// <summary>Name of a segment's blob.</summary>
+    /// <summary>Returns the name of a segment's blob.</summary>
     public static string BlobName(string prefix, long number) => prefix + number.ToString("D10", CultureInfo.InvariantCulture) + Suffix;
 
-    /// <summary>The number that a name stands for.</summary>
+    /// <summary>Parses the segment number from a blob name.</summary>
     public static bool TryParseName(string prefix, string name, out long number)
     {
         number = 0;
@@ -43,7 +42,7 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
             && long.TryParse(name.AsSpan(prefix.Length, 10), NumberStyles.None, CultureInfo.InvariantCulture, out number);
     }
 
-    /// <summary>The bytes.</summary>
+    /// <summary>Serializes the header.</summary>
     public byte[] ToBytes()
     {
         byte[] bytes = new byte[Length];
@@ -56,8 +55,8 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
         return bytes;
     }
 
-    /// <summary>Reads it; null when it is incomplete or damaged.</summary>
-    /// <exception cref="StorageFormatException">It is whole, but of another version or kind.</exception>
+    /// <summary>Parses a header, or returns null if it is incomplete or damaged.</summary>
+    /// <exception cref="StorageFormatException">The header is intact, but has a different version or file type.</exception>
     public static AzureSegmentHead? Read(ReadOnlySpan<byte> bytes, string name)
     {
         if (bytes.Length < Length || !JournalSegmentHeader.TryRead(bytes, name, out JournalSegmentHeader header))

@@ -6,28 +6,28 @@ using Azure.Storage.Blobs.Specialized;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>The segments of a journal as blobs of a container: listed, created, appended to under a condition.</summary>
+/// <summary>Lists, creates and conditionally appends to the blobs that hold a journal's segments.</summary>
 internal sealed class AzureSegments(BlobContainerClient container, string prefix)
 {
-    // Heads are written once and never change.
+    // Segment headers are immutable, so they can be cached.
     private readonly ConcurrentDictionary<long, AzureSegmentHead> _heads = new();
     private long _lastKnown;
 
-    /// <summary>Where they are, for messages.</summary>
+    /// <summary>The container's URL, for messages.</summary>
     public Uri Where => container.Uri;
 
-    /// <summary>The highest number of a segment whose head was read or written here; 0 for none.</summary>
+    /// <summary>The highest segment number whose header this instance has read or written, or 0 if there is none.</summary>
     public long LastKnown => Interlocked.Read(ref _lastKnown);
 
     /// <summary>A segment's blob.</summary>
     public AppendBlobClient Blob(long number) => container.GetAppendBlobClient(AzureSegmentHead.BlobName(prefix, number));
 
-    /// <summary>Creates the container when it is not there.</summary>
+    /// <summary>Creates the container if it does not exist.</summary>
     public Task CreateContainerAsync(CancellationToken cancellationToken) =>
         AzureErrors.AskAsync(Where, () => container.CreateIfNotExistsAsync(cancellationToken: cancellationToken), cancellationToken);
 
-    /// <summary>Numbers of all segments, ascending; none when there is no container.</summary>
-    /// <exception cref="JournalCorruptedException">One is missing between them.</exception>
+    /// <summary>Lists the segment numbers in ascending order. The list is empty if the container does not exist.</summary>
+    /// <exception cref="JournalCorruptedException">There is a gap in the segment numbers.</exception>
     public async Task<List<long>> ListAsync(CancellationToken cancellationToken)
     {
         List<long> numbers = await AzureErrors.AskAsync(Where, () => ListBlobsAsync(cancellationToken), cancellationToken);
@@ -39,7 +39,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         return numbers;
     }
 
-    /// <summary>The last segment that has a head: one behind it may have been created and not started. Null when there is none.</summary>
+    /// <summary>Returns the last segment that has a header, or null if there is none. A later segment may exist but be empty.</summary>
     public async Task<(long Number, AzureSegmentHead Head)?> FindLastStartedAsync(CancellationToken cancellationToken)
     {
         List<long> numbers = await ListAsync(cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         return null;
     }
 
-    /// <summary>A segment's head; null when the segment does not exist or was not started.</summary>
+    /// <summary>Returns a segment's header, or null if the segment does not exist or is empty.</summary>
     public async Task<AzureSegmentHead?> FindHeadAsync(long number, CancellationToken cancellationToken)
     {
         if (_heads.TryGetValue(number, out AzureSegmentHead? known))
@@ -73,7 +73,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Creates a segment and writes its head, unless another writer has done so.</summary>
+    /// <summary>Creates a segment and writes its header, unless another writer has done so.</summary>
     /// <returns>False when another writer has started it.</returns>
     public async Task<bool> CreateAsync(long number, AzureSegmentHead head)
     {
@@ -84,7 +84,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
         {
-            // It was created and perhaps not started: its first append decides who does.
+            // The blob exists but may still be empty. The first writer to append a header wins.
         }
         if (!await AppendAsync(number, 0, head.ToBytes(), CancellationToken.None))
             return false;
@@ -92,9 +92,9 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         return true;
     }
 
-    /// <summary>Appends one block if the blob is as long as expected.</summary>
-    /// <returns>False when it is not: another writer was here, and nothing of this block was written.</returns>
-    /// <exception cref="RequestFailedException">Whether it was written is unknown.</exception>
+    /// <summary>Appends one block if the blob has the expected length.</summary>
+    /// <returns>False if another writer has appended first, in which case the block was not written.</returns>
+    /// <exception cref="RequestFailedException">It is unknown whether the block was written.</exception>
     public async Task<bool> AppendAsync(long number, long offset, ReadOnlyMemory<byte> block, CancellationToken cancellationToken)
     {
         AppendBlobClient blob = Blob(number);
@@ -107,7 +107,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (error.Status == 412)
         {
-            // A repeated request may have met itself: the first one had arrived and its answer was lost.
+            // A retry may conflict with its own first attempt, if that succeeded but its response was lost.
             byte[] there = new byte[block.Length];
             using var file = new AzureJournalFile(blob);
             int read = await file.ReadAsync(offset, there, cancellationToken);
@@ -115,7 +115,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Ends a segment at its present end, so that no writer can append at the position it remembers.</summary>
+    /// <summary>Seals a segment at its current end, so that no writer can append at a position that it saw earlier.</summary>
     public async Task SealAsync(long number, CancellationToken cancellationToken)
     {
         try
@@ -129,16 +129,16 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (error.ErrorCode == "BlockCountExceedsLimit")
         {
-            // It takes no more appends anyway.
+            // The blob is full, so it cannot be appended to anyway.
         }
     }
 
-    /// <summary>How many blocks a segment has.</summary>
+    /// <summary>Returns the number of blocks in a segment.</summary>
     public async Task<int> CountBlocksAsync(long number, CancellationToken cancellationToken) =>
         (await AzureErrors.AskAsync(Where, () => Blob(number).GetPropertiesAsync(cancellationToken: cancellationToken), cancellationToken))
             .Value.BlobCommittedBlockCount;
 
-    /// <summary>The error for damage in a segment.</summary>
+    /// <summary>Creates the exception for damage in a segment.</summary>
     public JournalCorruptedException Corrupted(long number, long offset, string what) => new(Blob(number).Name, offset, what);
 
     private AzureSegmentHead Know(long number, AzureSegmentHead head)

@@ -2,19 +2,19 @@ using System.Security.Cryptography;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>Where the writer of a journal in Azure appends.</summary>
+/// <summary>The place where the writer of an Azure journal appends.</summary>
 internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint end, int blocks, IncrementalHash hash) : IDisposable
 {
-    /// <summary>Number of the last segment.</summary>
+    /// <summary>The number of the last segment.</summary>
     public long Number { get; } = number;
 
-    /// <summary>Behind its last record.</summary>
+    /// <summary>The point after the segment's last record.</summary>
     public JournalPoint End { get; private set; } = end;
 
-    /// <summary>Blocks it has.</summary>
+    /// <summary>The number of blocks in the segment.</summary>
     public int Blocks { get; private set; } = blocks;
 
-    /// <summary>The records as bytes, and the point behind them.</summary>
+    /// <summary>Encodes the records, and returns their bytes and the point after them.</summary>
     public (byte[] Bytes, JournalPoint End) Lay(IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         byte[] bytes = new byte[checked(records.Sum(record => JournalRecordHeader.Size + record.Length))];
@@ -31,7 +31,7 @@ internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint
         return (bytes, point);
     }
 
-    /// <summary>Notes what was appended.</summary>
+    /// <summary>Advances the tail after a successful append.</summary>
     public void Advance(ReadOnlySpan<byte> bytes, JournalPoint end, int blocks)
     {
         hash.AppendData(bytes);
@@ -39,8 +39,8 @@ internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint
         Blocks += blocks;
     }
 
-    /// <summary>Seals this segment and begins the next, which names this one's length and hash.</summary>
-    /// <returns>Null when another writer was faster.</returns>
+    /// <summary>Seals this segment and starts the next, whose header records this segment's length and hash.</summary>
+    /// <returns>The new tail, or null if another writer won the race.</returns>
     public async Task<AzureTail?> RollAsync(AzureSegments segments)
     {
         if (!await segments.AppendAsync(Number, End.Offset, AzureSegmentHead.Seal, CancellationToken.None))
@@ -49,7 +49,7 @@ internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint
     }
 
     /// <summary>Begins the segment after this one, which must be sealed.</summary>
-    /// <returns>Null when another writer was faster.</returns>
+    /// <returns>The new tail, or null if another writer won the race.</returns>
     public async Task<AzureTail?> BeginNextAsync(AzureSegments segments)
     {
         var header = head.Header.Next(End);
@@ -58,7 +58,7 @@ internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint
     }
 
     /// <summary>Begins a segment.</summary>
-    /// <returns>Null when another writer was faster.</returns>
+    /// <returns>The new tail, or null if another writer won the race.</returns>
     public static async Task<AzureTail?> BeginAsync(AzureSegments segments, long number, AzureSegmentHead head)
     {
         if (!await segments.CreateAsync(number, head))

@@ -5,13 +5,13 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>One entry a blob: the header that records in segments have, and the payload. Errors are the service's own.</summary>
+/// <summary>Stores each entry as one Azure blob with a log record header and the payload. Service errors are not translated.</summary>
 internal sealed class AzureEntries(BlobContainerClient container, AzureNames names, Guid storeId)
 {
     private readonly uint _seed = LogFormat.SeedOf(storeId);
 
-    /// <summary>Writes an entry that must not be there.</summary>
-    /// <returns>Its tag; null when it is there already.</returns>
+    /// <summary>Creates an entry, unless it already exists.</summary>
+    /// <returns>The entry's ETag, or null if it already exists.</returns>
     public async Task<ETag?> CreateAsync(EntryKey key, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
     {
         using var bytes = new PooledPayload(LogRecordHeader.Length, payload.Length);
@@ -28,14 +28,14 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         }
     }
 
-    /// <summary>An entry that is there, as it is there.</summary>
+    /// <summary>Returns the length and ETag of an existing entry.</summary>
     public async Task<AzureHeld> DescribeAsync(EntryKey key, CancellationToken cancellationToken)
     {
         BlobProperties properties = (await Blob(key).GetPropertiesAsync(cancellationToken: cancellationToken)).Value;
         return AzureHeld.Of(properties.ContentLength, properties.ETag);
     }
 
-    /// <summary>Reads an entry; null when it is gone, incomplete, damaged or another one.</summary>
+    /// <summary>Reads an entry. Returns null if it is missing, incomplete, damaged or not the expected entry.</summary>
     public async Task<PooledPayload?> ReadAsync(EntryKey key, int length, CancellationToken cancellationToken)
     {
         var bytes = new PooledPayload(LogRecordHeader.Length, length);
@@ -59,7 +59,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         return null;
     }
 
-    /// <summary>Removes an entry, if it is still the one with this tag where one is given.</summary>
+    /// <summary>Deletes an entry. If an ETag is given, the entry is deleted only if it still matches.</summary>
     public async Task DeleteAsync(EntryKey key, ETag? tag, CancellationToken cancellationToken)
     {
         try
@@ -69,11 +69,11 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         }
         catch (RequestFailedException error) when (error.Status == 412)
         {
-            // It is another one by now.
+            // The entry has been replaced in the meantime.
         }
     }
 
-    /// <summary>Flips bits of one byte of the payload, if it is still the one with this tag.</summary>
+    /// <summary>Flips bits in one byte of the payload, if the entry still has this ETag.</summary>
     public async Task<ETag> FlipAsync(EntryKey key, ETag tag, int index, byte mask, CancellationToken cancellationToken)
     {
         byte[] bytes = (await Blob(key).DownloadContentAsync(cancellationToken)).Value.Content.ToArray();

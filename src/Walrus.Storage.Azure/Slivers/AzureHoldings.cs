@@ -6,39 +6,38 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>An entry in a blob.</summary>
-/// <param name="Length">Bytes of its payload.</param>
-/// <param name="Tag">Which writing of the blob it is.</param>
+/// <summary>An entry that is stored as an Azure blob.</summary>
+/// <param name="Length">The length of the payload in bytes.</param>
+/// <param name="Tag">The blob's ETag, which identifies this version of it.</param>
 internal sealed record AzureHeld(int Length, ETag Tag)
 {
-    /// <summary>From what the service says of the blob.</summary>
+    /// <summary>Creates an instance from the blob's properties.</summary>
     public static AzureHeld Of(long blobLength, ETag tag) =>
         new((int)Math.Clamp(blobLength - LogRecordHeader.Length, 0, SliverStoreLimits.PayloadBytesMax), tag);
 }
 
-/// <summary>The contents of one store: its identity, its blobs, and the index of them in memory.</summary>
+/// <summary>The contents of one store: its id, its Azure blobs, and an in-memory index of them.</summary>
 internal sealed class AzureHoldings(BlobContainerClient container, string prefix, Guid storeId)
 {
     private readonly Lock _writer = new();
     private readonly ExpiryIndex _ends = new();
     private long _liveBytes;
 
-    /// <summary>The store.</summary>
     public Guid StoreId { get; } = storeId;
 
-    /// <summary>Its names.</summary>
+    /// <summary>The naming scheme of the store's Azure blobs.</summary>
     public AzureNames Names { get; } = new(prefix, storeId);
 
-    /// <summary>Its entries as blobs.</summary>
+    /// <summary>The entries in Azure.</summary>
     public AzureEntries Entries { get; } = new(container, new AzureNames(prefix, storeId), storeId);
 
-    /// <summary>Its entries in memory.</summary>
+    /// <summary>The in-memory index of the entries.</summary>
     public EntryIndex<AzureHeld> Index { get; } = new();
 
-    /// <summary>Bytes of payload held.</summary>
+    /// <summary>The total size of the stored payloads.</summary>
     public long LiveBytes => Interlocked.Read(ref _liveBytes);
 
-    /// <summary>Lists what the container holds of the store.</summary>
+    /// <summary>Loads the index by listing the store's blobs in the container.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         await foreach (BlobItem item in container.GetBlobsAsync(BlobTraits.None, BlobStates.None, Names.Everything, cancellationToken))
@@ -50,7 +49,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Enters an entry; false when it is there already.</summary>
+    /// <summary>Adds an entry to the index. Returns false if it already exists.</summary>
     public bool TryAdd(EntryKey key, AzureHeld held)
     {
         lock (_writer)
@@ -63,7 +62,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Strikes an entry; with <paramref name="expected"/> only if it is still that one.</summary>
+    /// <summary>Removes an entry from the index. If <paramref name="expected"/> is given, the entry must still match it.</summary>
     public bool TryRemove(EntryKey key, AzureHeld? expected = null)
     {
         lock (_writer)
@@ -76,7 +75,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Enters an entry that was just written, replacing what was known of it.</summary>
+    /// <summary>Adds or replaces the index entry for a blob that was just written.</summary>
     public void Set(EntryKey key, AzureHeld held)
     {
         lock (_writer)
@@ -86,21 +85,21 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>The end of a blob.</summary>
+    /// <summary>Returns a blob's end epoch.</summary>
     public Epoch? FindEnd(BlobId blob)
     {
         lock (_writer)
             return _ends.Find(blob);
     }
 
-    /// <summary>Notes the end of a blob.</summary>
+    /// <summary>Sets a blob's end epoch.</summary>
     public void SetEnd(BlobId blob, Epoch end)
     {
         lock (_writer)
             _ends.Set(blob, end);
     }
 
-    /// <summary>Forgets the end of a blob.</summary>
+    /// <summary>Removes a blob's end epoch.</summary>
     public void RemoveEnd(BlobId blob)
     {
         lock (_writer)
@@ -114,7 +113,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
             return _ends.ListEnded(now, after, limit);
     }
 
-    /// <summary>Blobs that end at the start of this epoch or before.</summary>
+    /// <summary>Lists the blobs that expire at or before the start of this epoch.</summary>
     public List<BlobId> ListExpired(Epoch now)
     {
         lock (_writer)

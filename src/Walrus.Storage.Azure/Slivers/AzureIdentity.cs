@@ -5,10 +5,10 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>The blob that holds a store's random identity.</summary>
+/// <summary>The blob that holds a store's random id.</summary>
 internal sealed class AzureIdentity(BlobClient blob)
 {
-    /// <summary>The identity that is there, or a new one; of several processes that create it one wins.</summary>
+    /// <summary>Returns the existing id, or creates one. If several processes race to create it, one of them wins.</summary>
     public async Task<Guid> FindOrCreateAsync(Func<Guid> newId, CancellationToken cancellationToken)
     {
         while (true)
@@ -27,7 +27,7 @@ internal sealed class AzureIdentity(BlobClient blob)
         }
     }
 
-    /// <summary>Puts another identity in its place.</summary>
+    /// <summary>Replaces the id.</summary>
     public Task ReplaceAsync(Guid storeId, CancellationToken cancellationToken) =>
         blob.UploadAsync(BinaryData.FromBytes(LogFormat.Header(storeId, number: 0)), overwrite: true, cancellationToken);
 
@@ -40,7 +40,7 @@ internal sealed class AzureIdentity(BlobClient blob)
         }
         catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
         {
-            // Another process was faster: its identity is read next.
+            // Another process created the blob first, so the next read returns its id.
         }
     }
 }

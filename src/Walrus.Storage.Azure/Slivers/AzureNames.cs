@@ -4,30 +4,30 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Names of the blobs of a store. All but the identity blob include the store's identity, so a wiped store
-/// never shows what an earlier one left behind.
+/// Builds the names of a store's blobs. All names except that of the identity blob include the store id, so a wiped store never sees blobs
+/// that were left by its predecessor.
 /// </summary>
-/// <param name="prefix">What all names begin with.</param>
-/// <param name="storeId">The store.</param>
+/// <param name="prefix">The prefix of all names.</param>
+/// <param name="storeId">The id of the store.</param>
 internal sealed class AzureNames(string prefix, Guid storeId)
 {
     private readonly string _store = $"{prefix}{storeId:N}/";
 
-    /// <summary>The blob that holds the identity.</summary>
+    /// <summary>Returns the name of the blob that holds the store id.</summary>
     public static string Identity(string prefix) => prefix + "store";
 
     /// <summary>The prefix of all blob names of the store.</summary>
     public string Everything => _store;
 
-    /// <summary>The blob of an entry.</summary>
+    /// <summary>Returns the name of an entry's blob.</summary>
     public string Entry(EntryKey key) =>
         string.Create(CultureInfo.InvariantCulture, $"{_store}entry/{Convert.ToHexStringLower(key.Blob.Bytes.ToArray())}/{key.Slot:x8}");
 
-    /// <summary>The empty blob whose name says when a blob ends; in the order of epochs.</summary>
+    /// <summary>Returns the name of the empty marker blob that records an end epoch. These names sort by epoch.</summary>
     public string End(Epoch end, BlobId blob) =>
         string.Create(CultureInfo.InvariantCulture, $"{_store}end/{end.Value:D10}/{Convert.ToHexStringLower(blob.Bytes.ToArray())}");
 
-    /// <summary>Reads the name of an entry.</summary>
+    /// <summary>Parses the name of an entry's blob.</summary>
     public bool TryParseEntry(string name, out EntryKey key)
     {
         key = default;
@@ -38,7 +38,7 @@ internal sealed class AzureNames(string prefix, Guid storeId)
         return true;
     }
 
-    /// <summary>Reads the name that says when a blob ends.</summary>
+    /// <summary>Parses the name of an end epoch marker.</summary>
     public bool TryParseEnd(string name, out Epoch end, out BlobId blob)
     {
         (end, blob) = (default, default);

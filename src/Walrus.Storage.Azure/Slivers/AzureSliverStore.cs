@@ -8,8 +8,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// The sliver store of release 1.1, for programs that were written against it: one Azure blob for each entry, and an index in memory.
-/// The server writes bundles instead. Once it has opened a store, this class refuses that store.
+/// The sliver store of release 1.1, kept for programs that were written against it. It stores one Azure blob per entry, and keeps its index
+/// in memory. The server writes bundles instead, and this class rejects any store that the server has opened.
 /// </summary>
 public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
 {
@@ -29,12 +29,12 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     public Guid StoreId => _held.StoreId;
 
     /// <summary>Opens the store in this container, or creates one.</summary>
-    /// <param name="container">The container; created when it does not exist.</param>
-    /// <param name="prefix">What the names of the store's blobs begin with, one for each node: <c>node-3/</c>.</param>
-    /// <param name="newId">Makes store identities; the operating system's generator when null.</param>
-    /// <param name="cancellationToken">Stops opening.</param>
-    /// <exception cref="StoreUnreachableException">The service does not answer.</exception>
-    /// <exception cref="StorageFormatException">It was written by another version.</exception>
+    /// <param name="container">The container, which is created if it does not exist.</param>
+    /// <param name="prefix">The prefix of the store's blob names, which is unique to each node, such as <c>node-3/</c>.</param>
+    /// <param name="newId">Generates store ids. If null, the operating system's random number generator is used.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreUnreachableException">The service does not respond.</exception>
+    /// <exception cref="StorageFormatException">The store has an unsupported format version.</exception>
     public static async ValueTask<AzureSliverStore> OpenAsync(
         BlobContainerClient container, string prefix, Func<Guid>? newId = null, CancellationToken cancellationToken = default)
     {
@@ -60,16 +60,16 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     /// <inheritdoc/>
     public bool ContainsSliver(SliverKey key) => _held.Index.Contains(EntryKey.Sliver(key));
 
-    /// <summary>Does nothing: what was put or deleted is durable when its task completes.</summary>
+    /// <summary>Does nothing, because puts and deletes are durable when they complete.</summary>
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
-    /// <exception cref="StoreUnreachableException">The service does not answer.</exception>
+    /// <exception cref="StoreUnreachableException">The service does not respond.</exception>
     public ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         ReadAsync(EntryKey.Metadata(blob), cancellationToken);
 
     /// <inheritdoc/>
-    /// <exception cref="StoreUnreachableException">The service does not answer.</exception>
+    /// <exception cref="StoreUnreachableException">The service does not respond.</exception>
     public ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
         ReadAsync(EntryKey.Sliver(key), cancellationToken);
 
@@ -155,7 +155,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
         await GuardAsync(async () =>
         {
             Guid storeId = _newId();
-            // From here on the store is empty, whatever becomes of the rest.
+            // Once the id is replaced, the store is empty, even if deleting the old blobs fails.
             await new AzureIdentity(_container.GetBlobClient(AzureNames.Identity(_prefix))).ReplaceAsync(storeId, cancellationToken);
             _held = new AzureHoldings(_container, _prefix, storeId);
             IAsyncEnumerable<BlobItem> oldBlobs =
@@ -217,7 +217,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
                 holdings.Set(key, new AzureHeld(payload.Length, tag));
                 return true;
             }
-            // Another caller was faster, or the answer to an earlier upload was lost; it is verified when it is read.
+            // Another caller created the entry first, or the response to an earlier upload was lost. It is verified when it is read.
             holdings.TryAdd(key, await holdings.Entries.DescribeAsync(key, cancellationToken));
             return false;
         });
@@ -227,7 +227,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     {
         AzureHoldings held = _held;
         int removed = await DeleteAsync([.. blobs.SelectMany(held.Index.EntriesOf)], cancellationToken);
-        // The ends go last: whatever is cut short is found again by them.
+        // Delete the end epoch markers last, so that an interrupted deletion can be found and resumed.
         return await GuardAsync(async () =>
         {
             await Parallel.ForEachAsync(blobs, Parallelism(cancellationToken), async (blob, token) =>
@@ -261,7 +261,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     private static ParallelOptions Parallelism(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = DeletesAtOnce, CancellationToken = cancellationToken };
 
-    /// <summary>Translates the service's refusals and outages into the store's errors.</summary>
+    /// <summary>Translates the service's errors and outages into the store's exceptions.</summary>
     private async ValueTask<T> GuardAsync<T>(Func<Task<T>> write)
     {
         try

@@ -5,14 +5,14 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>The place of one sliver, or of the metadata, in its bundle.</summary>
+/// <summary>The location of a sliver, or of the metadata, within its bundle.</summary>
 internal readonly record struct BundlePart(uint Slot, int Offset, int Length, uint Checksum);
 
 /// <summary>One Azure blob with entries of one Walrus blob. It never changes after its upload.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Size">Its length in bytes.</param>
+/// <param name="Name">The bundle's name.</param>
+/// <param name="Size">The bundle's length in bytes.</param>
 /// <param name="Parts">The parts that the store still holds, in the order of their offsets.</param>
-/// <param name="HasHoles">Whether it also has deleted parts.</param>
+/// <param name="HasHoles">Whether the bundle also contains deleted parts.</param>
 internal sealed record Bundle(BundleName Name, int Size, BundlePart[] Parts, bool HasHoles = false)
 {
     public IEnumerable<uint> Slots => Parts.Select(static part => part.Slot);
@@ -31,16 +31,16 @@ internal sealed record Bundle(BundleName Name, int Size, BundlePart[] Parts, boo
     }
 }
 
-/// <summary>Names a bundle. No name is used twice, so an upload or a deletion can be repeated or arrive late.</summary>
+/// <summary>Identifies a bundle. Names are never reused, so an upload or deletion can safely be repeated or arrive late.</summary>
 /// <param name="Store">The store's id.</param>
 /// <param name="Generation">The store's generation when the upload began; 0 for an entry that release 1.1 wrote.</param>
-/// <param name="Number">Grows within a generation. For an entry of release 1.1, it is the slot.</param>
-/// <param name="Blob">The blob whose entries it has.</param>
+/// <param name="Number">A sequence number that increases within a generation. For an entry from release 1.1, it is the slot.</param>
+/// <param name="Blob">The Walrus blob whose entries the bundle contains.</param>
 internal readonly record struct BundleName(Guid Store, uint Generation, uint Number, BlobId Blob)
 {
     public bool IsLegacy => Generation == 0;
 
-    /// <summary>Grows with each upload. Of two copies of an entry, the later one counts.</summary>
+    /// <summary>A value that increases with each upload. If an entry has two copies, the later one wins.</summary>
     public ulong Order => (ulong)Generation << 32 | Number;
 
     /// <summary>The name in the container, without the node's prefix.</summary>

@@ -4,25 +4,25 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>A sliver or metadata on its way into a bundle.</summary>
+/// <summary>A sliver or metadata to be written to a bundle.</summary>
 internal readonly record struct NewPart(uint Slot, ReadOnlyMemory<byte> Bytes);
 
-/// <summary>The bytes of a bundle: a table, and then the parts. See <c>docs/reference/storage-format.md</c>.</summary>
+/// <summary>The layout of a bundle, which is a table followed by the parts. See <c>docs/reference/storage-format.md</c>.</summary>
 internal static class BundleFormat
 {
-    /// <summary>A copy of the table must fit into the 8 KiB that Azure allows for metadata, in Base64.</summary>
+    /// <summary>The maximum number of parts. A Base64 copy of the table must fit in the 8 KiB that Azure allows for metadata.</summary>
     public const int MaxParts = 448;
 
     public const int MaxTableLength = FrameLength + MaxParts * RowLength;
 
     private const int FrameLength = 12, RowLength = 12;
 
-    // Only a single part may be longer.
+    // Only a bundle with a single part may exceed this size.
     private const int MaxPayloadBytes = 16 << 20;
 
     private static ReadOnlySpan<byte> Magic => "WSB1"u8;
 
-    /// <summary>Cuts parts into bundles, and keeps their order.</summary>
+    /// <summary>Splits parts into bundles, preserving their order.</summary>
     public static List<List<NewPart>> Split(IEnumerable<NewPart> parts)
     {
         List<List<NewPart>> bundles = [];
@@ -58,7 +58,7 @@ internal static class BundleFormat
         return table.ToArray();
     }
 
-    /// <summary>Reads the table with which these bytes begin; null if it is damaged, or belongs to another name.</summary>
+    /// <summary>Parses the table at the start of the bytes. Returns null if it is damaged or belongs to a different bundle.</summary>
     public static Bundle? TryReadTable(BundleName name, ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < FrameLength || !bytes.StartsWith(Magic))
@@ -83,7 +83,7 @@ internal static class BundleFormat
         return ChecksumOf(name, table.Since(0)) == table.U32() ? new Bundle(name, (int)offset, parts) : null;
     }
 
-    /// <summary>The bytes before a part that <see cref="IsIntact"/> needs.</summary>
+    /// <summary>Returns the number of header bytes before a part that <see cref="IsIntact"/> needs.</summary>
     public static int HeaderLength(BundleName name) => name.IsLegacy ? LogRecordHeader.Length : 0;
 
     public static bool IsIntact(BundleName name, BundlePart part, PooledPayload bytes)

@@ -2,20 +2,20 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>Uploads bundles and enters them in the index. Uploads run side by side, unless they have an entry in common.</summary>
+/// <summary>Uploads bundles and adds them to the index. Uploads run concurrently, unless they have an entry in common.</summary>
 internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
 {
     private readonly List<Upload> _running = [];
     private readonly List<(BundleName Copy, BundleName Original)> _failedCopies = [];
     private volatile uint _started;
 
-    /// <summary>The uploads since the store was opened.</summary>
+    /// <summary>The number of uploads that have started since the store was opened.</summary>
     public uint Started => _started;
 
     /// <summary>Why the last upload failed; null if it did not.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>The first generation that may have, or still gain, a bundle that the index does not know.</summary>
+    /// <summary>Returns the first generation that may have, or may still get, a bundle that is not in the index.</summary>
     public uint FindOpenGeneration()
     {
         lock (_running)
@@ -28,8 +28,8 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
     }
 
     /// <summary>
-    /// A copy whose upload failed may exist, and a process that takes the store over would prefer it to its original. So it becomes
-    /// garbage only with the original.
+    /// Marks failed copies as garbage once their originals are gone. A copy whose upload failed may still exist, and a process that takes
+    /// over the store would prefer it to the original, so it must not be deleted earlier.
     /// </summary>
     public void DiscardFailedCopies()
     {
@@ -47,28 +47,28 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
         }
     }
 
-    /// <summary>Waits for the running uploads. While the index is incomplete, no others begin.</summary>
+    /// <summary>Waits for the running uploads. No new uploads start while the index is incomplete.</summary>
     public Task DrainAsync(CancellationToken cancellationToken)
     {
         lock (_running)
             return Task.WhenAll(_running.ConvertAll(static upload => upload.Ended.Task)).WaitAsync(cancellationToken);
     }
 
-    /// <summary>Stores those of the parts that are not held yet as one bundle, and returns their number.</summary>
+    /// <summary>Uploads the parts that are not stored yet as one bundle, and returns their number.</summary>
     public async Task<int> PutAsync(BlobId blob, List<NewPart> parts, CancellationToken cancellationToken)
     {
         Upload upload = await BeginAsync(blob, parts, cancellationToken);
         try
         {
             List<NewPart> lacking = [.. parts.ExceptBy(index.Find(blob).Slots, static part => part.Slot)];
-            // Azure charges for an upload that has begun, so it is finished even if the caller leaves.
+            // Azure charges for an upload once it has started, so finish it even if the caller cancels.
             if (lacking.Count > 0)
                 index.Add([await UploadAsync(upload.Name, lacking, CancellationToken.None)]);
             return lacking.Count;
         }
         catch (StoreUnwritableException)
         {
-            // It may have arrived all the same.
+            // The upload may have succeeded despite the error.
             index.SetGarbage(upload.Name.Path, true);
             throw;
         }

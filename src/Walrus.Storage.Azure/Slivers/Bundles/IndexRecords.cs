@@ -3,9 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>What the index knows of one blob. No slot occurs twice.</summary>
-/// <param name="End">Its noted end; 0 if it has none.</param>
-/// <param name="Bundles">Its bundles. Those without parts become garbage when the record is written.</param>
+/// <summary>The index record of one blob. No slot occurs twice.</summary>
+/// <param name="End">The blob's recorded end epoch, or 0 if it has none.</param>
+/// <param name="Bundles">The blob's bundles. Bundles without parts become garbage when the record is written.</param>
 internal sealed record BlobRecord(Epoch End, Bundle[] Bundles)
 {
     public static BlobRecord Empty { get; } = new(End: default, Bundles: []);
@@ -32,7 +32,7 @@ internal sealed record BlobRecord(Epoch End, Bundle[] Bundles)
         return null;
     }
 
-    /// <summary>Adds the bundles that it lacks. Of two copies of an entry, the later one stays.</summary>
+    /// <summary>Adds the bundles that are not in the record yet. If an entry has two copies, the later one is kept.</summary>
     public BlobRecord With(IEnumerable<Bundle> added)
     {
         HashSet<uint> taken = [];
@@ -83,8 +83,8 @@ internal sealed record BlobRecord(Epoch End, Bundle[] Bundles)
     }
 }
 
-/// <summary>How the index relates to the container.</summary>
-/// <param name="Id">Changes when entries may be missing that the node does not know of.</param>
+/// <summary>The state of the index relative to the container.</summary>
+/// <param name="Id">Changes when entries may have been lost without the node's knowledge.</param>
 internal sealed record IndexHeader(Guid Id)
 {
     /// <summary>The store's address. A copy in another account has the same stamp, but may be incomplete.</summary>
@@ -99,13 +99,13 @@ internal sealed record IndexHeader(Guid Id)
     /// <summary>The first generation that may have bundles which the index lacks; 0 until the whole store has been listed.</summary>
     public uint ReplayFrom { get; init; }
 
-    /// <summary>Where the listing of the whole store continues; empty at its start.</summary>
+    /// <summary>The continuation token for listing the whole store. It is empty at the start.</summary>
     public string Continuation { get; init; } = "";
 
     /// <summary>The bundle that was added last.</summary>
     public BundleName Newest { get; init; }
 
-    /// <summary>How often single entries were dropped, which the node has to heal.</summary>
+    /// <summary>The number of times that individual entries were dropped, which the node must then recover.</summary>
     public ulong Losses { get; init; }
 
     public bool Knows(StoreStamp stamp) => stamp == Stamp || stamp == NextStamp;
@@ -134,7 +134,7 @@ internal sealed record IndexHeader(Guid Id)
     };
 }
 
-/// <summary>Sums over all records, so that no question about them visits every blob.</summary>
+/// <summary>Running totals over all records, so that statistics do not require a scan of every blob.</summary>
 internal sealed class IndexTotals
 {
     private Dictionary<uint, long> _bySlot = [];
@@ -142,7 +142,7 @@ internal sealed class IndexTotals
 
     public long Count(uint slot) => _bySlot.GetValueOrDefault(slot);
 
-    /// <summary>Counts a record in with a sign of 1, and out with -1.</summary>
+    /// <summary>Adds a record to the totals if the sign is 1, or subtracts it if the sign is -1.</summary>
     public void Add(BlobRecord record, int sign)
     {
         _blobs += record.Bundles is [] ? 0 : sign;

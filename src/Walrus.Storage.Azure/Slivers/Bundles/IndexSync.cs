@@ -5,8 +5,8 @@ using Azure.Storage.Blobs.Models;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// Keeps the index true to the container, by the <see cref="StoreStamp"/>. An index that knows the stamp lists only the newest
-/// generations. Any other is rebuilt. For one caller at a time.
+/// Keeps the index consistent with the container, using the <see cref="StoreStamp"/>. If the index has the current stamp, only the newest
+/// generations are listed. Otherwise, the index is rebuilt. Not thread-safe.
 /// </summary>
 internal sealed class IndexSync(BundleContainer container, BundleIndex index)
 {
@@ -16,19 +16,19 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
 
     public Guid Opening { get; } = BundleIndex.NewId();
 
-    /// <summary>The generation that the opening found.</summary>
+    /// <summary>The store's generation when it was opened.</summary>
     public uint OpenedAt { get; private set; }
 
-    /// <summary>Why this process must no longer write or confirm; null while the stamp is its own.</summary>
+    /// <summary>The reason why this process must stop writing and confirming, or null while it owns the stamp.</summary>
     public string? LostOwnership => _lostOwnership;
 
     public int Rebuilds { get; private set; }
 
-    /// <summary>The listed bundles whose table is damaged.</summary>
+    /// <summary>The number of listed bundles whose table is damaged.</summary>
     public int Unreadable { get; private set; }
 
-    /// <summary>Takes the store over, or creates it.</summary>
-    /// <exception cref="StorageFormatException">The index has slivers of another account, and this one has no store.</exception>
+    /// <summary>Takes ownership of the store, or creates it.</summary>
+    /// <exception cref="StorageFormatException">The index refers to slivers in another account, and this account has no store.</exception>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
         bool hasIndex = index.TryOpen();
@@ -55,7 +55,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         }
     }
 
-    /// <exception cref="StoreUnreachableException">The stamp is no longer that of this process.</exception>
+    /// <exception cref="StoreUnreachableException">This process no longer owns the stamp.</exception>
     public async Task<(StoreStamp Stamp, ETag Tag)> RequireOwnershipAsync(CancellationToken cancellationToken)
     {
         if (await container.ReadStampAsync(cancellationToken) is not { } found || !index.Header.Knows(found.Stamp))
@@ -64,7 +64,9 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         return found;
     }
 
-    /// <summary>Begins a generation. That outdates every earlier copy of the index, and proves that the store is still ours.</summary>
+    /// <summary>
+    /// Starts a new generation, which invalidates earlier copies of the index and proves that this process owns the store.
+    /// </summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         (StoreStamp stamp, ETag tag) = await RequireOwnershipAsync(cancellationToken);
@@ -80,7 +82,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         await CatchUpAsync(cancellationToken);
     }
 
-    /// <summary>Rebuilds an index that has failed, or continues with that.</summary>
+    /// <summary>Rebuilds a failed index, or resumes an interrupted rebuild.</summary>
     public async Task RepairAsync(CancellationToken cancellationToken)
     {
         if (index.Failure is not null)
@@ -93,7 +95,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         await CatchUpAsync(cancellationToken);
     }
 
-    /// <summary>A wrong connection string could give all nodes empty stores at once.</summary>
+    /// <summary>Guards against a wrong connection string, which could give all nodes empty stores at once.</summary>
     private void RequireSameAccount()
     {
         if (index.Header.Location == container.Location || index.GetStatistics().Blobs == 0)
@@ -126,7 +128,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         return index.Find(newest.Blob).Find(newest) is null || await container.ExistsAsync(newest, cancellationToken);
     }
 
-    /// <summary>The index learns the stamp first, so that it stays valid wherever a crash comes.</summary>
+    /// <summary>Writes the next stamp. It is saved in the index first, so that the index stays valid after a crash at any point.</summary>
     private async Task WriteNextAsync(StoreStamp found, ETag? tag, Guid store, CancellationToken cancellationToken)
     {
         StoreStamp next = new(store, Opening, checked(found.Generation + 1));
@@ -159,7 +161,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         }
     }
 
-    /// <summary>This may take longer than a supervisor waits for a start, so the next start continues it.</summary>
+    /// <summary>Lists the whole store. This may exceed a supervisor's startup timeout, so progress is saved for the next start.</summary>
     private async Task ListEverythingAsync(Guid store, CancellationToken cancellationToken)
     {
         string? continuation = index.Header.Continuation is { Length: > 0 } saved ? saved : null;

@@ -4,15 +4,15 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// The contents of a store's identity blob. The stamp changes at each opening and before any bundle is deleted. So an index that knows
-/// the current stamp can lack only the newest uploads.
+/// The contents of a store's identity blob. The stamp changes whenever the store is opened and before any bundle is deleted, so an index
+/// with the current stamp can be missing only the newest uploads.
 /// </summary>
 /// <param name="Store">The store's id.</param>
-/// <param name="Owner">The opening that may write and delete.</param>
-/// <param name="Generation">Grows by one with each change; 0 in a store that release 1.1 left.</param>
+/// <param name="Owner">Identifies the open instance that may write and delete.</param>
+/// <param name="Generation">Increases by one with each change. It is 0 in a store from release 1.1.</param>
 internal readonly record struct StoreStamp(Guid Store, Guid Owner, uint Generation)
 {
-    // Earlier releases would not see the bundles. They refuse this version.
+    // Earlier releases would not see the bundles, so this version makes them reject the store.
     private const uint Version = 4;
     private const int VersionOffset = 8, StampOffset = 16, ChecksumOffset = 60;
 
