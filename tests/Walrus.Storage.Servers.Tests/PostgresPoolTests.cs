@@ -55,7 +55,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
             """;
         using PostgresPool pool = PostgresPool.Acquire(await server.CreateDatabaseAsync());
         await using NpgsqlDataSource unpooled = pool.CreateSessions();
-        // The second query gets a connection that has been back in the pool.
+        // The second query reuses a connection that was returned to the pool.
         foreach (NpgsqlDataSource source in new[] { pool.Source, pool.Source, unpooled })
             Assert.InRange(await AskAsync<int>(source, Seconds), 1, 15);
     }

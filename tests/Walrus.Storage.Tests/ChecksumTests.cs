@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>CRC-32C with the examples of RFC 3720, appendix B.4.</summary>
+/// <summary>Tests CRC-32C against the examples in RFC 3720, appendix B.4.</summary>
 public sealed class ChecksumTests
 {
     [Fact]
@@ -44,7 +44,7 @@ public sealed class ChecksumTests
         }
     }
 
-    /// <summary>The remainder of the reflected polynomial 0x1EDC6F41, bit by bit.</summary>
+    /// <summary>A bit-by-bit reference implementation that uses the reflected polynomial 0x1EDC6F41.</summary>
     private static uint Defined(ReadOnlySpan<byte> bytes, uint seed)
     {
         uint crc = ~seed;

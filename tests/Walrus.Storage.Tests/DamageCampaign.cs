@@ -5,8 +5,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests;
 
 /// <summary>
-/// Random bits of random files of a store (segments, identity, and the index with its manifest, tables, options and names) and of a
-/// journal: whatever it hits, no wrong byte is given out, and nothing is missing without a word.
+/// Flips random bits in random files of a journal and of a store, including its segments, identity and all index files. Reads must never
+/// return wrong bytes, and no data may be lost silently.
 /// </summary>
 public sealed class DamageCampaign : IDisposable
 {
@@ -63,7 +63,7 @@ public sealed class DamageCampaign : IDisposable
 
     private async Task FillStoreAsync()
     {
-        // Closed and opened, so that the index has several tables.
+        // Reopen the store for each part, so that the index has several tables.
         for (int part = 0; part < 3; part++)
         {
             await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Whole, StoreOptions, Cancel);
@@ -86,7 +86,7 @@ public sealed class DamageCampaign : IDisposable
             }
             catch (SliverCorruptedException)
             {
-                // Found: counted below.
+                // The damage was detected, and is counted below.
             }
         }
 

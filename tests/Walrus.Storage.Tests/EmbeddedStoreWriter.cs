@@ -4,12 +4,12 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>What the second process writes, in an order that depends on nothing but how many rounds there were.</summary>
+/// <summary>The workload of the second process. Its writes depend only on the round number.</summary>
 internal static class EmbeddedStoreWriter
 {
     public static readonly EmbeddedStoreOptions Options = new() { SegmentBytes = 64 << 10 };
 
-    /// <summary>Each round puts one blob, now and then takes one away, flushes and says its number; goes on until killed.</summary>
+    /// <summary>Runs until the process is killed. Each round puts a blob, sometimes deletes one, flushes, and prints its number.</summary>
     public static async Task RunAsync(string folder, int first)
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder, Options);
@@ -36,7 +36,7 @@ internal static class EmbeddedStoreWriter
     public static IEnumerable<SliverKey> Keys(int round) =>
         Enumerable.Range(0, 4).Select(i => new SliverKey(BlobOf(round), new ShardIndex(i / 2), (Axis)(i % 2)));
 
-    /// <summary>The round whose blob this one deletes.</summary>
+    /// <summary>Returns the round whose blob the given round deletes, if any.</summary>
     public static int? DeletedBy(int round) => round % 3 == 2 ? round - 2 : null;
 
     public static byte[] PayloadOf(SliverKey key) =>

@@ -3,7 +3,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>A server whose stop takes too long exits while its stores are still closing.</summary>
+/// <summary>A server that takes too long to stop exits while its stores are still closing.</summary>
 [Suite(Suite.Crashes)]
 public sealed class ExitTests
 {

@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>When the system refuses to let files grow, writes are refused, reads go on, and with room again so do writes.</summary>
+/// <summary>When files cannot grow, writes fail and reads still work. Writes succeed again once there is space.</summary>
 public sealed class FullDiskTests : IDisposable
 {
     private const int Kilobytes = 1000;
@@ -19,7 +19,7 @@ public sealed class FullDiskTests : IDisposable
     public async Task A_full_disk_refuses_writes_serves_reads_and_takes_writes_again_once_there_is_room()
     {
         (int slivers, int records) = await FillAsync();
-        // As much as fits: what is refused at half the room is a fault of ours and not of the disk.
+        // The limit must be nearly reached. Rejecting writes much earlier would be a bug in the store.
         Assert.InRange(slivers, 48, 51);
         Assert.InRange(records, 48, 51);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(
@@ -36,7 +36,7 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal(records + 1, await FullDiskWriter.CountAsync(journal));
     }
 
-    /// <summary>How many slivers and records the other process got in, and could read again while there was no more room.</summary>
+    /// <summary>Returns how many slivers and records the other process wrote and could read back while the disk was full.</summary>
     private async Task<(int Slivers, int Records)> FillAsync()
     {
         await using SecondProcess filling = SecondProcess.StartFilling(_folder.Path, Kilobytes);

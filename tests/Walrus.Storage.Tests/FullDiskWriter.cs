@@ -4,13 +4,13 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>What the second process does on a disk that gets full.</summary>
+/// <summary>The workload of a second process that fills up its disk.</summary>
 internal static class FullDiskWriter
 {
-    /// <summary>Larger than the disk allows, so that it is the disk that ends it.</summary>
+    /// <summary>Segments are larger than the file size limit, so that writes run into that limit.</summary>
     public static readonly EmbeddedStoreOptions StoreOptions = new() { SegmentBytes = 64 << 20 };
 
-    /// <summary>Fills both to the end, and says of each how much it took and, once it was all read again, how much it holds.</summary>
+    /// <summary>Fills a store and a journal. For each, prints how many entries were written and how many can be read back.</summary>
     public static async Task RunAsync(string folder)
     {
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(SecondProcess.StoreOf(folder), StoreOptions))
@@ -25,7 +25,7 @@ internal static class FullDiskWriter
 
     public static byte[] PayloadOf(int i) => Bytes.Random(i, 20_000);
 
-    /// <summary>How many slivers, from the first on, are there with their bytes.</summary>
+    /// <summary>Counts the consecutive slivers, starting at the first, that have the expected bytes.</summary>
     public static async Task<int> CountAsync(EmbeddedSliverStore store)
     {
         int held = 0;
@@ -35,7 +35,7 @@ internal static class FullDiskWriter
         return held;
     }
 
-    /// <summary>How many records are there with their bytes.</summary>
+    /// <summary>Counts the records, and verifies their bytes.</summary>
     public static async Task<int> CountAsync(LocalLedgerJournal journal)
     {
         int held = 0;

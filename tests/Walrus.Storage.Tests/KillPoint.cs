@@ -3,10 +3,10 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>Before which operation a process is killed.</summary>
-/// <param name="Subject">What it writes: store, rewriting of a store, journal or snapshots.</param>
-/// <param name="Kind">Kind of operation.</param>
-/// <param name="Count">Which of its kind, from 1.</param>
+/// <summary>Identifies the device operation before which a process is killed.</summary>
+/// <param name="Subject">The workload: store, rewriting, journal or snapshots.</param>
+/// <param name="Kind">The kind of operation.</param>
+/// <param name="Count">The 1-based occurrence of that kind of operation.</param>
 internal sealed record KillPoint(string Subject, DeviceOperationKind Kind, int Count)
 {
     public static KillPoint Parse(string text)

@@ -9,8 +9,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests;
 
 /// <summary>
-/// The table of points at which a real process is killed between receiving something and having said that it is durable: nothing
-/// acknowledged is lost, nothing is there that was not written, and the next process goes on.
+/// Kills a real process at each listed point between receiving data and acknowledging it as durable. No acknowledged data may be lost, no
+/// unwritten data may appear, and the next process must be able to continue.
 /// </summary>
 public sealed class KillPointTests : IDisposable
 {
@@ -20,7 +20,7 @@ public sealed class KillPointTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>The operation before which the process dies; the one before it has been done.</summary>
+    /// <summary>The operations before which the process is killed. In each case, the previous operation has completed.</summary>
     public static TheoryData<string, string, DeviceOperationKind, int> Points => new()
     {
         { "lock not taken", "store", DeviceOperationKind.Lock, 1 },

@@ -8,13 +8,13 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>What the second process does until it comes to the point at which it kills itself.</summary>
+/// <summary>The workload that the second process runs until it reaches its kill point and kills itself.</summary>
 internal static class KillPointWriter
 {
     public const int RewrittenBlobs = 240;
     private const int Rounds = 8;
 
-    // Two records fill a segment, so that segments are begun on the way.
+    // Two records fill a segment, so the workload also creates new segments.
     public static readonly EmbeddedStoreOptions StoreOptions = new() { SegmentBytes = 1300 };
     public static readonly EmbeddedStoreOptions RewritingOptions = new() { SegmentBytes = 64 << 10, RewriteBytesPerSecond = long.MaxValue };
     public static readonly LocalJournalOptions JournalOptions = new() { SegmentBytes = 900 };
@@ -61,14 +61,14 @@ internal static class KillPointWriter
         }
     }
 
-    /// <summary>Every tenth blob lives on, scattered over segments of which the rest is deleted.</summary>
+    /// <summary>Keeps every twentieth blob, so that live records are scattered over mostly deleted segments.</summary>
     private static async Task RewriteStoreAsync(FaultyDevice device, string folder, Action onRewriting)
     {
         await using EmbeddedSliverStore store =
             await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), RewritingOptions);
         for (int i = 0; i < RewrittenBlobs; i++)
         {
-            // With metadata it is a bundle.
+            // A put that includes metadata is written as a bundle.
             await store.PutTogetherAsync([KeyOf(i)], _ => Bytes.Random(i, 1000), i % 3 == 0 ? null : [1]);
             await store.SetEndAsync(KeyOf(i).Blob, new Epoch(LivesOn(i) ? 9u : 2u));
         }

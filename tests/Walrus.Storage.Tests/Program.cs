@@ -2,7 +2,7 @@ using Xunit.MicrosoftTestingPlatform;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>Runs the tests, or is the second process of one of them.</summary>
+/// <summary>Runs the tests, or acts as the second process of a test.</summary>
 internal static class Program
 {
     public static async Task<int> Main(string[] arguments)

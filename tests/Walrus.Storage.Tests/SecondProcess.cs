@@ -7,7 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>This program started once more, to hold a journal and a sliver store open, or to append, until it is killed.</summary>
+/// <summary>A second instance of this program, which holds a journal and a sliver store open, or writes, until it is killed.</summary>
 internal sealed class SecondProcess : IAsyncDisposable
 {
     private const string FolderVariable = "WALRUS_STORAGE_TESTS_HOLD";
@@ -26,7 +26,7 @@ internal sealed class SecondProcess : IAsyncDisposable
 
     public static string StoreOf(string folder) => Path.Combine(folder, "store");
 
-    /// <summary>Returns once the other process holds both.</summary>
+    /// <summary>Starts the process, and returns once it holds both the journal and the store.</summary>
     public static async Task<SecondProcess> StartAsync(string folder, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardInput = true, RedirectStandardOutput = true };
@@ -38,7 +38,8 @@ internal sealed class SecondProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts a process that puts, ends, deletes and flushes in a loop from a seed, and says each number once its flush has returned.
+    /// Starts a process that puts, deletes and flushes in a loop, beginning at the given round. It prints each round's number after the
+    /// flush.
     /// </summary>
     public static SecondProcess StartWriting(string folder, int seed)
     {
@@ -48,24 +49,21 @@ internal sealed class SecondProcess : IAsyncDisposable
         return new SecondProcess(Process.Start(start)!);
     }
 
-    /// <summary>
-    /// Starts a process that fills journal and store until the system lets no file grow beyond so many KiB, then reads what they hold.
-    /// </summary>
+    /// <summary>Starts a process that fills a journal and a store up to a file size limit in KiB, and then reads them back.</summary>
     public static SecondProcess StartFilling(string folder, int kilobytes)
     {
-        // The system's signal would end the process; without it the write fails, as on a full disk.
+        // SIGXFSZ would terminate the process. With the signal ignored, the write fails as on a full disk.
         string[] limited = ["-c", $"trap '' XFSZ; ulimit -f {kilobytes * 2}; exec \"$0\"", Environment.ProcessPath!];
         var start = new ProcessStartInfo("/bin/sh", limited) { RedirectStandardOutput = true };
         start.Environment[FolderVariable] = folder;
         start.Environment[FillingVariable] = "1";
-        // Compiled code would be kept in a file of memory, which may not grow either.
+        // With W^X enabled, compiled code is kept in a memory-backed file, which the size limit would also restrict.
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
         return new SecondProcess(Process.Start(start)!);
     }
 
     /// <summary>
-    /// Runs a process that writes until it kills itself at a point, in the way that nothing of it has a last word, and returns what it
-    /// said.
+    /// Runs a process that writes until it kills itself at the given point without any cleanup, and returns its output lines.
     /// </summary>
     public static async Task<string[]> RunUntilKilledAsync(string folder, KillPoint point, CancellationToken cancellationToken)
     {
@@ -110,20 +108,20 @@ internal sealed class SecondProcess : IAsyncDisposable
         return process.ExitCode;
     }
 
-    /// <summary>The next line it says; null when it has ended.</summary>
+    /// <summary>Reads the next line of output, or returns null if the process has exited.</summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken) =>
         await _process.StandardOutput.ReadLineAsync(cancellationToken);
 
-    /// <summary>Ends it the hard way, wherever it is, and returns what it had still said.</summary>
+    /// <summary>Kills the process immediately, and returns its remaining output lines.</summary>
     public async Task<string[]> KillAsync(CancellationToken cancellationToken)
     {
         _process.Kill();
         string rest = await _process.StandardOutput.ReadToEndAsync(cancellationToken);
-        // The last line may be cut.
+        // The last line may be incomplete.
         return rest.Split(Environment.NewLine)[..^1];
     }
 
-    /// <summary>Has the other process append one record and flush one sliver; returns once both are durable.</summary>
+    /// <summary>Makes the other process append one record and flush one sliver, and returns once both are durable.</summary>
     public async Task AppendAsync(string text, CancellationToken cancellationToken)
     {
         await _process.StandardInput.WriteLineAsync(text.AsMemory(), cancellationToken);
@@ -131,7 +129,7 @@ internal sealed class SecondProcess : IAsyncDisposable
         Assert.Equal("durable", await _process.StandardOutput.ReadLineAsync(cancellationToken));
     }
 
-    /// <summary>Ends it the hard way.</summary>
+    /// <summary>Kills the process.</summary>
     public async ValueTask DisposeAsync()
     {
         _process.Kill();
@@ -139,7 +137,7 @@ internal sealed class SecondProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    /// <summary>What the second process does in place of running tests; null in the first.</summary>
+    /// <summary>Starts the second process's workload instead of the tests. Returns null in the main test process.</summary>
     public static Task? HoldWhenAsked()
     {
         if (Environment.GetEnvironmentVariable(FolderVariable) is not { } folder)

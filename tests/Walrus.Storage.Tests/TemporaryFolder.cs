@@ -1,13 +1,13 @@
 namespace Walrus.Storage.Tests;
 
-/// <summary>A folder of its own for one test, removed afterwards.</summary>
+/// <summary>A temporary folder for one test, which is deleted afterwards.</summary>
 public sealed class TemporaryFolder : IDisposable
 {
     private const string MemoryDisk = "/dev/shm";
 
     public string Path { get; }
 
-    /// <summary>A folder on a disk in memory where there is one, for what is opened hundreds of times.</summary>
+    /// <summary>Creates the folder on a RAM disk if there is one, for tests that open a store hundreds of times.</summary>
     public static TemporaryFolder InMemory() => Directory.Exists(MemoryDisk)
         ? new(Directory.CreateDirectory(System.IO.Path.Combine(MemoryDisk, System.IO.Path.GetRandomFileName())).FullName)
         : new();
@@ -16,10 +16,10 @@ public sealed class TemporaryFolder : IDisposable
 
     private TemporaryFolder(string path) => Path = path;
 
-    /// <summary>A copy of a folder as it is now, as a kill would leave it; without lock files, which go with their process.</summary>
+    /// <summary>Copies a folder as a process kill would leave it. Lock files are skipped, because locks end with their process.</summary>
     public static void Copy(string from, string to)
     {
-        // Files that come or go meanwhile (an index is compacted in the background) would make a state that never was.
+        // Retry if the files change during the copy, as in a background index compaction, because the copy would be inconsistent.
         for (string[] before = Files(from); !TryCopy(from, before, to) || !before.SequenceEqual(Files(from)); before = Files(from))
             Directory.Delete(to, recursive: true);
     }

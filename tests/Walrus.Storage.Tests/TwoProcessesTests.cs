@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>A real second process is locked out, can be followed, and leaves what it made durable when it is killed.</summary>
+/// <summary>Uses a real second process to test locking, following a writer, and durability after a kill.</summary>
 public sealed class TwoProcessesTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

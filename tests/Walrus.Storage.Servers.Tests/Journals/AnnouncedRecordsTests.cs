@@ -56,7 +56,7 @@ public sealed class AnnouncedRecordsTests(PostgresServer server)
             await NotifyAsync(member, "1 AQ==");
         for (int i = 0; i < 10; i++)
             await NotifyAsync(other, "2 Ag==");
-        // Notices arrive in order, so one of the stranger's would be first.
+        // Notifications arrive in order, so a record from the other role would have been cached first.
         while (!notices.Records.Has(2))
             await NotifyAsync(member, "2 Aw==");
 

@@ -8,10 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>
-/// Whatever way the real client has of saying that the service is away, the journal calls it an <see cref="IOException"/> and goes on
-/// later.
-/// </summary>
+/// <summary>However the real client reports an outage, the journal throws an <see cref="IOException"/> and recovers later.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureFailureTests(AzuriteServer server)
 {
@@ -96,7 +93,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
         await Assert.ThrowsAsync<IOException>(async () => await journal.WaitForAppendAsync(5, Cancel));
     }
 
-    /// <summary>Calls that the link swallows time out at once. The others may take as long as the machine needs.</summary>
+    /// <summary>Makes requests time out quickly while the link is silent. Other requests keep the default timeout.</summary>
     private sealed class ImpatientWhileSilent(TestLink link) : HttpPipelineSynchronousPolicy
     {
         public override void OnSendingRequest(HttpMessage message) =>

@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>Who follows a journal in Azure pays for each request.</summary>
+/// <summary>Each request from a follower of an Azure journal costs money, so these tests count them.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
 {
@@ -80,7 +80,7 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
         public override void OnSendingRequest(HttpMessage message) => Interlocked.Increment(ref _count);
     }
 
-    /// <summary>Notes how long each wait would be, and ends it at once.</summary>
+    /// <summary>Records the duration of each wait, and completes the wait immediately.</summary>
     private sealed class Timers : TimeProvider
     {
         public ConcurrentQueue<TimeSpan> Waits { get; } = new();

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Servers.Tests.Journals;
 [Needs(Tool.Azurite)]
 public sealed class AzureLedgerJournalTests(AzuriteServer server) : AzureLedgerJournalConformance(server, new AzureJournalOptions());
 
-/// <summary>Segments so small that nearly every append begins a new one, and blocks so small that records are cut.</summary>
+/// <summary>Uses segments so small that nearly every append starts a new one, and blocks so small that records are split.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureLedgerJournalWithSmallSegmentsTests(AzuriteServer server) : AzureLedgerJournalConformance(
     server, new AzureJournalOptions { SegmentBytes = 300, SegmentBlocks = 20, BlockBytes = 50 });
@@ -174,7 +174,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
             {
                 head = await journal.AcquireWriterAsync(Cancel);
                 List<(long Position, string Text)> records = await ReadAsync(journal, 0);
-                // An append of unknown outcome may be there.
+                // An append with an unknown outcome may have succeeded.
                 round = records.Count(record => record.Text.StartsWith($"{writer}:", StringComparison.Ordinal));
             }
         }

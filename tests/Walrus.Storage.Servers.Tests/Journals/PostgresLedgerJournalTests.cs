@@ -61,7 +61,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         Assert.Equal(3, await Journal.AppendAsync(2, [Bytes.Of("b")], Cancel));
     }
 
-    /// <summary>The system of a frozen process keeps its connection alive; so does a link that swallows what is sent.</summary>
+    /// <summary>The operating system keeps a frozen process's connection alive. A link that discards all traffic simulates that.</summary>
     [Fact]
     public async Task A_writer_that_sends_nothing_is_replaced_and_writes_nothing_when_it_is_back()
     {
@@ -167,7 +167,9 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await Assert.ThrowsAsync<JournalCorruptedException>(async () => await damaged.AcquireWriterAsync(Cancel));
     }
 
-    /// <summary>A machine without power says no goodbye: the server asks for it, and frees its lock when nobody answers.</summary>
+    /// <summary>
+    /// A machine that loses power does not close its connections. The server must probe it, and release its lock on a timeout.
+    /// </summary>
     [Fact]
     public async Task The_server_looks_within_seconds_whether_the_writer_is_there()
     {
@@ -175,7 +177,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await using NpgsqlConnection session = await source.OpenConnectionAsync(Cancel);
         await using NpgsqlCommand begin = PostgresSchema.Command(session, PostgresSchema.BeginSession);
         await begin.ExecuteNonQueryAsync(Cancel);
-        // As the server's socket has it, not as it was asked for.
+        // Read the values that are in effect on the server's socket, rather than the requested ones.
         await using NpgsqlCommand ask = PostgresSchema.Command(
             session,
             "SELECT current_setting(name)::int FROM unnest(ARRAY['tcp_keepalives_idle', "

@@ -6,8 +6,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Servers.Tests.Journals;
 
 /// <summary>
-/// A database that promises a copy on a standby, while the standby is away: nothing is acknowledged that is on one machine only. The
-/// setting is that of a whole server, so these tests have one of their own.
+/// While a database's synchronous standby is down, no record that exists on only one machine is acknowledged. The setting applies to the
+/// whole server, so these tests have their own server.
 /// </summary>
 [Needs(Tool.Postgres)]
 public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<PostgresServer>, IAsyncLifetime
@@ -49,7 +49,7 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
     public async Task An_append_waits_for_the_standby_as_long_as_it_takes()
     {
         (long head, Task<long> append) = await AppendUntilOneWaitsAsync();
-        // The journal has asked what takes so long, and was told that the database is at work.
+        // Wait until the journal has checked on the slow append and found that the database is still working on it.
         while (!await IsAnyAsync("query LIKE '%clock_timestamp()%' AND state = 'idle'"))
             Assert.False(append.IsCompleted);
         Assert.True(await IsAnyAsync(Waiting));
@@ -77,7 +77,7 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
         await ExecuteAsync("SELECT pg_reload_conf()");
     }
 
-    /// <summary>The server takes a moment to heed the setting.</summary>
+    /// <summary>Appends until an append waits for the standby, because the server takes a moment to apply the setting.</summary>
     private async Task<(long Head, Task<long> Append)> AppendUntilOneWaitsAsync()
     {
         for (long head = 1; ; head++)

@@ -6,12 +6,12 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>Cuts a store off at each of its writes and deletions in turn, and opens what its disk had at that moment.</summary>
+/// <summary>Disconnects a store at each of its writes and deletions in turn, then reopens it from its disk state at that moment.</summary>
 [Suite(Suite.Crashes)]
 [Needs(Tool.Azurite)]
 public sealed class BundleCrashTests(AzuriteServer server)
 {
-    // Whether a sliver must be held or must be gone. One in an unfinished step is not listed.
+    // Whether each sliver must exist or must be deleted. Slivers in an unfinished step are not listed.
     private readonly Dictionary<SliverKey, bool> _promised = [];
 
     [Theory]

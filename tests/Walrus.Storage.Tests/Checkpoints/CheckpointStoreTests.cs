@@ -44,7 +44,7 @@ public sealed class CheckpointStoreTests
         await using LocalCheckpointStore again = new(folder.Path);
         Assert.Equal([1], await again.FindHandoverAsync(new Epoch(1)));
         Assert.Equal([4], await again.FindNewestAsync());
-        // The older one gives way, so that a torn write never takes both.
+        // The older checkpoint is overwritten, so that a torn write never destroys both.
         await again.PutCheckpointAsync(5, new byte[] { 5 });
         Assert.Equal(
             "4 5",

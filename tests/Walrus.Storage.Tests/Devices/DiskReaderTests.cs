@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>These need Linux and a real disk. <c>/tmp</c> may be in memory, so they use <c>/var/tmp</c>.</summary>
+/// <summary>These tests need Linux and a real disk. They use <c>/var/tmp</c>, because <c>/tmp</c> may be in memory.</summary>
 [LinuxOnly]
 public sealed class DiskReaderTests : IDisposable
 {
@@ -133,7 +133,7 @@ public sealed class DiskReaderTests : IDisposable
         return file;
     }
 
-    /// <summary>The last piece ends with the file.</summary>
+    /// <summary>Creates evenly spaced pieces, the last of which ends at the end of the file.</summary>
     private (long Offset, Memory<byte> Target)[] Pieces(int count, int length) =>
         [.. Enumerable.Range(1, count).Select(index => (_bytes.Length - length - (count - index) * 70_001L, new byte[length].AsMemory()))];
 

@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>Every fault does what it says, and only that.</summary>
+/// <summary>Checks that each injected fault has exactly its documented effect.</summary>
 public sealed class FaultyDeviceTests
 {
     private readonly MemoryDevice _disk = new();
@@ -85,7 +85,7 @@ public sealed class FaultyDeviceTests
 
     private IStorageFile Create() => new FaultyDevice(_disk, _ => _fault).Create("file");
 
-    /// <summary>A clock with one timer, which fires when told.</summary>
+    /// <summary>A clock with a single timer that the test fires manually.</summary>
     private sealed class ManualTime : TimeProvider
     {
         private TimerCallback? _callback;

@@ -3,7 +3,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>A lock file's lock stays with a process that is frozen: who meets it learns which one to look at.</summary>
+/// <summary>A frozen process keeps its file lock, so the error must tell the operator which process holds it.</summary>
 public sealed class LockHolderTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("walrus-lock-").FullName;

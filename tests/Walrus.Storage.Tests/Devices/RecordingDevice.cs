@@ -2,7 +2,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>A disk in memory that remembers every change in order, so that a crash can be staged at any byte of it.</summary>
+/// <summary>An in-memory disk that records every change in order, so that a test can simulate a crash at any byte.</summary>
 internal sealed class RecordingDevice : IStorageDevice
 {
     private readonly MemoryDevice _inner = new();
@@ -12,7 +12,7 @@ internal sealed class RecordingDevice : IStorageDevice
 
     public string Location => _inner.Location;
 
-    /// <summary>How many changes there were so far.</summary>
+    /// <summary>The number of recorded changes.</summary>
     public int Count
     {
         get
@@ -49,10 +49,10 @@ internal sealed class RecordingDevice : IStorageDevice
 
     public IDisposable Lock(string name) => _inner.Lock(name);
 
-    /// <summary>How many bytes the change with this number writes; 0 when it is no write.</summary>
+    /// <summary>Returns the number of bytes that a change writes, or 0 if it is not a write.</summary>
     public int LengthOf(int change) => _changes[change].Bytes.Length;
 
-    /// <summary>The disk after the first changes, and some bytes of the next.</summary>
+    /// <summary>Returns the disk as it was after the given number of changes, plus some bytes of the next change.</summary>
     public MemoryDevice After(int changes, int bytesOfNext = 0)
     {
         var disk = new MemoryDevice();
@@ -64,7 +64,7 @@ internal sealed class RecordingDevice : IStorageDevice
     }
 
     /// <summary>
-    /// The disk after a power cut: of what was not synced, each sector of each write and each new name may or may not have arrived.
+    /// Returns the disk as it might be after a power failure. Each unsynced sector and file name is randomly kept or lost.
     /// </summary>
     public MemoryDevice AfterPowerCut(int changes, Random random)
     {

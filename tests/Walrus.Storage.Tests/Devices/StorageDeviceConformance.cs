@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>What every kind of device does, run for each of them.</summary>
+/// <summary>Conformance tests that run against every device implementation.</summary>
 public abstract class StorageDeviceConformance
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -203,7 +203,7 @@ public sealed class LocalDeviceTests : StorageDeviceConformance, IDisposable
     public void Dispose() => _folder.Dispose();
 }
 
-/// <summary>Without a fault due, it is the device below.</summary>
+/// <summary>Without injected faults, the device must behave like the device that it wraps.</summary>
 public sealed class FaultyDeviceWithoutFaultsTests : StorageDeviceConformance
 {
     protected override IStorageDevice Device { get; } = new FaultyDevice(new MemoryDevice(), _ => default);

@@ -105,7 +105,7 @@ public sealed class MultiDiskStoreTests
         Assert.InRange(_b.Blobs, 1, Blobs - 1);
         await FillAsync(store);
 
-        // The last disk stays for reads, and never confirms a write again.
+        // The last disk stays in service for reads, but never confirms a write again.
         _b.Refuse(DeviceOperationKind.Sync, DeviceFaultKind.Error);
         await store.PutMetadataAsync(Bytes.Blob(200), new byte[1], Cancel);
         for (int i = 0; i < 2; i++)
@@ -277,7 +277,7 @@ public sealed class MultiDiskStoreTests
         await AssertHeldAsync(Assert.Single(store.Parts));
     }
 
-    /// <summary>The worst case: the old disk keeps every deletion, and the new one loses all that was not synced.</summary>
+    /// <summary>Simulates the worst case, in which the old disk keeps every deletion and the new disk loses all unsynced data.</summary>
     [Fact]
     public async Task A_power_failure_at_any_step_of_a_move_loses_nothing()
     {

@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Tests.Disks;
 
-/// <summary>A disk in memory that can fail and lose power.</summary>
+/// <summary>An in-memory disk that can simulate errors and power failures.</summary>
 internal sealed class TestDisk(MemoryDevice device)
 {
     public TestDisk() : this(new MemoryDevice())
@@ -13,7 +13,7 @@ internal sealed class TestDisk(MemoryDevice device)
 
     public MemoryDevice Device => device;
 
-    /// <summary>What a power failure would leave: the files as of the last sync.</summary>
+    /// <summary>The files as of the last sync, which is the state after a power failure.</summary>
     public MemoryDevice Synced { get; private set; } = new();
 
     public Func<DeviceOperationKind, DeviceFaultKind> Fault { get; set; } = static _ => DeviceFaultKind.None;

@@ -3,7 +3,7 @@ using Walrus.Storage.Events;
 
 namespace Walrus.Storage.Tests.Events;
 
-/// <summary>What every kind of event log does.</summary>
+/// <summary>Conformance tests that run against every event log implementation.</summary>
 public abstract class EventLogConformance
 {
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -109,7 +109,7 @@ public abstract class EventLogConformance
         Assert.InRange(next, 90UL, log.Next);
     }
 
-    /// <summary>Block b of a log: height 2b, three events in two runs, from position 3b on.</summary>
+    /// <summary>Creates block b, which has height 2b and three events in two runs, starting at position 3b.</summary>
     protected static EventRun[] Block(ulong block) => [Run(3 * block, 1, 2 * block), Run(3 * block + 1, 2, 2 * block)];
 
     protected static EventRun Run(ulong first, uint count, ulong height) =>
@@ -123,7 +123,7 @@ public abstract class EventLogConformance
         return read;
     }
 
-    /// <summary>Requires that runs are as they were written, follow each other, and end at a position.</summary>
+    /// <summary>Asserts that the runs are unmodified and contiguous, and that they end at the given position.</summary>
     protected static void RequireContent(List<EventRun> runs, ulong end)
     {
         ulong next = runs.Count > 0 ? runs[0].First : end;

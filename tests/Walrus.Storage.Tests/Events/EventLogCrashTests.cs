@@ -7,7 +7,7 @@ using Walrus.Storage.Tests.Devices;
 
 namespace Walrus.Storage.Tests.Events;
 
-/// <summary>Whatever happens to the files, what is read is what was appended, or an error, and the log can go on.</summary>
+/// <summary>After any crash or damage, a read returns the appended events or throws, and the log can resume.</summary>
 public sealed class EventLogCrashTests
 {
     private const int SmallSegment = 250;

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>Whatever moment the machine stops at, what was acknowledged is there and nothing else than what was appended.</summary>
+/// <summary>After a crash at any point, the journal has all acknowledged records and only records that were appended.</summary>
 public sealed class JournalCrashTests
 {
     private static readonly LocalJournalOptions Small = new() { SegmentBytes = 300 };

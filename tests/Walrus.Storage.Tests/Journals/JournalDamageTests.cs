@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>Every wrong byte and every missing file of a journal is found, by its writer and by its readers.</summary>
+/// <summary>Checks that the writer and the readers detect every corrupt byte and every missing file in a journal.</summary>
 public sealed class JournalDamageTests
 {
     private static readonly LocalJournalOptions Small = new() { SegmentBytes = 140 };
@@ -175,7 +175,7 @@ public sealed class JournalDamageTests
     [Fact]
     public async Task A_record_in_the_place_of_another_is_refused()
     {
-        // Three records of equal length in one segment; the second is overwritten by the third, headers and all.
+        // Write three records of equal length to one segment, then overwrite the second with the third, including its header.
         var disk = new MemoryDevice();
         await using (var journal = new LocalLedgerJournal(disk))
         {
@@ -209,7 +209,7 @@ public sealed class JournalDamageTests
     [Fact]
     public async Task A_forged_record_inside_a_torn_one_is_no_proof_of_damage()
     {
-        // An account may put anything into a transaction, even what looks like a later record; only the journal's id makes it one.
+        // A transaction can contain bytes that look like a later record. Only the checksum seeded by the journal id makes one valid.
         byte[] forged = new byte[JournalRecordHeader.Size];
         new JournalRecordHeader(0, 5, 5, 0).Write(forged, seed: 0);
         var disk = new MemoryDevice();

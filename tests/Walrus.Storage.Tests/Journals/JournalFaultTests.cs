@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>After a device error nothing is assumed: the tail is read again before anything is appended.</summary>
+/// <summary>After a device error, the journal must read its tail again before it accepts another append.</summary>
 public sealed class JournalFaultTests
 {
     private readonly MemoryDevice _disk = new();
@@ -147,7 +147,7 @@ public sealed class JournalFaultTests
             }
             catch (JournalFullException)
             {
-                // Nothing of it is there: the head stays as it is.
+                // Nothing was written, so the head is unchanged.
                 continue;
             }
             catch (Exception error) when (error is JournalUnknownOutcomeException or IOException)

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Journals;
 
 /// <summary>
-/// The bytes of version 2, as <c>docs/reference/storage-format.md</c> gives them. A change here needs a new version there.
+/// Pins the bytes of version 2, as specified in <c>docs/reference/storage-format.md</c>. A change here needs a new version there.
 /// </summary>
 public sealed class JournalFormatTests
 {

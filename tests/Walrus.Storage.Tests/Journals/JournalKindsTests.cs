@@ -31,7 +31,7 @@ public sealed class LocalLedgerJournalTests : LedgerJournalConformance
     }
 }
 
-/// <summary>Segments so small that nearly every append begins a new one.</summary>
+/// <summary>Uses segments so small that nearly every append starts a new one.</summary>
 public sealed class LocalLedgerJournalWithSmallSegmentsTests : LedgerJournalConformance
 {
     private readonly MemoryDevice _device = new();

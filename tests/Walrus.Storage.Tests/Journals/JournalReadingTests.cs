@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>Many records, many segments, any position, on a real disk.</summary>
+/// <summary>Tests reads from arbitrary positions in a journal with many records and segments, on a real disk.</summary>
 public sealed class JournalReadingTests : IDisposable
 {
     private const int Count = 4000;

@@ -3,7 +3,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>A record in a segment that nobody has walked is found at the cost of a few looks.</summary>
+/// <summary>Checks that a record in a segment that was never scanned is found with a few probes.</summary>
 public sealed class JournalSearchTests : IDisposable
 {
     private const int Records = 3000;
@@ -56,7 +56,7 @@ public sealed class JournalSearchTests : IDisposable
             0, [.. Enumerable.Range(0, Records).Select(static position => (ReadOnlyMemory<byte>)RecordOf(position))], Cancel);
     }
 
-    /// <summary>Of any length, and full of what headers begin with.</summary>
+    /// <summary>Creates a record of random length that contains many copies of the header's magic number.</summary>
     private static byte[] RecordOf(int position)
     {
         Random random = new(position);

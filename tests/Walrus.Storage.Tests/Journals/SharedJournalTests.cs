@@ -2,7 +2,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>One folder for several processes, of which one at a time writes.</summary>
+/// <summary>Tests a folder that several processes share, with one writer at a time.</summary>
 public sealed class SharedJournalTests : IDisposable
 {
     private static readonly LocalJournalOptions Shared = new() { IsShared = true, SegmentBytes = 200 };
@@ -50,7 +50,7 @@ public sealed class SharedJournalTests : IDisposable
         Assert.Equal(1, await journal.AppendAsync(0, [RecordOf(0)], Cancel));
     }
 
-    /// <summary>One writes a record and gives the journal back, while the other waits for it.</summary>
+    /// <summary>The writer appends a record and releases the journal, while the reader waits for that record.</summary>
     private static async Task HandOverAsync(LocalLedgerJournal writer, LocalLedgerJournal reader, int head)
     {
         Task seen = reader.WaitForAppendAsync(head, Cancel).AsTask();

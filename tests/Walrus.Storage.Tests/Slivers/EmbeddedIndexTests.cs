@@ -6,9 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>
-/// The index spares the walk over the segments; lost, damaged or behind, it is made anew from them and nothing is missed.
-/// </summary>
+/// <summary>The index avoids a scan of the segments. If it is lost, damaged or stale, it is rebuilt from them without data loss.</summary>
 public sealed class EmbeddedIndexTests : IDisposable
 {
     private const int Count = 60;
@@ -201,7 +199,7 @@ public sealed class EmbeddedIndexTests : IDisposable
         Assert.InRange(rebuilds, 5, long.MaxValue);
     }
 
-    /// <summary>One flipped bit, or a torn end.</summary>
+    /// <summary>Flips one bit of the file or truncates it, and returns the number of index rebuilds.</summary>
     private async Task<long> DamageAsync(string file, Random random, string what)
     {
         string damaged = Path.Combine(_folder.Path, "damaged");

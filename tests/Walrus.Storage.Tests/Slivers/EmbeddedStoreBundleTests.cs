@@ -7,7 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Slivers that come together share a record and a write, and are still damaged, deleted and restored one by one.</summary>
+/// <summary>Slivers that arrive together share a record and a write, but are still verified, deleted and restored individually.</summary>
 public sealed class EmbeddedStoreBundleTests
 {
     private const int FirstPart = LogFormat.HeaderLength + LogRecordHeader.Length;
@@ -148,7 +148,7 @@ public sealed class EmbeddedStoreBundleTests
         {
             MemoryDevice disk = device.After(copied);
             Flip(disk, second, disk.Read(second).AsSpan().IndexOf(Bytes.For(torn)));
-            // The second start finds only what the first has not erased.
+            // The second start sees only the records that the first start did not erase.
             for (int start = 0; start < 2; start++)
             {
                 await using EmbeddedSliverStore store = await OpenAsync(disk);

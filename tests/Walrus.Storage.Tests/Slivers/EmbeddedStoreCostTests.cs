@@ -4,11 +4,11 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Alone on the process, so that what it allocates can be told.</summary>
+/// <summary>Disables parallel execution, so that allocations can be measured.</summary>
 [CollectionDefinition(nameof(EmbeddedStoreCostTests), DisableParallelization = true)]
 public sealed class Alone;
 
-/// <summary>What the folder's README says that things cost.</summary>
+/// <summary>Checks the costs that the folder's README documents.</summary>
 [Collection(nameof(EmbeddedStoreCostTests))]
 public sealed class EmbeddedStoreCostTests : IDisposable
 {
@@ -24,7 +24,7 @@ public sealed class EmbeddedStoreCostTests : IDisposable
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(_folder.Path, cancellationToken: Cancel);
         byte[] payload = Bytes.Random(1, 1024);
-        // The first round pays for pools and just-in-time compilation.
+        // The first round warms up the pools and the JIT.
         await PutTogetherAsync(store, 1, payload);
         await ReadAsync(store, 1);
         long together = await MeasureAsync(() => PutTogetherAsync(store, 2, payload));
@@ -32,7 +32,7 @@ public sealed class EmbeddedStoreCostTests : IDisposable
         long read = await MeasureAsync(() => ReadAsync(store, 2));
         Assert.InRange(together, 1, 1024);
         Assert.InRange(alone, 1, 3072);
-        // Without optimisation every asynchronous step is an object of its own.
+        // In unoptimized builds, every async call allocates its state machine.
         Assert.InRange(read, 1, 600);
     }
 

@@ -6,15 +6,13 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>
-/// Whatever moment the machine stops at, what was flushed is there, what was deleted and flushed is not, and nothing is wrong.
-/// </summary>
+/// <summary>After a crash at any point, flushed slivers exist, flushed deletions stay deleted, and no read returns wrong bytes.</summary>
 public sealed class EmbeddedStoreCrashTests
 {
     private const int ByteStep = 7;
     private static readonly EmbeddedStoreOptions Small = new() { SegmentBytes = 500 };
 
-    // What every entry held at some time; and what was flushed, with how many changes the disk had seen by then.
+    // Every sliver that was ever stored, and the state at each flush together with the disk's change count at that time.
     private readonly Dictionary<SliverKey, byte[]> _slivers = [];
     private readonly List<Flushed> _flushed = [new(0, [], [])];
     private readonly HashSet<SliverKey> _held = [];
@@ -103,7 +101,7 @@ public sealed class EmbeddedStoreCrashTests
             byte[]? read = await Bytes.TakeAsync(store.ReadSliverAsync(key, Cancel));
             Assert.True(read is null || read.AsSpan().SequenceEqual(sliver), $"After {when}: {key} has wrong bytes.");
             Assert.Equal(read is not null, store.ContainsSliver(key));
-            // What was flushed is there unless a deletion was on its way; what was deleted and flushed is not.
+            // A flushed sliver must exist unless its deletion was in progress. A flushed deletion must stay in effect.
             if (flushed.Held.Contains(key) && !next.Deleted.Contains(key))
                 Assert.True(read is not null, $"After {when}: {key} was flushed and is missing.");
             if (flushed.Deleted.Contains(key))

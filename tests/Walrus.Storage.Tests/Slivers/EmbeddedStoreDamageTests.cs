@@ -6,10 +6,10 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Every wrong bit of a store is found, costs at most the record it is in, and never gives a wrong byte.</summary>
+/// <summary>Every flipped bit in a store is detected, loses at most its own record, and never results in wrong bytes.</summary>
 public sealed class EmbeddedStoreDamageTests
 {
-    // Prime, so that all bits of a byte have their turn.
+    // The step is prime, so that every bit position within a byte is covered.
     private const int BitStep = 37;
 
     private static readonly SliverKey[] Keys = [.. Enumerable.Range(0, 6).Select(i => Bytes.Key((byte)i, i, (Axis)(i % 2)))];
@@ -91,7 +91,7 @@ public sealed class EmbeddedStoreDamageTests
     [Fact]
     public async Task A_record_forged_inside_a_sliver_is_never_taken_for_one()
     {
-        // A sliver may hold anything its writer likes; only the store's id makes a record.
+        // A sliver can contain arbitrary bytes. Only the checksum seeded by the store id makes a record valid.
         byte[] forged = new byte[LogRecordHeader.Length];
         uint place = LogFormat.HeaderLength + LogRecordHeader.Length;
         new LogRecordHeader(LogRecordKind.DeleteBlob, new EntryKey(Bytes.Blob(1), 0), 0, Checksum.Of([]), new LogPoint(1, place), default)

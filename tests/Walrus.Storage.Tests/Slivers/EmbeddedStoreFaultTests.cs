@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A failing disk never makes the store promise what is not there, and never takes away what can still be read.</summary>
+/// <summary>On a failing disk, the store never reports data that it does not have, and never loses data that is still readable.</summary>
 public sealed class EmbeddedStoreFaultTests
 {
     private readonly MemoryDevice _disk = new();
@@ -113,7 +113,7 @@ public sealed class EmbeddedStoreFaultTests
         HashSet<byte> flushed = [];
         for (int life = 0; life < 3; life++)
         {
-            // Faults begin once the store is open: a disk that cannot create a store holds nothing to lose.
+            // Enable faults only after the store is open. If it could not be created, there would be no data to lose.
             var rates = new DeviceFaultRates(seed * 3 + life);
             await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(
                 new FaultyDevice(disk, rates.Next), null, new EmbeddedStoreOptions { SegmentBytes = 1500 }, Cancel);
@@ -135,7 +135,7 @@ public sealed class EmbeddedStoreFaultTests
                 }
                 catch (StoreUnwritableException)
                 {
-                    // Refused: nothing was promised.
+                    // The write was rejected, so it need not survive.
                 }
             }
         }

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Who flushes at the same time shares one sync of the disk, and nobody returns before his bytes are on it.</summary>
+/// <summary>Concurrent flushes share one disk sync, and no flush completes before its data is durable.</summary>
 public sealed class EmbeddedStoreFlushTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -22,7 +22,7 @@ public sealed class EmbeddedStoreFlushTests
         List<Task> others = [];
         for (byte number = 1; number <= 50; number++)
         {
-            // Writing goes on while the disk syncs.
+            // Writes continue while the disk syncs.
             Assert.True(await store.PutSliverAsync(Bytes.Key(number), Bytes.Of($"{number}"), Cancel));
             others.Add(store.FlushAsync(Cancel).AsTask());
         }
@@ -81,7 +81,7 @@ public sealed class EmbeddedStoreFlushTests
         Assert.Equal(put.Count(one => one), reopened.GetStatistics().Slivers);
     }
 
-    /// <summary>A disk whose syncs can be held back.</summary>
+    /// <summary>A disk whose syncs the test can block.</summary>
     private sealed class GatedDevice : IStorageDevice
     {
         private readonly MemoryDevice _inner = new();

@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A real process that writes in a loop is killed at a random moment, again and again, on one store.</summary>
+/// <summary>Repeatedly kills a real process at random moments while it writes to the same store.</summary>
 public sealed class EmbeddedStoreKillTests : IDisposable
 {
     private const int Kills = 5;

@@ -6,8 +6,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Slivers;
 
 /// <summary>
-/// Whatever is done to it, closed, killed or reopened at any time, the store holds what a dictionary would hold: after a kill,
-/// what it held at the last flush or later.
+/// Compares the store with a dictionary under random operations, restarts and kills. After a kill, the store must have its state from the
+/// last flush or later.
 /// </summary>
 public sealed class EmbeddedStoreModelTests
 {
@@ -32,7 +32,7 @@ public sealed class EmbeddedStoreModelTests
         {
             if (step.Action == 14)
             {
-                // Killed: the files as they are go on in another place. Whatever was not flushed was written whole, so it is there.
+                // Simulate a kill by continuing from a copy of the files. Unflushed writes were complete, so they survive.
                 string killed = Life();
                 lives++;
                 TemporaryFolder.Copy(killed, Life());
@@ -51,7 +51,7 @@ public sealed class EmbeddedStoreModelTests
         store = await EmbeddedSliverStore.OpenAsync(Life(), Options);
         await CheckAsync(store, model);
         await store.DisposeAsync();
-        // The same once more from the segments alone.
+        // Check again with an index that is rebuilt from the segments.
         Directory.Delete(Path.Combine(Life(), "index"), recursive: true);
         store = await EmbeddedSliverStore.OpenAsync(Life(), Options);
         await CheckAsync(store, model);

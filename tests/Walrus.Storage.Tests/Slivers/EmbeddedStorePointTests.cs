@@ -5,8 +5,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Slivers;
 
 /// <summary>
-/// The table of points at which a machine may stop while a sliver comes in, with the index on its own disk: nothing acknowledged is
-/// lost, and what is reported held is durable.
+/// Simulates a machine crash at each listed point of storing a sliver, with the index on a separate disk. No acknowledged sliver may be
+/// lost, and every sliver that the store reports must be durable.
 /// </summary>
 public sealed class EmbeddedStorePointTests : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Which operation on the segments is the last, counted within its kind; with how many bytes of it done.</summary>
+    /// <summary>The last operation on the segments: its kind, its occurrence, and the number of bytes that it completed.</summary>
     public static TheoryData<string, DeviceOperationKind, int, int> Points => new()
     {
         { "received, segment not created", DeviceOperationKind.Create, 2, 0 },
@@ -57,7 +57,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
         }
     }
 
-    /// <summary>Puts and flushes one sliver after the other until the machine stops.</summary>
+    /// <summary>Puts and flushes one sliver at a time until the simulated crash.</summary>
     private static async Task<(HashSet<byte> Acknowledged, int Seen)> RunUntilAsync(
         MemoryDevice disk, string index, DeviceOperationKind kind, int count, int bytes)
     {
@@ -84,7 +84,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
             }
             catch (StoreUnwritableException)
             {
-                // The machine has stopped.
+                // The simulated crash has happened.
                 break;
             }
         }

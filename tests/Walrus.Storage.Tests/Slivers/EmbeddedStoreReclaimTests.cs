@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>What is deleted leaves the disk with the next flush, and never comes back.</summary>
+/// <summary>Deleted data is erased from the disk at the next flush, and never reappears.</summary>
 public sealed class EmbeddedStoreReclaimTests
 {
     private static readonly EmbeddedStoreOptions Small = new() { SegmentBytes = 2000 };

@@ -7,7 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Bytes on the disk follow the bytes that are held, however much was stored and deleted before.</summary>
+/// <summary>Disk usage stays proportional to the live data, regardless of how much was stored and deleted before.</summary>
 public sealed class EmbeddedStoreRewriteTests
 {
     private const int SegmentBytes = 512 << 10;
@@ -16,7 +16,9 @@ public sealed class EmbeddedStoreRewriteTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>Slivers of a blob at a node, their bytes, and how many come together: small blobs at 100, 301 and 1000 shards.</summary>
+    /// <summary>
+    /// The slivers per blob on a node, their length, and the number per put, for small blobs at 100, 301 and 1000 shards.
+    /// </summary>
     public static TheoryData<int, int, int> Shapes => new()
     {
         { 20, 2900, 1 }, { 60, 1200, 2 }, { 20, 2900, 20 }, { 60, 1200, 60 }, { 200, 700, 200 },
@@ -42,7 +44,7 @@ public sealed class EmbeddedStoreRewriteTests
             Assert.InRange(statistics.StoredBytes, statistics.LiveBytes, (long)(statistics.LiveBytes * 1.3) + SegmentBytes);
             Assert.InRange(statistics.RewrittenBytes, together == slivers ? 0 : 1, stored / 10);
         }
-        // The index of this disk is gone with the store: it is made from the segments.
+        // The index was in memory, so reopening rebuilds it from the segments.
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
         Assert.Equal(
             (10, 0, 0), (reopened.GetStatistics().Blobs, reopened.GetStatistics().DamagedRecords, reopened.GetStatistics().CutBytes));
@@ -183,12 +185,12 @@ public sealed class EmbeddedStoreRewriteTests
         return segment.AllocatedBytes;
     }
 
-    /// <summary>Stores many blobs side by side that end with the wave, and in their midst one that does not.</summary>
+    /// <summary>Stores many interleaved blobs that expire with the wave, and one among them that does not.</summary>
     private static async Task<long> StoreWaveAsync(EmbeddedSliverStore store, int wave, int slivers, int length, int together)
     {
         foreach (int[] some in Enumerable.Range(0, slivers).Chunk(together))
         {
-            // Some slivers of each blob in turn: the long-lived one lies scattered.
+            // Write a few slivers of each blob in turn, so that the long-lived blob is scattered.
             await Task.WhenAll(Enumerable.Range(0, Blobs).Select(blob => store.PutTogetherAsync(
                 [.. some.Select(i => KeyOf(BlobOf(wave, blob), i))],
                 key => PayloadOf(wave + blob * 100, key.Shard.Value * 2 + (int)key.Axis, length)).AsTask()));

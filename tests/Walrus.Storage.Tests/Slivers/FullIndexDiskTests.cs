@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A full disk under the index is not damage: the index is kept, and the log is not walked.</summary>
+/// <summary>A full index disk is not treated as damage, so the index is kept and the log is not rescanned.</summary>
 [Needs(Tool.Root, Tool.Shell)]
 public sealed class FullIndexDiskTests : IDisposable
 {

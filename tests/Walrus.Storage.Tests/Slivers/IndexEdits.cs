@@ -2,7 +2,7 @@ using Walrus.Storage.Slivers.Index;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Makes the index of a closed store wrong, in ways that RocksDB's checksums do not notice.</summary>
+/// <summary>Corrupts the index of a closed store in ways that RocksDB's checksums cannot detect.</summary>
 internal static class IndexEdits
 {
     /// <summary>Removes every entry and counter. The index still claims to cover the whole log.</summary>

@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Slivers;
 
 /// <summary>
-/// The bytes of version 3, as <c>docs/reference/storage-format.md</c> gives them. A change here needs a new version there.
+/// Pins the bytes of version 3, as specified in <c>docs/reference/storage-format.md</c>. A change here needs a new version there.
 /// </summary>
 public sealed class LogFormatTests
 {

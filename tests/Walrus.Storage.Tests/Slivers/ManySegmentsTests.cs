@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Open files, starts and statistics do not grow with the number of segments.</summary>
+/// <summary>The number of open files and the cost of startup and statistics do not grow with the number of segments.</summary>
 public sealed class ManySegmentsTests : IDisposable
 {
     private static readonly EmbeddedStoreOptions OneRecordEach = new() { SegmentBytes = 256 };
@@ -105,7 +105,7 @@ public sealed class ManySegmentsTests : IDisposable
         Assert.Equal(StoreContinuity.Lost, ((IDiskStore)store).CompareWith(mark));
     }
 
-    /// <summary>In a second process: writes, restarts, reads, deletes and scrubs, with all stores open in the end.</summary>
+    /// <summary>Runs in a second process. Writes, reopens, reads, deletes and scrubs each store, and ends with all of them open.</summary>
     internal static async Task UseAsync(string folder, int stores, int segments)
     {
         string path = Path.Combine(folder, $"{stores}");
@@ -134,7 +134,7 @@ public sealed class ManySegmentsTests : IDisposable
         Assert.Equal("done", await limited.ReadAsync(Cancel));
     }
 
-    /// <summary>Counts the files that are touched. Other tests share the cache of handles, so one may be opened twice.</summary>
+    /// <summary>Counts the distinct files that are accessed. Other tests share the handle cache, so a file may be opened twice.</summary>
     private async Task<int> CountStartAsync(int segments, bool isKilled)
     {
         MemoryDevice disk = new();

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A read that fails never costs an intact entry.</summary>
+/// <summary>A failed read never causes the loss of an intact entry.</summary>
 public sealed class ReadFailureTests : IDisposable
 {
     private const int Blobs = 20, Slivers = 4;

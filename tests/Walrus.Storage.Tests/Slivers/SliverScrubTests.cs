@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A scrub reads everything, says everything that is damaged, and keeps its rate.</summary>
+/// <summary>A scrub reads every entry, reports all damage, and respects its rate limit.</summary>
 public sealed class SliverScrubTests
 {
     private const int Slivers = 200;

@@ -23,7 +23,7 @@ public sealed class EmbeddedSliverStoreTests : SliverStoreConformance
     }
 }
 
-/// <summary>Segments so small that most batches begin a new one, and a queue that is always full.</summary>
+/// <summary>Uses segments so small that most batches start a new one, and a queue that is always full.</summary>
 public sealed class EmbeddedSliverStoreWithSmallSegmentsTests : SliverStoreConformance
 {
     private readonly MemoryDevice _device = new();

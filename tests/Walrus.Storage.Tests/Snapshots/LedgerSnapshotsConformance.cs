@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Snapshots;
 
-/// <summary>What every kind of snapshot store does, run for each of them.</summary>
+/// <summary>Conformance tests that run against every snapshot store implementation.</summary>
 public abstract class LedgerSnapshotsConformance
 {
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -58,7 +58,7 @@ public abstract class LedgerSnapshotsConformance
         return frames;
     }
 
-    /// <summary>Frames in one buffer that is used again, as the ledger gives them.</summary>
+    /// <summary>Yields the frames in one reused buffer, as the ledger does.</summary>
     protected static IEnumerable<ReadOnlyMemory<byte>> Pieces(byte[][] frames)
     {
         byte[] buffer = new byte[frames.Max(static frame => frame.Length)];

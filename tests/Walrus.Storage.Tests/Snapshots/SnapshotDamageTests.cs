@@ -96,7 +96,7 @@ public sealed class SnapshotDamageTests
         return frames;
     }
 
-    // Checksums are tested where they are made; here the places count.
+    // Checksums are tested separately. Zero them here, so that only the layout is compared.
     private static string Mask(byte[] bytes)
     {
         foreach (int at in new[] { 12, 23, 31 })

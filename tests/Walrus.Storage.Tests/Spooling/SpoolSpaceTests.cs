@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Spooling;
 
-/// <summary>Spools that share what there is of memory and disk.</summary>
+/// <summary>Tests spools that share a memory and disk budget.</summary>
 public sealed class SpoolSpaceTests : IDisposable
 {
     private const int Mebibyte = 1 << 20;
