@@ -12,7 +12,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task All_parts_of_a_process_together_keep_within_its_pool_size()
+    public async Task All_components_of_a_process_together_stay_within_its_pool_size()
     {
         string database = await server.CreateDatabaseAsync() + ";Maximum Pool Size=5";
         await using PostgresLedgerJournal journal = new(database);
@@ -33,7 +33,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task The_pool_outlives_all_but_its_last_share()
+    public async Task The_pool_stays_open_until_its_last_handle_is_disposed()
     {
         string database = await server.CreateDatabaseAsync();
         PostgresPool first = PostgresPool.Acquire(database), last = PostgresPool.Acquire(database);
@@ -61,7 +61,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task A_Unix_socket_works_too()
+    public async Task The_journal_can_connect_over_a_Unix_socket()
     {
         string database = await server.CreateDatabaseAsync();
         using PostgresPool tcp = PostgresPool.Acquire(database);
@@ -72,7 +72,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task A_process_that_would_not_fit_is_named_before_the_server_is_full()
+    public async Task A_connection_shortage_is_reported_before_the_server_is_full()
     {
         string database = await server.CreateDatabaseAsync();
         using PostgresPool running = PostgresPool.Acquire(database + ";Maximum Pool Size=200");
@@ -84,7 +84,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task A_full_server_is_named_with_the_remedy()
+    public async Task The_error_for_a_full_server_suggests_a_remedy()
     {
         string database = await server.CreateDatabaseAsync();
         using (PostgresPool owner = PostgresPool.Acquire(database))
@@ -96,7 +96,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
 
     /// <summary>Npgsql's own cancellation would wait for the server, so this test would hang.</summary>
     [Fact]
-    public async Task A_silent_server_holds_up_neither_a_reader_nor_the_writer()
+    public async Task An_unresponsive_server_blocks_neither_a_reader_nor_the_writer()
     {
         NpgsqlConnectionStringBuilder database = new(await server.CreateDatabaseAsync());
         await using TestLink link = new(database.Port);

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Tests;
 public sealed class ChecksumTests
 {
     [Fact]
-    public void It_is_the_checksum_of_iSCSI()
+    public void Checksums_match_the_iSCSI_test_vectors()
     {
         Assert.Equal(0u, Checksum.Of([]));
         Assert.Equal(0xE3069283u, Checksum.Of("123456789"u8));
@@ -17,7 +17,7 @@ public sealed class ChecksumTests
     }
 
     [Fact]
-    public void A_checksum_goes_on_from_any_place()
+    public void A_checksum_can_be_continued_from_any_split_point()
     {
         byte[] bytes = Bytes.Random(1, 100);
         for (int split = 0; split <= bytes.Length; split++)
@@ -25,7 +25,7 @@ public sealed class ChecksumTests
     }
 
     [Fact]
-    public void Every_length_from_every_alignment_has_the_checksum_of_the_definition() =>
+    public void Any_length_and_alignment_matches_the_reference_implementation() =>
         Gen.Select(Gen.Int[0, 10_000], Gen.Int[0, 8], Gen.UInt, Gen.Int)
             .ForAll((length, start, seed, random) =>
             {
@@ -34,7 +34,7 @@ public sealed class ChecksumTests
             });
 
     [Fact]
-    public void Lengths_around_whole_rounds_have_the_checksum_of_the_definition()
+    public void Lengths_near_lane_boundaries_match_the_reference_implementation()
     {
         byte[] bytes = Bytes.Random(2, 4 * 3072);
         foreach (int round in (ReadOnlySpan<int>)[1024, 2048, 3072, 6144, 9216])

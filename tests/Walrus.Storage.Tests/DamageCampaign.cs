@@ -27,19 +27,19 @@ public sealed class DamageCampaign : IDisposable
 
     [Theory]
     [InlineData(1, 100)]
-    public Task Damage_to_a_store_is_always_found(int seed, int rounds) => RunAsync(seed, rounds, FillStoreAsync, CheckStoreAsync);
+    public Task Store_corruption_is_always_detected(int seed, int rounds) => RunAsync(seed, rounds, FillStoreAsync, CheckStoreAsync);
 
     [Theory]
     [InlineData(2, 100)]
-    public Task Damage_to_a_journal_is_always_found(int seed, int rounds) => RunAsync(seed, rounds, FillJournalAsync, CheckJournalAsync);
+    public Task Journal_corruption_is_always_detected(int seed, int rounds) => RunAsync(seed, rounds, FillJournalAsync, CheckJournalAsync);
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public Task Damage_to_a_store_is_always_found_in_a_long_run() => RunAsync(3, 3000, FillStoreAsync, CheckStoreAsync);
+    public Task Store_corruption_is_always_detected_in_a_long_run() => RunAsync(3, 3000, FillStoreAsync, CheckStoreAsync);
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public Task Damage_to_a_journal_is_always_found_in_a_long_run() => RunAsync(4, 20_000, FillJournalAsync, CheckJournalAsync);
+    public Task Journal_corruption_is_always_detected_in_a_long_run() => RunAsync(4, 20_000, FillJournalAsync, CheckJournalAsync);
 
     private async Task RunAsync(int seed, int rounds, Func<Task> fill, Func<string, string, Task> check)
     {

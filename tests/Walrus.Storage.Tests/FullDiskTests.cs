@@ -16,7 +16,7 @@ public sealed class FullDiskTests : IDisposable
 
     [Fact]
     [Needs(Tool.Shell)]
-    public async Task A_full_disk_refuses_writes_serves_reads_and_takes_writes_again_once_there_is_room()
+    public async Task A_full_disk_rejects_writes_but_serves_reads_and_recovers_when_space_is_available()
     {
         (int slivers, int records) = await FillAsync();
         // The limit must be nearly reached. Rejecting writes much earlier would be a bug in the store.

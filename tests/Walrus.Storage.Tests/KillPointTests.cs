@@ -63,7 +63,7 @@ public sealed class KillPointTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Points))]
-    public async Task A_process_killed_here_has_lost_nothing_acknowledged(string point, string subject, DeviceOperationKind kind, int count)
+    public async Task Acknowledged_data_survives_a_kill_at_each_point(string point, string subject, DeviceOperationKind kind, int count)
     {
         string[] said = await SecondProcess.RunUntilKilledAsync(_folder.Path, new KillPoint(subject, kind, count), Cancel);
         TestContext.Current.SendDiagnosticMessage($"{subject}, {point}: {said.Length} acknowledged");

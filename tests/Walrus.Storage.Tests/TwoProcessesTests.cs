@@ -18,7 +18,7 @@ public sealed class TwoProcessesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_second_is_locked_out_until_the_first_is_killed()
+    public async Task A_second_process_is_locked_out_until_the_first_is_killed()
     {
         await using (SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel))
         {
@@ -65,7 +65,7 @@ public sealed class TwoProcessesTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_killed_process_made_durable_is_there()
+    public async Task Durable_data_survives_when_its_process_is_killed()
     {
         await using (SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel))
         {

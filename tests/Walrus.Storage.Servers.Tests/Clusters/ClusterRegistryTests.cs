@@ -67,7 +67,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stopped_host_and_one_on_loopback_are_no_founders()
+    public async Task Stopped_hosts_and_loopback_hosts_do_not_become_founders()
     {
         await _registry.AnnounceAsync(Host(1), Cancellation);
         await StopAllHostsAsync();
@@ -79,7 +79,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wrong_secret_is_refused_and_does_not_lock_the_right_one_out()
+    public async Task A_wrong_secret_is_rejected_and_does_not_lock_out_the_correct_secret()
     {
         await using ClusterRegistry wrong = new(_database, NewSecret());
         await wrong.AnnounceAsync(Host(1), Cancellation);
@@ -109,7 +109,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_existing_network_imports_its_keys_and_the_database_cannot_read_them()
+    public async Task An_existing_network_imports_its_keys_and_they_are_stored_encrypted()
     {
         (string keys, Genesis genesis) = FoundWithFiles("old");
         await RefusedAsync("the database has no ledger", () => _registry.ImportAsync(keys, null, Cancellation));
@@ -138,7 +138,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_silent_or_refusing_database_is_named_without_its_password()
+    public async Task Connection_errors_name_the_database_host_but_not_the_password()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);
         silent.Start();

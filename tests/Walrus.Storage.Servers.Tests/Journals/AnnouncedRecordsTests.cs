@@ -10,7 +10,7 @@ public sealed class AnnouncedRecordsTests(PostgresServer server)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void A_notice_carries_small_records_once()
+    public void Each_record_in_a_notification_is_returned_only_once()
     {
         AnnouncedRecords announced = new();
         announced.Add(AnnouncedRecords.ToNotice(7, [new byte[] { 1 }, new byte[] { 2, 3 }]));
@@ -23,7 +23,7 @@ public sealed class AnnouncedRecordsTests(PostgresServer server)
     }
 
     [Fact]
-    public async Task Records_around_the_size_of_a_notice_reach_a_follower()
+    public async Task Records_near_the_notification_size_limit_reach_a_follower()
     {
         string connection = await server.CreateDatabaseAsync("announced_sizes");
         await using PostgresLedgerJournal writer = new(connection), follower = new(connection);
@@ -39,7 +39,7 @@ public sealed class AnnouncedRecordsTests(PostgresServer server)
     }
 
     [Fact]
-    public async Task Only_notices_of_the_own_role_bring_records()
+    public async Task Records_in_notifications_from_other_roles_are_ignored()
     {
         string connection = await server.CreateDatabaseAsync("announced_roles");
         await using var own = NpgsqlDataSource.Create(connection);

@@ -19,7 +19,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
     [InlineData(LinkState.Silent, 2)]
     [InlineData(LinkState.Resetting, 0)]
     [InlineData(LinkState.Resetting, 2)]
-    public async Task A_journal_goes_on_when_the_service_is_back(LinkState state, int retries)
+    public async Task The_journal_recovers_after_a_service_outage(LinkState state, int retries)
     {
         string direct = await server.GetConnectionStringAsync();
         int port = new BlobServiceClient(direct).Uri.Port;
@@ -41,7 +41,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
     }
 
     [Fact]
-    public async Task A_service_that_refuses_is_away()
+    public async Task A_refused_connection_throws_an_IOException()
     {
         BlobClientOptions options = new() { Retry = { MaxRetries = 1, Delay = TimeSpan.FromMilliseconds(1) } };
         await using AzureLedgerJournal journal = new(new BlobContainerClient(
@@ -52,7 +52,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task So_is_one_for_which_there_is_no_token(bool isUnavailable)
+    public async Task A_failure_to_get_a_token_throws_an_IOException(bool isUnavailable)
     {
         NoToken credential =
             new(isUnavailable ? new CredentialUnavailableException("no identity") : new AuthenticationFailedException("refused"));
@@ -66,7 +66,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
     [Theory]
     [InlineData(0)]
     [InlineData(20)]
-    public async Task A_caller_who_gives_up_is_told_that_and_nothing_else(int retries)
+    public async Task Cancellation_by_the_caller_throws_an_OperationCanceledException(int retries)
     {
         await using TestLink silent =
             new(new BlobServiceClient(await server.GetConnectionStringAsync()).Uri.Port) { State = LinkState.Silent };

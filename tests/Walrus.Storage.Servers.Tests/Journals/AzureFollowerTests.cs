@@ -33,7 +33,7 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
     public ValueTask DisposeAsync() => _writer.DisposeAsync();
 
     [Fact]
-    public async Task A_look_that_finds_nothing_is_one_request()
+    public async Task A_poll_that_finds_no_new_records_takes_one_request()
     {
         await using AzureLedgerJournal follower = new(_container);
         Assert.Equal(1, await follower.GetHeadAsync(Cancel));
@@ -44,7 +44,7 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task While_nothing_comes_looks_become_rare()
+    public async Task Polling_backs_off_while_the_journal_is_idle()
     {
         await using AzureLedgerJournal follower = new(_container, new AzureJournalOptions { Time = _time });
         ValueTask waiting = follower.WaitForAppendAsync(1, Cancel);
@@ -55,7 +55,7 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_hears_of_more_looks_at_once()
+    public async Task A_follower_polls_immediately_when_it_is_told_about_new_records()
     {
         TimeSpan never = TimeSpan.FromHours(1);
         await using AzureLedgerJournal follower =

@@ -29,7 +29,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     protected override ILedgerJournal Create() => new AzureLedgerJournal(_container, _options);
 
     [Fact]
-    public async Task Of_two_writers_the_slower_is_told_and_writes_nothing()
+    public async Task The_slower_of_two_writers_gets_a_conflict_and_writes_nothing()
     {
         await using ILedgerJournal second = Create();
         await Journal.AcquireWriterAsync(Cancel);
@@ -47,7 +47,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task Writers_that_fight_leave_one_journal_without_gaps()
+    public async Task Competing_writers_produce_one_journal_without_gaps()
     {
         const int each = 12;
         await Task.WhenAll(Enumerable.Range(0, 3).Select(writer => Task.Run(() => FightAsync(writer, each), Cancel)));
@@ -63,7 +63,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task A_torn_end_is_left_behind_and_who_still_writes_it_is_fenced_off()
+    public async Task A_torn_tail_is_sealed_and_the_previous_writer_is_fenced_off()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a"), Bytes.Of("b")], Cancel);
@@ -83,7 +83,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task A_segment_that_was_created_and_not_begun_is_begun_by_the_next_writer()
+    public async Task An_empty_segment_is_initialized_by_the_next_writer()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
@@ -100,7 +100,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task Another_instance_follows_from_segment_to_segment()
+    public async Task Another_instance_follows_the_writer_across_segments()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await using ILedgerJournal reader = Create();
@@ -111,7 +111,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task Damage_is_found_by_readers_and_by_the_scrub_and_refused_by_the_writer_of_its_segment()
+    public async Task Damage_is_detected_by_readers_and_the_scrub_and_by_the_writer_in_the_last_segment()
     {
         await Journal.AcquireWriterAsync(Cancel);
         for (int i = 0; i < 12; i++)
@@ -134,7 +134,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task A_missing_segment_is_refused()
+    public async Task A_missing_segment_is_reported_as_corruption()
     {
         await Journal.AcquireWriterAsync(Cancel);
         for (int i = 0; i < 12; i++)
@@ -148,7 +148,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task Who_cannot_be_reached_is_named()
+    public async Task The_error_for_an_unreachable_service_includes_its_address()
     {
         var nobody = new BlobContainerClient(
             "DefaultEndpointsProtocol=http;AccountName=a;AccountKey=a2V5;BlobEndpoint=http://127.0.0.1:1/a;", "c",

@@ -43,7 +43,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task A_writer_that_lost_its_session_cannot_append_before_it_has_acquired_again()
+    public async Task A_writer_that_lost_its_session_cannot_append_until_it_reacquires_the_lock()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
@@ -63,7 +63,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
 
     /// <summary>The operating system keeps a frozen process's connection alive. A link that discards all traffic simulates that.</summary>
     [Fact]
-    public async Task A_writer_that_sends_nothing_is_replaced_and_writes_nothing_when_it_is_back()
+    public async Task A_silent_writer_is_replaced_and_cannot_append_when_it_returns()
     {
         NpgsqlConnectionStringBuilder connection = new(_connectionString);
         await using TestLink link = new(connection.Port);
@@ -82,7 +82,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task A_writer_that_is_merely_idle_keeps_its_place()
+    public async Task An_idle_writer_keeps_its_lock()
     {
         PostgresJournalOptions options = _options with { SilenceLimit = TimeSpan.FromSeconds(3) };
         await using PostgresLedgerJournal idle = new(_connectionString, options), other = new(_connectionString, options);
@@ -94,7 +94,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
 
     [Fact]
     [Needs(Tool.PgBouncer)]
-    public async Task A_pooler_that_shares_sessions_is_refused()
+    public async Task A_pooler_that_shares_sessions_is_rejected()
     {
         await using PgBouncerServer pooler = await PgBouncerServer.StartAsync(_connectionString, "transaction");
         await using PostgresLedgerJournal journal = new(pooler.ConnectionString, _options);
@@ -106,7 +106,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
 
     [Fact]
     [Needs(Tool.PgBouncer)]
-    public async Task A_pooler_that_gives_each_client_a_session_is_taken()
+    public async Task A_pooler_in_session_mode_is_accepted()
     {
         await using PgBouncerServer pooler = await PgBouncerServer.StartAsync(_connectionString, "session");
         await using PostgresLedgerJournal journal = new(pooler.ConnectionString, _options);
@@ -117,7 +117,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task A_writer_that_somebody_went_past_is_told_so_and_writes_nothing()
+    public async Task A_writer_with_a_stale_head_gets_a_conflict_and_writes_nothing()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await ExecuteAsync(
@@ -130,7 +130,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task Another_instance_follows()
+    public async Task Another_instance_follows_the_writer()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await using ILedgerJournal reader = Create();
@@ -145,7 +145,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     [InlineData("UPDATE \"{0}\".record SET bytes = 'z' WHERE position = 1", 1)]
     [InlineData("UPDATE \"{0}\".record SET chain = chain + 1 WHERE position = 2", 2)]
     [InlineData("UPDATE \"{0}\".record SET position = position + 10 WHERE position = 2", 2)]
-    public async Task Damage_is_found_by_readers_and_by_the_scrub(string damage, long position)
+    public async Task Damage_is_detected_by_readers_and_by_the_scrub(string damage, long position)
     {
         await using ILedgerJournal damaged = await DamageAsync(damage);
         JournalCorruptedException read = await Assert.ThrowsAsync<JournalCorruptedException>(() => ReadAsync(damaged, 0));
@@ -161,7 +161,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     [InlineData("UPDATE \"{0}\".record SET bytes = 'z' WHERE position = 3")]
     [InlineData("UPDATE \"{0}\".record SET chain = chain + 1 WHERE position = 3")]
     [InlineData("UPDATE \"{0}\".record SET position = position + 10 WHERE position = 3")]
-    public async Task Damage_at_the_end_is_refused_by_the_writer(string damage)
+    public async Task Damage_at_the_end_of_the_journal_is_detected_by_the_writer(string damage)
     {
         await using ILedgerJournal damaged = await DamageAsync(damage);
         await Assert.ThrowsAsync<JournalCorruptedException>(async () => await damaged.AcquireWriterAsync(Cancel));
@@ -171,7 +171,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     /// A machine that loses power does not close its connections. The server must probe it, and release its lock on a timeout.
     /// </summary>
     [Fact]
-    public async Task The_server_looks_within_seconds_whether_the_writer_is_there()
+    public async Task Keepalive_settings_detect_a_vanished_writer_within_seconds()
     {
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(_connectionString);
         await using NpgsqlConnection session = await source.OpenConnectionAsync(Cancel);
@@ -191,7 +191,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task Another_version_is_refused_in_one_line()
+    public async Task An_unknown_format_version_is_rejected()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.DisposeAsync();
@@ -202,7 +202,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task What_was_acknowledged_survives_a_crash_of_the_server()
+    public async Task Acknowledged_records_survive_a_server_crash()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a"), Bytes.Of("b")], Cancel);
@@ -213,7 +213,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task Who_cannot_be_reached_is_named_without_the_password()
+    public async Task The_error_for_an_unreachable_database_includes_its_address_but_not_the_password()
     {
         await using var journal = new PostgresLedgerJournal("Host=127.0.0.1;Port=1;Username=u;Password=secret;Database=d;Timeout=2");
         IOException error = await Assert.ThrowsAsync<IOException>(async () => await journal.AcquireWriterAsync(Cancel));

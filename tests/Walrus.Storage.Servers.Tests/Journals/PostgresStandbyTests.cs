@@ -46,7 +46,7 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
     }
 
     [Fact]
-    public async Task An_append_waits_for_the_standby_as_long_as_it_takes()
+    public async Task An_append_waits_for_the_standby_without_a_timeout()
     {
         (long head, Task<long> append) = await AppendUntilOneWaitsAsync();
         // Wait until the journal has checked on the slow append and found that the database is still working on it.
@@ -59,7 +59,7 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_wait_that_is_cut_short_is_no_acknowledgement_until_a_standby_has_the_record()
+    public async Task An_interrupted_commit_is_not_acknowledged_until_a_standby_has_the_record()
     {
         (long head, Task<long> append) = await AppendUntilOneWaitsAsync();
         await ExecuteAsync($"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE {Waiting}");

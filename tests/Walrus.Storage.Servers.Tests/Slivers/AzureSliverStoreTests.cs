@@ -19,7 +19,7 @@ public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreCon
     }
 
     [Fact]
-    public async Task Opened_again_it_holds_the_same()
+    public async Task A_reopened_store_has_the_same_contents()
     {
         await PutBlobAsync(1);
         await PutBlobAsync(2);
@@ -37,7 +37,7 @@ public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreCon
     }
 
     [Fact]
-    public async Task Two_that_are_opened_at_once_have_one_identity_and_neither_overwrites_the_other()
+    public async Task Two_open_instances_share_one_store_id_and_do_not_overwrite_each_other()
     {
         AzureSliverStore second = await OpenAsync();
         Assert.Equal(Store.StoreId, second.StoreId);
@@ -47,7 +47,7 @@ public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreCon
     }
 
     [Fact]
-    public async Task What_somebody_removed_or_cut_is_damaged_and_can_be_put_again()
+    public async Task Externally_deleted_or_replaced_entries_are_reported_as_damaged_and_can_be_restored()
     {
         foreach (byte number in (byte[])[1, 2, 3])
             await Store.PutSliverAsync(Bytes.Key(number), Bytes.Random(number, 100), Cancel);
@@ -70,7 +70,7 @@ public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreCon
     }
 
     [Fact]
-    public async Task A_service_that_does_not_answer_is_told_from_damage()
+    public async Task A_service_failure_is_not_reported_as_corruption()
     {
         await Store.PutSliverAsync(Bytes.Key(1), Bytes.Of("held"), Cancel);
         await _container.DeleteAsync(cancellationToken: Cancel);

@@ -18,7 +18,7 @@ public sealed class BundleCrashTests(AzuriteServer server)
     [InlineData(false, true)]
     [InlineData(true, true)]
     [InlineData(true, false)]
-    public async Task A_crash_at_any_request_loses_nothing_and_leaks_nothing(bool arrives, bool keepsIndex)
+    public async Task A_crash_at_any_request_neither_loses_slivers_nor_leaks_blobs(bool arrives, bool keepsIndex)
     {
         int point = 0;
         while (await CrashAsync(point, arrives, keepsIndex))

@@ -7,7 +7,7 @@ public sealed class LedgerBookmarkTests
     [Theory]
     [InlineData("local")]
     [InlineData("memory")]
-    public async Task The_last_place_counts(string kind)
+    public async Task A_read_returns_the_last_written_value(string kind)
     {
         using TemporaryFolder folder = new();
         ILedgerBookmark bookmark = kind == "local" ? new LocalLedgerBookmark(folder.Path) : new MemoryLedgerBookmark();
@@ -23,7 +23,7 @@ public sealed class LedgerBookmarkTests
     }
 
     [Fact]
-    public async Task It_is_there_after_a_restart_and_goes_on_from_there()
+    public async Task A_bookmark_can_be_read_and_updated_after_a_restart()
     {
         using TemporaryFolder folder = new();
         await new LocalLedgerBookmark(folder.Path).WriteAsync(new byte[] { 1 });
@@ -32,7 +32,7 @@ public sealed class LedgerBookmarkTests
     }
 
     [Fact]
-    public async Task A_torn_write_leaves_the_place_before()
+    public async Task A_torn_write_keeps_the_previous_value()
     {
         using TemporaryFolder folder = new();
         LocalLedgerBookmark bookmark = new(folder.Path);
@@ -44,7 +44,7 @@ public sealed class LedgerBookmarkTests
     }
 
     [Fact]
-    public async Task Looking_for_one_creates_nothing()
+    public async Task Reading_a_missing_bookmark_does_not_create_its_folder()
     {
         using TemporaryFolder folder = new();
         string store = Path.Combine(folder.Path, "node-0");

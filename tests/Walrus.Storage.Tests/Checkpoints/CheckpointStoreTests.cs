@@ -12,7 +12,7 @@ public sealed class CheckpointStoreTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Hand_overs_stay_and_the_newest_checkpoint_counts(string kind)
+    public async Task The_store_returns_every_handover_and_the_highest_checkpoint(string kind)
     {
         await using ICheckpointStore store = kind == "local" ? new LocalCheckpointStore(_device) : new MemoryCheckpointStore();
         Assert.Null(await store.FindNewestAsync());
@@ -31,7 +31,7 @@ public sealed class CheckpointStoreTests
     }
 
     [Fact]
-    public async Task What_was_kept_is_there_after_a_restart()
+    public async Task Handovers_and_checkpoints_survive_a_restart()
     {
         using TemporaryFolder folder = new();
         await using (LocalCheckpointStore store = new(folder.Path))
@@ -53,7 +53,7 @@ public sealed class CheckpointStoreTests
     }
 
     [Fact]
-    public async Task Damaged_or_torn_files_count_as_none()
+    public async Task Damaged_or_torn_files_are_treated_as_missing()
     {
         LocalCheckpointStore store = new(_device);
         await store.PutHandoverAsync(new Epoch(1), new byte[] { 1, 2, 3 });
@@ -76,7 +76,7 @@ public sealed class CheckpointStoreTests
     }
 
     [Fact]
-    public async Task Files_have_their_bytes_and_their_version()
+    public async Task Files_match_the_golden_bytes_and_unknown_versions_are_rejected()
     {
         LocalCheckpointStore store = new(_device);
         await store.PutHandoverAsync(new Epoch(2), new byte[] { 0xaa, 0xbb });

@@ -22,7 +22,7 @@ public sealed class DiskReaderTests : IDisposable
     [InlineData(4095, Long)]
     [InlineData(1, 2 << 20)]
     [InlineData(1_000_000, 4_000_003)]
-    public async Task A_long_run_bypasses_the_cache(int offset, int length)
+    public async Task A_long_read_bypasses_the_cache(int offset, int length)
     {
         await AssertReadsAsync(offset, length);
         Assert.False(SystemCalls.IsCached(_file, offset, 1));
@@ -32,7 +32,7 @@ public sealed class DiskReaderTests : IDisposable
     [Theory]
     [InlineData(DiskReader.MaxShortRead, 1)]
     [InlineData(Long, 2)]
-    public async Task A_short_or_popular_run_is_cached_and_then_read_without_waiting(int length, int reads)
+    public async Task A_short_or_repeated_read_is_cached_and_then_completes_synchronously(int length, int reads)
     {
         for (int read = 0; read < reads; read++)
         {
@@ -45,7 +45,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reads_of_another_offset_or_file_do_not_make_a_run_popular()
+    public async Task Reads_of_another_offset_or_file_do_not_count_as_repeated_reads()
     {
         using SafeFileHandle other = CreateUncachedFile();
         foreach ((SafeFileHandle file, long offset) in new[] { (_file, 0L), (_file, 3_000_000), (other, 0) })
@@ -58,7 +58,7 @@ public sealed class DiskReaderTests : IDisposable
     [Theory]
     [InlineData(1023, true)]
     [InlineData(1024, false)]
-    public async Task A_read_is_forgotten_after_1024_others(int others, bool isRemembered)
+    public async Task A_read_is_no_longer_tracked_after_1024_other_reads(int others, bool isRemembered)
     {
         await AssertReadsAsync(0, Long);
         for (int read = 0; read < others; read++)
@@ -69,7 +69,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_run_that_the_system_drops_is_cached_again_only_now_and_then()
+    public async Task A_range_that_the_system_evicts_is_cached_again_only_periodically()
     {
         List<int> caching = [];
         for (int read = 1; read <= 40; read++)
@@ -84,7 +84,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_direct_read_sees_what_was_just_written()
+    public async Task A_direct_read_sees_recently_written_data()
     {
         _bytes[5000] ^= 1;
         RandomAccess.Write(_file, _bytes.AsSpan(5000, 1), 5000);
@@ -92,7 +92,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public Task Many_reads_at_once_keep_their_own_bytes() =>
+    public Task Concurrent_reads_each_return_the_correct_bytes() =>
         Task.WhenAll(Enumerable.Range(0, 200).Select(read => AssertReadsAsync(read * 20_011, 70_000 + read * 3001)));
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Tiny_popular_or_cached_pieces_are_left_to_the_caller()
+    public async Task Scattered_reads_are_declined_for_tiny_repeated_or_cached_pieces()
     {
         Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(70, 1000)));
         Assert.True(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));

@@ -7,7 +7,7 @@ public sealed class DiskThreadsTests
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
-    public async Task No_call_waits_for_another_whether_threads_end_or_stay(int idleMilliseconds)
+    public async Task Calls_run_concurrently_regardless_of_the_idle_timeout(int idleMilliseconds)
     {
         DiskThreads threads = new(TimeSpan.FromMilliseconds(idleMilliseconds));
         for (int round = 0; round < 40; round++)
@@ -19,6 +19,6 @@ public sealed class DiskThreadsTests
     }
 
     [Fact]
-    public Task A_failure_reaches_the_caller() =>
+    public Task An_exception_is_propagated_to_the_caller() =>
         Assert.ThrowsAsync<IOException>(() => DiskThreads.Shared.RunAsync(static () => throw new IOException()));
 }

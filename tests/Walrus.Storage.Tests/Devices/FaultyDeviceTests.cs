@@ -17,7 +17,7 @@ public sealed class FaultyDeviceTests
     [InlineData(DeviceFaultKind.ShortWrite, 3, "abc")]
     [InlineData(DeviceFaultKind.NoSpace, 2, "ab")]
     [InlineData(DeviceFaultKind.NoSpace, 99, "abcd")]
-    public async Task A_failed_write_leaves_what_it_says(DeviceFaultKind kind, int bytes, string left)
+    public async Task A_failed_write_stores_only_the_bytes_that_the_fault_allows(DeviceFaultKind kind, int bytes, string left)
     {
         using IStorageFile file = Create();
         _fault = new(kind, bytes);
@@ -26,7 +26,7 @@ public sealed class FaultyDeviceTests
     }
 
     [Fact]
-    public async Task A_flipped_bit_is_one_bit_and_silent()
+    public async Task A_bit_flip_silently_changes_exactly_one_bit()
     {
         using IStorageFile file = Create();
         _fault = new(DeviceFaultKind.BitFlip, 9);
@@ -38,7 +38,7 @@ public sealed class FaultyDeviceTests
     }
 
     [Fact]
-    public async Task Slowness_lasts_as_long_as_its_clock_says()
+    public async Task A_slow_operation_waits_for_the_configured_delay()
     {
         var time = new ManualTime();
         using IStorageFile file = new FaultyDevice(_disk, operation =>
@@ -67,7 +67,7 @@ public sealed class FaultyDeviceTests
     }
 
     [Fact]
-    public void The_same_seed_draws_the_same_faults_at_about_the_given_rates()
+    public void The_same_seed_produces_the_same_faults_at_about_the_given_rates()
     {
         List<DeviceFault> first = Draw(seed: 5), second = Draw(seed: 5), other = Draw(seed: 6);
         Assert.Equal(first, second);

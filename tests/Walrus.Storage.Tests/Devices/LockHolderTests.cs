@@ -12,7 +12,7 @@ public sealed class LockHolderTests : IDisposable
 
     [Fact]
     [Needs(Tool.Shell)]
-    public async Task The_process_is_named_and_whether_it_is_frozen()
+    public async Task The_lock_error_names_the_holder_and_reports_whether_it_is_frozen()
     {
         string file = Path.Combine(_folder, "lock");
         ProcessStartInfo start =

@@ -12,7 +12,7 @@ public abstract class StorageDeviceConformance
     protected abstract IStorageDevice Device { get; }
 
     [Fact]
-    public async Task What_was_written_at_a_position_is_read_there()
+    public async Task Data_is_read_back_from_the_position_where_it_was_written()
     {
         using IStorageFile file = Device.Create("file");
         await file.WriteAsync(3, [Bytes.Of("ab"), Bytes.Of(""), Bytes.Of("cde")]);
@@ -44,7 +44,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task What_is_written_early_and_not_cached_is_still_there()
+    public async Task Write_back_and_eviction_hints_do_not_change_the_data()
     {
         byte[] expected = Bytes.Random(3, 100_000);
         using IStorageFile file = Device.Create("file");
@@ -58,7 +58,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task More_pieces_than_one_system_call_takes_are_written()
+    public async Task A_write_with_more_buffers_than_one_system_call_accepts_succeeds()
     {
         byte[] expected = Bytes.Random(1, 5000);
         using IStorageFile file = Device.Create("file");
@@ -67,7 +67,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task A_file_takes_the_place_of_another()
+    public async Task Rename_replaces_an_existing_file()
     {
         await WriteAsync("old", "before");
         await WriteAsync("new", "after");
@@ -86,7 +86,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task Large_reads_are_whole()
+    public async Task Large_reads_return_all_bytes()
     {
         byte[] expected = Bytes.Random(2, 3_000_000);
         using IStorageFile file = Device.Create("file");
@@ -99,7 +99,7 @@ public abstract class StorageDeviceConformance
     [InlineData(4095, 70_000)]
     [InlineData(8192, 2 << 20)]
     [InlineData(77, 2_999_923)]
-    public async Task A_run_is_read_whole_or_not_at_all(int offset, int length)
+    public async Task ReadRunAsync_returns_the_whole_range_or_null(int offset, int length)
     {
         byte[] expected = Bytes.Random(4, offset + length);
         using IStorageFile file = Device.Create("file");
@@ -113,7 +113,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task A_file_is_cut_and_grows_again_with_zeros()
+    public async Task A_truncated_file_is_padded_with_zeros_when_it_grows()
     {
         using IStorageFile file = Device.Create("file");
         await file.WriteAsync(0, [Bytes.Of("abcdef")]);
@@ -124,7 +124,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task A_punched_range_reads_as_zeros_and_the_length_stays()
+    public async Task A_punched_range_reads_as_zeros_and_the_length_is_unchanged()
     {
         using IStorageFile file = Device.Create("file");
         await file.WriteAsync(0, [Bytes.Of("abcdef")]);
@@ -159,7 +159,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public void A_lock_excludes_until_it_is_given_back()
+    public void A_lock_is_exclusive_until_it_is_released()
     {
         IDisposable held = Device.Lock("lock");
         Assert.Throws<DeviceLockedException>(() => Device.Lock("lock"));

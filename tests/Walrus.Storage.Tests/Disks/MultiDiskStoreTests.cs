@@ -27,7 +27,7 @@ public sealed class MultiDiskStoreTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Blobs_are_spread_over_the_disks_and_each_stays_together()
+    public async Task Blobs_are_spread_over_the_disks_and_each_stays_on_one_disk()
     {
         await using MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]);
         SliverKey[] keys = [.. Numbers().SelectMany(static blob => Bytes.Keys(blob, Slivers))];
@@ -46,7 +46,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task The_identity_survives_a_new_disk_and_another_order_but_not_a_loss()
+    public async Task The_store_id_changes_when_a_disk_is_lost_but_not_when_one_is_added_or_reordered()
     {
         await FillAloneAsync(_a);
         DiskRoster adopted = await RosterAsync(before: null, _a);
@@ -63,7 +63,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_blob_whose_disk_fills_up_continues_whole_on_another()
+    public async Task A_blob_whose_disk_fills_up_moves_to_another_disk()
     {
         await FillAloneAsync(_a);
         await using MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]);
@@ -93,7 +93,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_disk_that_cannot_sync_fails_that_flush_and_costs_only_its_own_blobs()
+    public async Task A_failed_sync_fails_the_flush_and_loses_only_that_disks_blobs()
     {
         await using MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]);
         Guid before = store.StoreId;
@@ -116,7 +116,7 @@ public sealed class MultiDiskStoreTests
     [Theory]
     [InlineData(DeviceFaultKind.None, 0)]
     [InlineData(DeviceFaultKind.ReadOnly, Blobs)]
-    public async Task A_leaving_disk_is_emptied_while_its_blobs_are_read(DeviceFaultKind fault, int left)
+    public async Task Blobs_stay_readable_while_their_disk_is_drained(DeviceFaultKind fault, int left)
     {
         await FillAloneAsync(_a);
         _a.Refuse(DeviceOperationKind.Lock, fault);
@@ -133,7 +133,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_query_is_repeated_if_its_blob_moves_to_a_disk_that_it_has_passed()
+    public async Task A_query_is_retried_if_its_blob_moves_to_a_disk_that_was_already_checked()
     {
         await FillAloneAsync(_a);
         await using MultiDiskStore store = new([await _b.OpenAsync(), await _a.OpenAsync(isLeaving: true)]);
@@ -148,7 +148,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_disk_is_not_emptied_without_room_elsewhere()
+    public async Task A_disk_is_not_drained_if_the_other_disks_are_full()
     {
         await FillAloneAsync(_a);
         await using MultiDiskStore store = new([await _b.OpenAsync(room: 0), await _a.OpenAsync(isLeaving: true)]);
@@ -157,7 +157,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task Damage_that_a_move_finds_is_reported_and_not_copied()
+    public async Task Damaged_slivers_found_during_a_move_are_reported_and_not_copied()
     {
         await FillAloneAsync(_a);
         await using MultiDiskStore store = new([await _b.OpenAsync(), await _a.OpenAsync(isLeaving: true)]);
@@ -172,7 +172,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_disk_that_comes_back_gives_up_what_was_healed_and_its_old_end_does_not_count()
+    public async Task A_returning_disk_drops_its_duplicates_and_the_later_end_epoch_wins()
     {
         await FillAloneAsync(_a);
         DiskRoster without;
@@ -195,7 +195,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_healed_copy_wins_over_a_damaged_one_that_comes_back()
+    public async Task A_recovered_copy_is_preferred_to_a_damaged_copy_on_a_returning_disk()
     {
         await FillAloneAsync(_a);
         await FillAloneAsync(_b);
@@ -207,7 +207,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_disk_that_cannot_be_read_leaves_service_and_keeps_its_blobs()
+    public async Task An_unreadable_disk_is_taken_out_of_service_without_losing_its_blobs()
     {
         await FillAloneAsync(_a);
         await using (MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]))
@@ -249,7 +249,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_leaving_disk_with_an_emptied_index_still_hands_over_its_blobs()
+    public async Task Draining_a_disk_whose_index_was_emptied_still_moves_its_blobs()
     {
         using TemporaryFolder index = TemporaryFolder.InMemory();
         await using (EmbeddedSliverStore filled = await EmbeddedSliverStore.OpenAsync(_a.Device, index.Path, null, Cancel))
@@ -261,7 +261,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_segment_that_does_not_open_holds_up_only_its_own_blobs()
+    public async Task A_segment_that_cannot_be_opened_delays_only_the_move_of_its_own_blobs()
     {
         using TemporaryFolder index = new();
         EmbeddedStoreOptions small = new() { SegmentBytes = 2000 };

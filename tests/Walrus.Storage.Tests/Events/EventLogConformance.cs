@@ -41,7 +41,7 @@ public abstract class EventLogConformance
     }
 
     [Fact]
-    public async Task What_comes_again_is_dropped_first()
+    public async Task Resuming_at_an_earlier_position_discards_the_later_events()
     {
         await using ILedgerEventLog log = await FilledAsync(blocks: 10);
         await log.GoOnFromAsync(new EventLogStart(12, 8), Cancel);
@@ -54,7 +54,7 @@ public abstract class EventLogConformance
     [Theory]
     [InlineData(31, 30)]
     [InlineData(8, 30)]
-    public async Task A_gap_begins_the_log_anew(ulong position, ulong height)
+    public async Task Resuming_at_a_position_that_leaves_a_gap_restarts_the_log(ulong position, ulong height)
     {
         await using ILedgerEventLog log = await FilledAsync(blocks: 10);
         EventLogStart start = new(position, height);
@@ -67,7 +67,7 @@ public abstract class EventLogConformance
     }
 
     [Fact]
-    public async Task It_can_begin_before_what_it_has()
+    public async Task The_log_can_resume_before_its_first_event()
     {
         await using ILedgerEventLog log = Create();
         await log.GoOnFromAsync(new EventLogStart(30, 20), Cancel);
@@ -79,7 +79,7 @@ public abstract class EventLogConformance
     }
 
     [Fact]
-    public async Task Runs_that_do_not_follow_are_refused()
+    public async Task Out_of_order_empty_or_oversized_runs_are_rejected()
     {
         await using ILedgerEventLog log = await FilledAsync(blocks: 2);
         await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([Run(7, 1, 4)]));
@@ -93,7 +93,7 @@ public abstract class EventLogConformance
     }
 
     [Fact]
-    public async Task Reading_goes_on_while_it_grows()
+    public async Task A_read_continues_while_the_log_grows()
     {
         await using ILedgerEventLog log = await FilledAsync(blocks: 30);
         await using IAsyncEnumerator<EventRun> reader = log.ReadAsync(0, Cancel).GetAsyncEnumerator(Cancel);

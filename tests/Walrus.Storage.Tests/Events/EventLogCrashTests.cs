@@ -16,7 +16,7 @@ public sealed class EventLogCrashTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_crash_at_any_byte_or_a_power_cut_keeps_what_was_flushed()
+    public async Task Flushed_events_survive_a_crash_at_any_byte_or_a_power_failure()
     {
         RecordingDevice device = new();
         List<(int Changes, ulong Flushed)> flushes = [(0, 0)];
@@ -46,7 +46,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task Any_changed_byte_is_an_error_and_nothing_wrong_is_read()
+    public async Task A_corrupt_byte_in_any_record_makes_the_read_throw()
     {
         MemoryDevice device = await WrittenAsync(blocks: 9);
         string file = device.List()[0];
@@ -66,7 +66,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task A_damaged_header_takes_what_is_before_it_and_no_more()
+    public async Task A_damaged_segment_header_discards_only_that_segment_and_earlier_ones()
     {
         MemoryDevice device = await WrittenAsync(blocks: 20);
         string file = device.List()[1];
@@ -82,7 +82,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task Events_of_another_ledger_are_none()
+    public async Task Events_from_another_ledger_are_discarded()
     {
         MemoryDevice device = await WrittenAsync(blocks: 5);
         await using LocalEventLog log = new(device, default, SmallSegment);
@@ -91,7 +91,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task A_device_that_fails_ends_appending_until_it_goes_on_somewhere()
+    public async Task After_a_write_error_appends_fail_until_the_log_is_resumed()
     {
         MemoryDevice inner = new();
         bool full = false;
@@ -112,7 +112,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task The_bytes_are_those_of_the_documentation()
+    public async Task The_file_layout_matches_the_documentation()
     {
         MemoryDevice device = new();
         await using LocalEventLog log = new(device, Ledger);
@@ -131,7 +131,7 @@ public sealed class EventLogCrashTests
     }
 
     [Fact]
-    public async Task Another_version_is_refused_as_such()
+    public async Task An_unknown_format_version_is_rejected()
     {
         MemoryDevice device = await WrittenAsync(blocks: 1);
         byte[] bytes = device.Read(device.List()[0]);

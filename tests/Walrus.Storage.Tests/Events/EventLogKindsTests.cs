@@ -8,7 +8,7 @@ public sealed class MemoryEventLogTests : EventLogConformance
     protected override ILedgerEventLog Create() => new MemoryEventLog();
 
     [Fact]
-    public async Task The_oldest_blocks_go_when_there_are_too_many_bytes()
+    public async Task The_oldest_blocks_are_discarded_when_the_size_limit_is_exceeded()
     {
         await using MemoryEventLog log = new(bytesMax: 100);
         await log.GoOnFromAsync(new EventLogStart(0, 0), Cancel);
@@ -25,7 +25,7 @@ public sealed class MemoryEventLogTests : EventLogConformance
     }
 
     [Fact]
-    public async Task A_reader_that_is_overtaken_ends()
+    public async Task A_read_ends_when_its_next_events_have_been_discarded()
     {
         await using MemoryEventLog log = new(bytesMax: 100);
         await log.GoOnFromAsync(new EventLogStart(0, 0), Cancel);
@@ -52,7 +52,7 @@ public sealed class LargeSegmentEventLogTests : EventLogConformance
     protected override ILedgerEventLog Create() => new LocalEventLog(_device, default);
 
     [Fact]
-    public async Task Reading_from_the_middle_of_a_large_segment_walks_little_of_it()
+    public async Task Reading_from_the_middle_of_a_large_segment_starts_at_the_requested_run()
     {
         await using ILedgerEventLog log = Create();
         await log.GoOnFromAsync(new EventLogStart(0, 0), Cancel);

@@ -16,7 +16,7 @@ public sealed class JournalCrashTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_crash_at_any_byte_keeps_what_was_acknowledged()
+    public async Task Acknowledged_records_survive_a_crash_at_any_byte()
     {
         RecordingDevice device = await RecordAsync();
         for (int changes = 0; changes < device.Count; changes++)
@@ -28,7 +28,7 @@ public sealed class JournalCrashTests
     }
 
     [Fact]
-    public async Task A_power_cut_that_loses_any_of_the_unsynced_keeps_what_was_acknowledged()
+    public async Task Acknowledged_records_survive_a_power_failure_that_loses_unsynced_data()
     {
         RecordingDevice device = await RecordAsync();
         for (int seed = 0; seed < 600; seed++)

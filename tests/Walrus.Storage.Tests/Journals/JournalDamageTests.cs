@@ -13,7 +13,7 @@ public sealed class JournalDamageTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_wrong_bit_in_any_byte_of_a_segment_is_refused_when_it_is_read()
+    public async Task A_flipped_bit_in_any_byte_of_a_segment_is_detected_on_read()
     {
         MemoryDevice disk = await CreateAsync();
         int flips = 0;
@@ -35,7 +35,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_wrong_bit_in_the_last_segment_or_in_any_header_is_refused_by_the_writer()
+    public async Task The_writer_detects_a_flipped_bit_in_the_last_segment_or_any_segment_header()
     {
         MemoryDevice disk = await CreateAsync();
         foreach (string name in Segments(disk))
@@ -54,7 +54,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_writer_that_opened_over_damage_in_a_closed_segment_finds_it_at_leisure()
+    public async Task Damage_in_a_closed_segment_does_not_block_the_writer_and_is_found_by_the_scrub()
     {
         MemoryDevice disk = await CreateAsync();
         string name = Segments(disk)[1];
@@ -68,7 +68,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_whole_journal_is_read_at_leisure_to_its_end()
+    public async Task The_scrub_reads_every_record_of_an_intact_journal()
     {
         await using var journal = new LocalLedgerJournal(await CreateAsync(), Small);
         Assert.Equal(Records.Length, await new JournalScrub(journal).RunAsync(Cancel));
@@ -94,7 +94,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_wrong_bit_of_the_head_file_costs_nothing()
+    public async Task A_flipped_bit_in_the_head_file_loses_no_records()
     {
         MemoryDevice disk = await CreateAsync();
         byte[] whole = disk.Read("head");
@@ -109,7 +109,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task Without_the_head_file_damage_before_the_last_append_is_still_refused()
+    public async Task Without_the_head_file_damage_before_the_last_append_is_still_detected()
     {
         MemoryDevice disk = await CreateAsync();
         disk.Delete("head");
@@ -124,7 +124,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_missing_segment_is_refused()
+    public async Task A_missing_segment_is_reported_as_corruption()
     {
         MemoryDevice disk = await CreateAsync();
         Assert.True(Segments(disk).Count > 3);
@@ -138,7 +138,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task All_segments_missing_is_refused()
+    public async Task The_loss_of_all_segments_is_reported_as_corruption()
     {
         MemoryDevice disk = await CreateAsync();
         Segments(disk).ForEach(disk.Delete);
@@ -146,7 +146,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_segment_cut_short_is_refused_at_any_length()
+    public async Task A_segment_truncated_to_any_length_is_reported_as_corruption()
     {
         MemoryDevice disk = await CreateAsync();
         foreach (string name in Segments(disk))
@@ -163,7 +163,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_segment_of_another_journal_is_refused()
+    public async Task A_segment_from_another_journal_is_rejected()
     {
         MemoryDevice disk = await CreateAsync(), other = await CreateAsync();
         string name = Segments(disk)[1];
@@ -173,7 +173,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_record_in_the_place_of_another_is_refused()
+    public async Task A_record_at_the_wrong_position_is_reported_as_corruption()
     {
         // Write three records of equal length to one segment, then overwrite the second with the third, including its header.
         var disk = new MemoryDevice();
@@ -192,7 +192,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task Another_version_is_refused_with_one_line()
+    public async Task An_unknown_format_version_is_rejected_with_a_one_line_message()
     {
         MemoryDevice disk = await CreateAsync();
         string name = Segments(disk)[0];
@@ -207,7 +207,7 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
-    public async Task A_forged_record_inside_a_torn_one_is_no_proof_of_damage()
+    public async Task A_forged_record_inside_a_torn_record_is_not_treated_as_corruption()
     {
         // A transaction can contain bytes that look like a later record. Only the checksum seeded by the journal id makes one valid.
         byte[] forged = new byte[JournalRecordHeader.Size];

@@ -18,7 +18,7 @@ public sealed class JournalFaultTests
     [InlineData(DeviceOperationKind.Write, DeviceFaultKind.ShortWrite, 40)]
     [InlineData(DeviceOperationKind.Sync, DeviceFaultKind.Error, 0)]
     [InlineData(DeviceOperationKind.Write, DeviceFaultKind.ReadOnly, 0)]
-    public async Task A_failed_append_is_of_unknown_outcome_until_the_tail_is_read_again(
+    public async Task A_failed_append_has_an_unknown_outcome_until_the_tail_is_read_again(
         DeviceOperationKind failing, DeviceFaultKind kind, int bytes)
     {
         await using var journal = new LocalLedgerJournal(Faulty());
@@ -43,7 +43,7 @@ public sealed class JournalFaultTests
     [InlineData(0)]
     [InlineData(10)]
     [InlineData(39)]
-    public async Task What_does_not_fit_is_refused_for_certain_and_what_fits_again_is_taken(int bytes)
+    public async Task An_append_to_a_full_disk_writes_nothing_and_later_appends_succeed(int bytes)
     {
         await using var journal = new LocalLedgerJournal(Faulty());
         await journal.AcquireWriterAsync(Cancel);
@@ -59,7 +59,7 @@ public sealed class JournalFaultTests
     }
 
     [Fact]
-    public async Task A_start_on_a_full_disk_writes_nothing()
+    public async Task Opening_on_a_full_disk_succeeds_without_writing()
     {
         await using (var journal = new LocalLedgerJournal(_disk))
         {
@@ -73,7 +73,7 @@ public sealed class JournalFaultTests
     }
 
     [Fact]
-    public async Task Nothing_unsynced_is_shown_to_readers()
+    public async Task Readers_do_not_see_unsynced_records()
     {
         await using var journal = new LocalLedgerJournal(Faulty());
         await journal.AcquireWriterAsync(Cancel);
@@ -85,7 +85,7 @@ public sealed class JournalFaultTests
     }
 
     [Fact]
-    public async Task What_is_kept_after_a_failed_sync_is_written_and_synced_again()
+    public async Task Records_recovered_after_a_failed_sync_are_rewritten_and_synced()
     {
         List<DeviceOperation> operations = [];
         await using var journal = new LocalLedgerJournal(new FaultyDevice(_disk, operation =>
@@ -106,7 +106,7 @@ public sealed class JournalFaultTests
     }
 
     [Fact]
-    public async Task A_wrong_bit_on_the_way_from_the_disk_is_reported_not_delivered()
+    public async Task A_bit_flipped_during_a_read_is_reported_as_corruption()
     {
         await using var journal = new LocalLedgerJournal(Faulty());
         await journal.AcquireWriterAsync(Cancel);
@@ -119,7 +119,7 @@ public sealed class JournalFaultTests
     }
 
     [Fact]
-    public async Task Whatever_fails_what_was_acknowledged_stays()
+    public async Task Acknowledged_records_survive_random_device_faults()
     {
         for (int seed = 0; seed < 40; seed++)
             await CampaignAsync(seed);

@@ -12,7 +12,7 @@ public sealed class JournalFormatTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_bytes_are_golden()
+    public async Task The_files_match_the_golden_bytes()
     {
         var disk = new MemoryDevice();
         var options = new LocalJournalOptions { NewId = () => new Guid("000102030405060708090a0b0c0d0e0f") };

@@ -9,7 +9,7 @@ public sealed class MemoryLedgerJournalTests : LedgerJournalConformance
     protected override ILedgerJournal Create() => new MemoryLedgerJournal();
 
     [Fact]
-    public async Task Disposing_leaves_it_usable_for_the_next_silo()
+    public async Task The_journal_stays_usable_after_it_is_disposed()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);

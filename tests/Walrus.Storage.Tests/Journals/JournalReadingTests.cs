@@ -17,7 +17,7 @@ public sealed class JournalReadingTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2500)]
-    public async Task Reading_begins_at_any_position_for_writer_and_reader(int recordsAnAppend)
+    public async Task Writers_and_readers_can_read_from_any_position(int recordsAnAppend)
     {
         var options = new LocalJournalOptions { SegmentBytes = 200_000 };
         await using var journal = new LocalLedgerJournal(_folder.Path, options);
@@ -37,7 +37,7 @@ public sealed class JournalReadingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restart_continues_where_it_stopped_and_keeps_the_identity()
+    public async Task A_reopened_journal_continues_at_its_previous_head()
     {
         var options = new LocalJournalOptions { SegmentBytes = 500 };
         for (int life = 0; life < 5; life++)
@@ -53,7 +53,7 @@ public sealed class JournalReadingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_closed_journal_refuses_and_wakes_who_waits()
+    public async Task A_disposed_journal_rejects_calls_and_fails_pending_waits()
     {
         var journal = new LocalLedgerJournal(_folder.Path);
         await journal.AcquireWriterAsync(Cancel);
@@ -67,7 +67,7 @@ public sealed class JournalReadingTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_head_file_readers_see_what_the_last_segment_holds()
+    public async Task Without_a_head_file_readers_find_the_head_in_the_last_segment()
     {
         await using (var journal = new LocalLedgerJournal(_folder.Path))
         {

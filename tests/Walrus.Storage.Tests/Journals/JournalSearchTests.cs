@@ -15,7 +15,7 @@ public sealed class JournalSearchTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_search_ends_close_before_the_record()
+    public async Task A_search_ends_shortly_before_the_record()
     {
         await WriteAsync();
         LocalDevice device = new(_folder.Path);
@@ -34,7 +34,7 @@ public sealed class JournalSearchTests : IDisposable
     }
 
     [Fact]
-    public async Task Records_are_found_in_any_order_and_damage_before_them_does_not_matter()
+    public async Task Records_are_found_in_any_order_despite_damage_earlier_in_the_segment()
     {
         await WriteAsync();
         string segment = Path.Combine(_folder.Path, JournalSegmentHeader.FileName(0));

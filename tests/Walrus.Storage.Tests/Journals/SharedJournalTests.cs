@@ -14,7 +14,7 @@ public sealed class SharedJournalTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_writer_changes_and_all_of_them_follow()
+    public async Task Instances_take_turns_as_the_writer_and_each_sees_all_records()
     {
         await using LocalLedgerJournal first = new(_folder.Path, Shared);
         await using LocalLedgerJournal second = new(_folder.Path, Shared);
@@ -29,7 +29,7 @@ public sealed class SharedJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_has_released_it_appends_no_more()
+    public async Task Appending_after_releasing_the_writer_throws()
     {
         await using LocalLedgerJournal journal = new(_folder.Path, Shared);
         await journal.ReleaseWriterAsync();
@@ -40,7 +40,7 @@ public sealed class SharedJournalTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_is_not_shared_stays_with_its_writer()
+    public async Task An_unshared_journal_stays_locked_after_the_writer_is_released()
     {
         await using LocalLedgerJournal journal = new(_folder.Path);
         await using LocalLedgerJournal other = new(_folder.Path);

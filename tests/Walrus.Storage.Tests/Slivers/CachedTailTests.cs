@@ -11,7 +11,7 @@ public sealed class CachedTailTests
     private readonly CachedTail _tail = new(Limit);
 
     [Fact]
-    public void The_oldest_bytes_are_let_go_of_and_the_newest_stay()
+    public void The_oldest_bytes_are_evicted_and_the_newest_stay_cached()
     {
         LogSegment first = Segment(1), second = Segment(2);
         Assert.Empty(Synced(first, 60));
@@ -23,7 +23,7 @@ public sealed class CachedTailTests
     }
 
     [Fact]
-    public void What_was_there_when_the_log_was_opened_is_not_of_its_writing()
+    public void Data_written_before_the_log_was_opened_is_not_tracked()
     {
         LogSegment opened = new(_device.Create("opened"), 3, end: 1_000);
         Assert.Empty(Synced(opened, 1_100));
@@ -31,7 +31,7 @@ public sealed class CachedTailTests
     }
 
     [Fact]
-    public void A_log_that_was_cut_is_followed_from_its_new_end()
+    public void A_truncated_log_is_tracked_from_its_new_end()
     {
         LogSegment segment = Segment(1);
         Assert.Empty(Synced(segment, 90));

@@ -23,7 +23,7 @@ public sealed class DiskOrderScrubTests
     [InlineData(300)]
     [InlineData(40_000)]
     [InlineData(2_500_000)]
-    public async Task It_reaches_most_of_the_sequential_speed_of_a_hard_disk(int sliverBytes)
+    public async Task The_scrub_reaches_most_of_a_hard_disks_sequential_speed(int sliverBytes)
     {
         HardDisk disk = new();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk.Mount(), null, cancellationToken: Cancel);
@@ -45,7 +45,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task Deleted_and_renewed_blobs_cost_no_lookups()
+    public async Task Deleted_and_renewed_blobs_need_no_index_lookups()
     {
         await using EmbeddedSliverStore store = await FillAsync(_disk);
         await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
@@ -59,7 +59,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task Records_that_are_deleted_but_not_erased_do_not_count()
+    public async Task Deleted_records_that_are_not_yet_erased_are_skipped()
     {
         await using EmbeddedSliverStore store = await FillAsync(_disk);
         await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
@@ -108,7 +108,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task It_continues_after_its_process_was_killed()
+    public async Task The_scrub_resumes_after_its_process_is_killed()
     {
         using TemporaryFolder folder = new();
         await (await FillAsync(new LocalDevice(folder.Path))).DisposeAsync();

@@ -39,7 +39,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_only_disk_is_not_walked_when_its_index_is_on_another_disk()
+    public async Task A_read_only_disk_is_not_scanned_when_its_index_is_on_another_disk()
     {
         await CreateAsync();
         DeviceFaultRates readOnly = new(seed: 1) { ReadOnly = true };
@@ -55,7 +55,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task A_killed_store_is_brought_up_to_the_log()
+    public async Task After_a_kill_the_index_catches_up_with_the_log()
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Store, Options, Cancel);
         for (byte number = 0; number < Count; number++)
@@ -76,7 +76,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lost_index_is_made_anew()
+    public async Task A_missing_index_is_rebuilt()
     {
         await CreateAsync();
         Directory.Delete(Index, recursive: true);
@@ -86,7 +86,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task An_index_of_another_store_is_made_anew()
+    public async Task An_index_from_another_store_is_rebuilt()
     {
         await CreateAsync();
         string other = Path.Combine(_folder.Path, "other");
@@ -100,7 +100,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task An_index_from_before_segments_were_removed_is_made_anew()
+    public async Task An_index_that_refers_to_removed_segments_is_rebuilt()
     {
         await CreateAsync();
         string old = Path.Combine(_folder.Path, "old");
@@ -122,7 +122,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Segments_from_before_the_index_are_walked_and_what_is_gone_is_not_held()
+    public async Task An_index_that_is_newer_than_the_segments_is_rebuilt()
     {
         await CreateAsync();
         string old = Path.Combine(_folder.Path, "old");
@@ -140,7 +140,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_room_for_an_index_what_is_held_is_found_all_the_same()
+    public async Task The_store_works_when_the_index_folder_cannot_be_created()
     {
         await CreateAsync();
         Directory.Delete(Index, recursive: true);
@@ -158,7 +158,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     [InlineData(0x04)]
     [InlineData(0x08)]
     [InlineData(0x80)]
-    public async Task A_record_of_the_manifest_that_has_become_one_of_another_kind_costs_nothing(byte bit)
+    public async Task A_corrupt_manifest_record_type_causes_a_rebuild_without_data_loss(byte bit)
     {
         await CreateAsync();
         string manifest = Assert.Single(Directory.GetFiles(Index, "MANIFEST-*", SearchOption.AllDirectories));
@@ -183,7 +183,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Wrong_bits_in_any_file_of_the_index_cost_nothing(int seed)
+    public async Task Corruption_of_any_index_file_loses_no_data(int seed)
     {
         await CreateAsync();
         string[] files = [.. Directory.EnumerateFiles(Index, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];

@@ -37,7 +37,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task Many_bundles_at_once_are_all_written_and_found_again()
+    public async Task Concurrently_written_bundles_are_all_found_after_an_index_rebuild()
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder.Path))
@@ -48,7 +48,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task Without_the_index_a_wrong_bit_costs_its_sliver_or_in_the_shared_header_its_bundle()
+    public async Task A_flipped_bit_loses_one_sliver_or_the_whole_bundle_if_it_is_in_the_bundle_header()
     {
         SliverKey[] keys = Bytes.Keys(1, 3), next = Bytes.Keys(2, 2);
         int end;
@@ -70,7 +70,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task The_scrub_reports_the_slivers_behind_a_damaged_header_for_repair()
+    public async Task The_scrub_reports_all_slivers_of_a_bundle_with_a_damaged_header()
     {
         SliverKey[] keys = Bytes.Keys(1, 5);
         await using (EmbeddedSliverStore store = await OpenAsync(_disk))
@@ -89,7 +89,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task Rarely_read_slivers_are_whole_while_others_are_written_and_after_a_restart()
+    public async Task Rarely_read_slivers_are_intact_during_concurrent_writes_and_after_a_restart()
     {
         using TemporaryFolder folder = new();
         SliverKey[][] blobs = [.. Enumerable.Range(0, 8).Select(blob => Bytes.Keys((byte)blob, 8))];
@@ -113,7 +113,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task Deleted_slivers_are_erased_alone_and_the_shared_header_with_the_last()
+    public async Task Slivers_are_erased_individually_and_the_bundle_header_is_erased_last()
     {
         SliverKey[] keys = Bytes.Keys(1, 4);
         await using EmbeddedSliverStore store = await OpenAsync(_disk);
@@ -128,7 +128,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task A_torn_part_of_a_copy_leaves_its_original_and_the_header_that_the_original_needs()
+    public async Task A_torn_copy_of_a_bundle_part_keeps_the_original_and_its_bundle_header()
     {
         var device = new RecordingDevice();
         SliverKey[] keys = Bytes.Keys(1, 3);

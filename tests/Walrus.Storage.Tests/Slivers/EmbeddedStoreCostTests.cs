@@ -20,7 +20,7 @@ public sealed class EmbeddedStoreCostTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Puts_and_reads_allocate_what_is_promised()
+    public async Task Puts_and_reads_stay_within_their_allocation_limits()
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(_folder.Path, cancellationToken: Cancel);
         byte[] payload = Bytes.Random(1, 1024);

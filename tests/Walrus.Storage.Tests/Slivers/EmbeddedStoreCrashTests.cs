@@ -21,7 +21,7 @@ public sealed class EmbeddedStoreCrashTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_crash_in_the_middle_of_any_change_keeps_exactly_what_was_durable()
+    public async Task Durable_puts_and_deletes_survive_a_crash_during_any_write()
     {
         RecordingDevice device = await RecordAsync();
         for (int changes = 0; changes < device.Count; changes++)
@@ -33,7 +33,7 @@ public sealed class EmbeddedStoreCrashTests
     }
 
     [Fact]
-    public async Task A_power_cut_that_loses_any_of_the_unsynced_keeps_what_was_flushed()
+    public async Task Flushed_changes_survive_a_power_failure_that_loses_unsynced_data()
     {
         RecordingDevice device = await RecordAsync();
         for (int seed = 0; seed < 250; seed++)

@@ -19,7 +19,7 @@ public sealed class EmbeddedStoreDamageTests
     [Theory]
     [InlineData(1 << 20)]
     [InlineData(400)]
-    public async Task A_wrong_bit_anywhere_in_a_segment_is_found_and_costs_one_record_at_most(int segmentBytes)
+    public async Task A_flipped_bit_anywhere_in_a_segment_is_detected_and_loses_at_most_one_record(int segmentBytes)
     {
         var options = new EmbeddedStoreOptions { SegmentBytes = segmentBytes };
         MemoryDevice disk = await CreateAsync(options);
@@ -38,7 +38,7 @@ public sealed class EmbeddedStoreDamageTests
     }
 
     [Fact]
-    public async Task A_lost_identity_is_mended_from_the_segments()
+    public async Task A_missing_identity_file_is_restored_from_the_segments()
     {
         MemoryDevice disk = await CreateAsync(new EmbeddedStoreOptions());
         Guid before;
@@ -52,7 +52,7 @@ public sealed class EmbeddedStoreDamageTests
     }
 
     [Fact]
-    public async Task A_wiped_disk_has_another_identity()
+    public async Task A_wiped_disk_gets_a_new_store_id()
     {
         MemoryDevice disk = await CreateAsync(new EmbeddedStoreOptions());
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, cancellationToken: Cancel);
@@ -61,7 +61,7 @@ public sealed class EmbeddedStoreDamageTests
     }
 
     [Fact]
-    public async Task A_segment_of_another_store_is_refused()
+    public async Task A_segment_from_another_store_is_rejected()
     {
         MemoryDevice disk = await CreateAsync(new EmbeddedStoreOptions()), other = await CreateAsync(new EmbeddedStoreOptions());
         disk.Replace(LogFormat.SegmentName(2), [.. LogFormat.Header(Guid.Parse("00000000-0000-0000-0000-000000000007"), 2)]);
@@ -74,7 +74,7 @@ public sealed class EmbeddedStoreDamageTests
     [Theory]
     [InlineData("store")]
     [InlineData("0000000001.slivers")]
-    public async Task Another_version_is_refused_with_one_line_and_nothing_is_changed(string name)
+    public async Task An_unknown_format_version_is_rejected_without_changing_the_file(string name)
     {
         MemoryDevice disk = await CreateAsync(new EmbeddedStoreOptions());
         byte[] bytes = disk.Read(name);
@@ -89,7 +89,7 @@ public sealed class EmbeddedStoreDamageTests
     }
 
     [Fact]
-    public async Task A_record_forged_inside_a_sliver_is_never_taken_for_one()
+    public async Task A_record_forged_inside_a_sliver_is_ignored()
     {
         // A sliver can contain arbitrary bytes. Only the checksum seeded by the store id makes a record valid.
         byte[] forged = new byte[LogRecordHeader.Length];
@@ -111,7 +111,7 @@ public sealed class EmbeddedStoreDamageTests
     }
 
     [Fact]
-    public async Task What_was_found_damaged_stays_dropped_after_a_restart_until_it_is_put_again()
+    public async Task A_damaged_sliver_stays_dropped_after_a_restart_until_it_is_stored_again()
     {
         MemoryDevice disk = await CreateAsync(new EmbeddedStoreOptions());
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, cancellationToken: Cancel))

@@ -21,7 +21,7 @@ public sealed class EmbeddedStoreFaultTests
     [InlineData(DeviceFaultKind.ShortWrite, 50)]
     [InlineData(DeviceFaultKind.Error, 0)]
     [InlineData(DeviceFaultKind.ReadOnly, 0)]
-    public async Task A_refused_write_is_reported_reads_go_on_and_writes_too_once_there_is_room(DeviceFaultKind kind, int bytes)
+    public async Task A_failed_write_is_reported_and_does_not_affect_reads_or_later_writes(DeviceFaultKind kind, int bytes)
     {
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel))
         {
@@ -44,7 +44,7 @@ public sealed class EmbeddedStoreFaultTests
     }
 
     [Fact]
-    public async Task After_a_failed_sync_what_was_not_durable_is_dropped_and_nothing_more_is_taken()
+    public async Task A_failed_sync_drops_unsynced_slivers_and_rejects_further_writes()
     {
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel))
         {
@@ -80,7 +80,7 @@ public sealed class EmbeddedStoreFaultTests
     }
 
     [Fact]
-    public async Task A_read_only_disk_without_a_store_is_refused()
+    public async Task Creating_a_store_on_a_read_only_disk_fails()
     {
         _fault = new DeviceFaultRates(seed: 1) { ReadOnly = true }.Next;
         await Assert.ThrowsAsync<StoreUnwritableException>(
@@ -88,7 +88,7 @@ public sealed class EmbeddedStoreFaultTests
     }
 
     [Fact]
-    public async Task A_write_that_was_flipped_on_the_way_is_found_when_read()
+    public async Task A_bit_flipped_during_a_write_is_detected_on_read()
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel);
         await store.PutSliverAsync(Bytes.Key(1), Bytes.Of("first"), Cancel);
@@ -100,7 +100,7 @@ public sealed class EmbeddedStoreFaultTests
     }
 
     [Fact]
-    public async Task Whatever_fails_what_was_flushed_is_readable_after_reopening()
+    public async Task Flushed_slivers_survive_random_device_faults()
     {
         for (int seed = 0; seed < 60; seed++)
             await CampaignAsync(seed);

@@ -11,7 +11,7 @@ public sealed class EmbeddedStoreFlushTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Everybody_who_comes_during_a_sync_shares_the_next()
+    public async Task Flushes_that_arrive_during_a_sync_share_the_next_sync()
     {
         var device = new GatedDevice();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel);
@@ -35,7 +35,7 @@ public sealed class EmbeddedStoreFlushTests
     }
 
     [Fact]
-    public async Task Flushing_with_nothing_new_touches_no_disk()
+    public async Task A_flush_without_new_writes_does_not_sync()
     {
         var device = new GatedDevice();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel);
@@ -47,7 +47,7 @@ public sealed class EmbeddedStoreFlushTests
     }
 
     [Fact]
-    public async Task A_flush_that_is_given_up_does_not_disturb_the_others()
+    public async Task Cancelling_one_flush_does_not_affect_the_others()
     {
         var device = new GatedDevice();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel);
@@ -64,7 +64,7 @@ public sealed class EmbeddedStoreFlushTests
     }
 
     [Fact]
-    public async Task Closing_writes_and_syncs_what_is_waiting_and_a_closed_store_refuses()
+    public async Task Disposing_persists_pending_writes_and_rejects_later_calls()
     {
         var device = new GatedDevice();
         EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel);

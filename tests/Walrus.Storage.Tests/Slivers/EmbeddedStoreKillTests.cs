@@ -14,7 +14,7 @@ public sealed class EmbeddedStoreKillTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Nothing_flushed_is_lost_and_nothing_is_wrong()
+    public async Task Repeated_kills_neither_lose_nor_corrupt_flushed_data()
     {
         var random = new Random(42);
         HashSet<int> done = [];

@@ -18,7 +18,7 @@ public sealed class EmbeddedStoreModelTests
         (action, blob, shard, axis, length) => new Step(action, Bytes.Key(blob, shard, (Axis)axis), length));
 
     [Fact]
-    public async Task It_behaves_like_a_dictionary() =>
+    public async Task The_store_behaves_like_a_dictionary() =>
         await Steps.Array[1, 60].ForAllAsync(RunAsync, iter: 150);
 
     private static async Task RunAsync(Step[] steps)

@@ -33,7 +33,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Points))]
-    public async Task Stopping_here_loses_nothing_acknowledged(string point, DeviceOperationKind kind, int count, int bytes)
+    public async Task Acknowledged_slivers_survive_a_crash_at_each_point(string point, DeviceOperationKind kind, int count, int bytes)
     {
         foreach (bool keepsIndex in (bool[])[true, false])
         {

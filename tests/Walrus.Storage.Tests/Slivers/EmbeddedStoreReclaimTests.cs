@@ -29,7 +29,7 @@ public sealed class EmbeddedStoreReclaimTests
     }
 
     [Fact]
-    public async Task The_bytes_of_a_deleted_blob_are_wiped_where_others_live_on()
+    public async Task A_deleted_blob_is_erased_from_a_segment_that_still_has_live_records()
     {
         byte[] secret = Bytes.Random(1, 700), other = Bytes.Random(2, 700);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(_disk, null, Small, Cancel);
@@ -72,7 +72,7 @@ public sealed class EmbeddedStoreReclaimTests
     }
 
     [Fact]
-    public async Task On_a_real_disk_deleted_bytes_are_given_back()
+    public async Task On_a_real_disk_the_space_of_deleted_blobs_is_freed()
     {
         using var folder = new TemporaryFolder();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder.Path, cancellationToken: Cancel);

@@ -26,7 +26,7 @@ public sealed class EmbeddedStoreRewriteTests
 
     [Theory]
     [MemberData(nameof(Shapes))]
-    public async Task After_waves_of_blobs_that_end_the_disk_holds_what_lives_and_a_segment(int slivers, int length, int together)
+    public async Task Disk_usage_stays_bounded_after_waves_of_expiring_blobs(int slivers, int length, int together)
     {
         var disk = new MemoryDevice();
         long stored = 0;
@@ -58,7 +58,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task Without_holes_as_on_Windows_and_macOS_the_same_bound_holds()
+    public async Task Disk_usage_stays_bounded_without_hole_punching()
     {
         FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
@@ -76,7 +76,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task Without_holes_one_deleted_sliver_in_a_full_segment_does_not_keep_later_segments()
+    public async Task Without_hole_punching_one_deleted_sliver_does_not_pin_later_segments()
     {
         FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
@@ -99,7 +99,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task Neighbours_that_are_deleted_together_leave_no_block_between_them()
+    public async Task Deleting_adjacent_slivers_frees_the_blocks_that_they_share()
     {
         var disk = new MemoryDevice();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, cancellationToken: Cancel);
@@ -136,7 +136,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task A_sync_that_fails_after_copying_takes_nothing_away()
+    public async Task A_failed_sync_during_a_rewrite_loses_no_data()
     {
         bool fails = false;
         var device = new FaultyDevice(
@@ -155,7 +155,7 @@ public sealed class EmbeddedStoreRewriteTests
     [InlineData(1, 1 << 20)]
     [InlineData(400, 1 << 20)]
     [InlineData(4, 20_000)]
-    public async Task A_full_disk_gives_back_what_is_deleted(int slivers, int bytes)
+    public async Task Deleting_a_blob_frees_space_on_a_full_disk(int slivers, int bytes)
     {
         var disk = new MemoryDevice();
         long size = long.MaxValue;

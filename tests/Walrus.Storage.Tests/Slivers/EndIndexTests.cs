@@ -12,7 +12,7 @@ public sealed class EndIndexTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Pages_name_each_ended_blob_once_while_some_are_deleted(bool isEmbedded)
+    public async Task Paging_lists_each_expired_blob_once_while_blobs_are_deleted(bool isEmbedded)
     {
         await using ISliverStore store = isEmbedded
             ? await EmbeddedSliverStore.OpenAsync(new MemoryDevice(), null, cancellationToken: Cancel)

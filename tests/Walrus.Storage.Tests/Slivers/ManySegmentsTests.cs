@@ -27,11 +27,11 @@ public sealed class ManySegmentsTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_start_and_statistics_cost_the_same_with_ten_times_the_segments(bool isKilled) =>
+    public async Task Startup_and_statistics_cost_the_same_with_ten_times_as_many_segments(bool isKilled) =>
         Assert.Equal(await CountStartAsync(segments: 100, isKilled), await CountStartAsync(segments: 1000, isKilled));
 
     [Fact]
-    public async Task The_counted_size_follows_writes_deletions_and_restarts()
+    public async Task The_reported_size_stays_accurate_across_writes_deletions_and_restarts()
     {
         for (int start = 0; start < 3; start++)
         {
@@ -53,7 +53,7 @@ public sealed class ManySegmentsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_segment_that_cannot_be_opened_is_not_taken_for_damaged()
+    public async Task A_segment_that_cannot_be_opened_is_not_treated_as_damaged()
     {
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk, "index"))
             await FillAsync(filled, 0, 20);
@@ -91,7 +91,7 @@ public sealed class ManySegmentsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_missing_segment_is_a_known_loss()
+    public async Task A_missing_segment_is_reported_as_data_loss()
     {
         StoreMark mark;
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk, "index"))

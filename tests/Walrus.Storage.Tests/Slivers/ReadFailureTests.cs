@@ -27,7 +27,7 @@ public sealed class ReadFailureTests : IDisposable
     [InlineData(DeviceFaultKind.Error, true)]
     [InlineData(DeviceFaultKind.Error, false)]
     [InlineData(DeviceFaultKind.BitFlip, false)]
-    public async Task Everything_reads_after_an_outage_of_the_disk(DeviceFaultKind fault, bool failsWrites)
+    public async Task All_slivers_are_readable_after_a_disk_outage(DeviceFaultKind fault, bool failsWrites)
     {
         await using (EmbeddedSliverStore store = await FillAsync())
         {
@@ -43,7 +43,7 @@ public sealed class ReadFailureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_scrub_that_runs_into_an_outage_drops_nothing()
+    public async Task A_scrub_during_a_disk_outage_drops_no_entries()
     {
         await using (EmbeddedSliverStore store = await FillAsync())
         {
@@ -58,7 +58,7 @@ public sealed class ReadFailureTests : IDisposable
     [Theory]
     [InlineData(DeviceFaultKind.Error)]
     [InlineData(DeviceFaultKind.BitFlip)]
-    public async Task A_read_that_fails_once_is_repeated(DeviceFaultKind fault)
+    public async Task A_read_that_fails_once_is_retried(DeviceFaultKind fault)
     {
         await using EmbeddedSliverStore store = await FillAsync();
         int reads = 0;
@@ -68,7 +68,7 @@ public sealed class ReadFailureTests : IDisposable
     }
 
     [Fact]
-    public async Task Entries_in_sectors_that_fail_for_a_while_are_missing_only_until_a_restart()
+    public async Task Entries_in_temporarily_unreadable_sectors_reappear_after_a_restart()
     {
         await using (EmbeddedSliverStore store = await FillAsync())
         {

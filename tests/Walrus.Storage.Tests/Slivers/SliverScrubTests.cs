@@ -13,7 +13,7 @@ public sealed class SliverScrubTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Everything_damaged_is_told_once_and_can_be_put_again()
+    public async Task Each_damaged_sliver_is_reported_once_and_can_be_stored_again()
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder.Path, cancellationToken: Cancel);
@@ -33,7 +33,7 @@ public sealed class SliverScrubTests
     }
 
     [Fact]
-    public async Task The_rate_is_kept()
+    public async Task The_scrub_respects_its_rate_limit()
     {
         var store = new MemorySliverStore();
         await FillAsync(store);
@@ -51,7 +51,7 @@ public sealed class SliverScrubTests
     }
 
     [Fact]
-    public async Task It_can_be_cancelled_and_ends_with_what_the_repair_throws()
+    public async Task The_scrub_stops_when_it_is_cancelled_or_the_repair_callback_throws()
     {
         var store = new MemorySliverStore();
         await FillAsync(store);

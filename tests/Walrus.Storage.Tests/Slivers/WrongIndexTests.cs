@@ -52,7 +52,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Deleting_a_blob_whose_rows_point_at_another_blob_leaves_that_one_intact()
+    public async Task Deleting_a_blob_whose_rows_point_at_another_blob_keeps_the_other_blob_intact()
     {
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk))
         {
@@ -209,7 +209,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task An_upgrade_notices_the_hole_that_release_1_2_left_after_an_older_copy()
+    public async Task An_upgrade_detects_the_hole_that_release_1_2_left_in_a_restored_log()
     {
         await FillAsync(_disk, 0..5);
         int olderLength = _disk.Read(First).Length;
@@ -223,7 +223,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Deleted_records_that_an_earlier_release_left_readable_are_erased_before_their_deletions_are_removed()
+    public async Task Records_left_unerased_by_an_earlier_release_are_erased_before_their_deletion_records()
     {
         await FillAsync(_disk, 0..4, SmallSegments);
         byte[] unerased = _disk.Read(First);

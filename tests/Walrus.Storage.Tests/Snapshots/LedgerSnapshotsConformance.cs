@@ -11,7 +11,7 @@ public abstract class LedgerSnapshotsConformance
     protected abstract ILedgerSnapshots Store { get; }
 
     [Fact]
-    public async Task Frames_come_back_as_they_were_written()
+    public async Task Frames_are_read_back_unchanged()
     {
         byte[][] frames = [Bytes.Random(1, 3_000_000), [], [7], Bytes.Random(2, 100)];
         await Store.WriteAsync(5, Pieces(frames), Cancel);
@@ -20,7 +20,7 @@ public abstract class LedgerSnapshotsConformance
     }
 
     [Fact]
-    public async Task The_newest_two_are_kept()
+    public async Task Only_the_two_newest_snapshots_are_kept()
     {
         foreach (long position in new long[] { 3, 10, 9, 2_000_000_000_000 })
             await Store.WriteAsync(position, Pieces([[(byte)position]]), Cancel);
@@ -29,7 +29,7 @@ public abstract class LedgerSnapshotsConformance
     }
 
     [Fact]
-    public async Task One_of_the_same_position_takes_the_place_of_the_other()
+    public async Task A_snapshot_replaces_an_existing_one_at_the_same_position()
     {
         await Store.WriteAsync(1, Pieces([[1]]), Cancel);
         await Store.WriteAsync(1, Pieces([[2], [3]]), Cancel);
@@ -38,7 +38,7 @@ public abstract class LedgerSnapshotsConformance
     }
 
     [Fact]
-    public async Task One_that_is_given_up_or_fails_leaves_the_others_alone()
+    public async Task A_cancelled_or_failed_write_keeps_the_existing_snapshots()
     {
         await Store.WriteAsync(1, Pieces([[1]]), Cancel);
         using CancellationTokenSource giveUp = new();

@@ -12,7 +12,7 @@ public sealed class SnapshotDamageTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Any_changed_or_missing_byte_shows()
+    public async Task Any_changed_or_missing_byte_is_detected()
     {
         byte[] whole = await BytesAsync();
         for (int at = 0; at < whole.Length; at++)
@@ -28,7 +28,7 @@ public sealed class SnapshotDamageTests
     }
 
     [Fact]
-    public async Task Another_version_is_refused_as_such()
+    public async Task An_unknown_format_version_is_rejected()
     {
         byte[] bytes = await BytesAsync();
         bytes[7] = (byte)'2';
@@ -37,12 +37,12 @@ public sealed class SnapshotDamageTests
     }
 
     [Fact]
-    public async Task The_bytes_are_those_of_the_documentation() => Assert.Equal(
+    public async Task The_file_layout_matches_the_documentation() => Assert.Equal(
         "57414C534E415031" + "03000000" + "00000000" + "616263" + "00000000" + "00000000" + "FFFFFFFF" + "00000000" + "0200000000000000",
         Mask(await BytesAsync()));
 
     [Fact]
-    public async Task A_crash_at_any_byte_or_a_power_cut_leaves_only_whole_ones()
+    public async Task A_crash_or_power_failure_leaves_only_complete_snapshots()
     {
         RecordingDevice device = new();
         LocalLedgerSnapshots store = new(device);

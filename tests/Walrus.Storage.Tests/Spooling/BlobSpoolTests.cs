@@ -20,7 +20,7 @@ public sealed class BlobSpoolTests : IDisposable
     [InlineData(700_000, 700_000)]
     [InlineData(700_000, 300_000)]
     [InlineData(5_000_000, 6_000_000)]
-    public async Task What_came_in_pieces_is_read_at_any_place(int length, int memoryThreshold)
+    public async Task Data_written_in_pieces_can_be_read_at_any_offset(int length, int memoryThreshold)
     {
         byte[] expected = Bytes.Random(length, length);
         await using BlobSpool spool = new(Place, memoryThreshold);
@@ -44,7 +44,7 @@ public sealed class BlobSpoolTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_is_made_only_for_what_exceeds_the_threshold_and_goes_with_the_spool()
+    public async Task A_file_is_created_only_above_the_threshold_and_is_deleted_on_dispose()
     {
         await using (BlobSpool spool = new(Place, memoryThreshold: 10))
         {

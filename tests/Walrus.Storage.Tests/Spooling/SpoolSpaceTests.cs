@@ -15,7 +15,7 @@ public sealed class SpoolSpaceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_body_goes_to_disk_when_others_fill_the_memory()
+    public async Task A_body_spills_to_disk_when_other_bodies_fill_the_memory()
     {
         SpoolSpace space = new(_folder.Path, memoryBytes: Mebibyte);
         await using (BlobSpool first = new(space), second = new(space))
@@ -34,7 +34,7 @@ public sealed class SpoolSpaceTests : IDisposable
     }
 
     [Fact]
-    public async Task The_disk_has_a_bound_and_what_is_done_makes_room()
+    public async Task The_disk_budget_is_enforced_and_disposing_a_spool_releases_its_share()
     {
         SpoolSpace space = new(_folder.Path, memoryBytes: 0, diskBytes: 20 * Mebibyte);
         await using BlobSpool late = new(space);
@@ -50,7 +50,7 @@ public sealed class SpoolSpaceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_is_named_and_refuses_even_an_empty_body()
+    public async Task A_full_disk_is_reported_and_rejects_even_an_empty_body()
     {
         long free = 0;
         SpoolSpace space = new(_folder.Path, memoryBytes: 0, freeBytes: _ => free);
@@ -65,7 +65,7 @@ public sealed class SpoolSpaceTests : IDisposable
     }
 
     [Fact]
-    public void The_disk_of_a_folder_that_is_not_there_yet_is_known()
+    public void Free_space_is_checked_without_creating_a_missing_folder()
     {
         string folder = Path.Combine(_folder.Path, "not", "yet");
         SpoolSpace space = new(folder);

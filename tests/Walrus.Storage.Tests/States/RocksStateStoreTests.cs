@@ -17,7 +17,7 @@ public sealed class RocksStateStoreTests : IDisposable
     [InlineData(7, 24)]
     [InlineData(5, 5)]
     [InlineData(2990, 4010)]
-    public void A_scan_gives_its_range_in_both_directions(int first, int end)
+    public void A_scan_returns_its_range_in_both_directions(int first, int end)
     {
         using RocksStateStore store = Fill();
         store.Write([new(Key(3000), null, Key(4000)), new(Key(3500), [])]);
@@ -40,7 +40,7 @@ public sealed class RocksStateStoreTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_flush_puts_a_state_on_the_disk()
+    public void Writes_are_persisted_only_by_a_flush()
     {
         using (RocksStateStore store = Fill())
         {
@@ -55,7 +55,7 @@ public sealed class RocksStateStoreTests : IDisposable
     }
 
     [Fact]
-    public void Damage_never_looks_like_a_missing_key_or_the_end_of_a_range()
+    public void Corruption_throws_instead_of_appearing_as_a_missing_key_or_a_short_scan()
     {
         Fill().Dispose();
         string file = Assert.Single(Directory.GetFiles(_folder, "*.sst"));
