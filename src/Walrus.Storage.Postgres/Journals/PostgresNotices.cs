@@ -68,7 +68,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
             {
                 await using NpgsqlConnection session = await _source.OpenConnectionAsync(_stopping.Token);
                 session.Notification += (_, notice) => Hear(notice);
-#pragma warning disable CA2100 // Nothing in the text but the schema's name, which is checked to be letters, digits and underscores.
+#pragma warning disable CA2100 // The only interpolated value is the schema name, which is validated.
                 await using NpgsqlCommand listen = new(_listen, session);
 #pragma warning restore CA2100
                 await listen.ExecuteNonQueryAsync(_stopping.Token);

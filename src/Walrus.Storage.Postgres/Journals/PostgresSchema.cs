@@ -126,7 +126,7 @@ internal sealed class PostgresSchema
     public static NpgsqlCommand Command(NpgsqlConnection connection, string text, params object[] values)
     {
         NpgsqlCommand command = connection.CreateCommand();
-#pragma warning disable CA2100 // Nothing in the text but the schema's name, which is checked to be letters, digits and underscores.
+#pragma warning disable CA2100 // The only interpolated value is the schema name, which is validated.
         command.CommandText = text;
 #pragma warning restore CA2100
         foreach (object value in values)

@@ -250,7 +250,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     private async Task ExecuteAsync(string sql)
     {
         await using var source = NpgsqlDataSource.Create(_connectionString);
-#pragma warning disable CA2100 // The test's own text.
+#pragma warning disable CA2100 // The SQL comes from the test itself.
         await using NpgsqlCommand command = source.CreateCommand(sql);
 #pragma warning restore CA2100
         await command.ExecuteNonQueryAsync(Cancel);

@@ -98,7 +98,7 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
 
     private async Task<object?> ExecuteAsync(string sql)
     {
-#pragma warning disable CA2100 // The test's own text.
+#pragma warning disable CA2100 // The SQL comes from the test itself.
         await using NpgsqlCommand command = _database.CreateCommand(sql);
 #pragma warning restore CA2100
         return await command.ExecuteScalarAsync(Cancel);
