@@ -32,7 +32,7 @@ namespace Walrus.Gateway;
 /// </summary>
 public static class GatewayApi
 {
-    /// <summary>Maps the routes with what <paramref name="services"/> holds; the replica must have read the genesis.</summary>
+    /// <summary>Maps the routes using <paramref name="services"/>. The replica must already have read the genesis.</summary>
     public static IEndpointRouteBuilder MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services)
     {
         ArgumentNullException.ThrowIfNull(routes);
@@ -40,7 +40,7 @@ public static class GatewayApi
         return routes;
     }
 
-    /// <summary>Sends requests for the origins of collections and sites past all routes. Call it before routing.</summary>
+    /// <summary>Handles requests to the origins of collections and sites, bypassing all routes. Call this before routing.</summary>
     internal static void UseSiteOrigins(this IApplicationBuilder application, GatewayReaders readers, TimeSpan retryAfter) =>
         application.MapWhen(readers.Collections.IsForOrigin, origin => origin
             .UseSiteCors().UseRetryAdvice(retryAfter).UseErrorAdvice().UseUnforeseenErrors()
@@ -76,7 +76,7 @@ public static class GatewayApi
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
     }
 
-    /// <summary>Every way for bytes to come in.</summary>
+    /// <summary>Maps all routes that accept uploads.</summary>
     private static void MapStores(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Publishers publishers)
     {
         Publisher publisher = publishers.For(options.Account, options.BurnsAfterStore);
@@ -103,5 +103,5 @@ public static class GatewayApi
     }
 }
 
-/// <summary>What the gateway's routes and the origins of sites share: one limit on reads, and one set of caches.</summary>
+/// <summary>The read limit and caches that are shared by the gateway's routes and the origins of sites.</summary>
 internal sealed record GatewayReaders(BlobServices Blobs, ReadGuard Guard, CollectionEndpoints Collections);

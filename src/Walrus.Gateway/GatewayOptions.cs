@@ -4,13 +4,15 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Gateway;
 
-/// <summary>The operator's choices for a gateway. They travel whole from the command line to the code that uses them.</summary>
+/// <summary>
+/// The operator's settings for a gateway. They are passed as one object from the command line to the code that uses them.
+/// </summary>
 public record GatewaySettings
 {
-    /// <summary>Largest body of <c>PUT /v1/blobs</c> in bytes; null: the blob limit of the network.</summary>
+    /// <summary>The maximum body size of <c>PUT /v1/blobs</c> in bytes, or null to use the network's blob size limit.</summary>
     public long? MaxBodySize { get; init; }
 
-    /// <summary>Bytes of expanded slivers that uploads may hold at once.</summary>
+    /// <summary>The maximum number of bytes that all uploads together may use for expanded slivers.</summary>
     public long EncodeMemory { get; init; } = 2L << 30;
 
     /// <summary>Limits on concurrent work.</summary>
@@ -19,7 +21,7 @@ public record GatewaySettings
     /// <summary>Settings of the aggregator.</summary>
     public ReadingOptions Reading { get; init; } = new();
 
-    /// <summary>Rules for upload tokens; null: stores need no token.</summary>
+    /// <summary>The options for upload tokens, or null if stores do not require a token.</summary>
     public TokenOptions? Tokens { get; init; }
 
     /// <summary>
@@ -37,25 +39,27 @@ public record GatewaySettings
 /// <summary>A gateway's settings, with the keys and the folder that its process opened for it.</summary>
 public sealed record GatewayOptions : GatewaySettings
 {
-    /// <summary>Starts from the default settings.</summary>
+    /// <summary>Creates options with the default settings.</summary>
     public GatewayOptions() { }
 
-    /// <summary>Starts from the given settings.</summary>
+    /// <summary>Creates options with the given settings.</summary>
     public GatewayOptions(GatewaySettings settings) : base(settings) { }
 
-    /// <summary>Account that pays for what is stored here.</summary>
+    /// <summary>The account that pays for the blobs stored through this gateway.</summary>
     public required Ed25519Account Account { get; init; }
 
-    /// <summary>Where bodies are spooled.</summary>
+    /// <summary>The folder in which request bodies are spooled.</summary>
     public required string SpoolFolder { get; init; }
 
-    /// <summary>Bytes of bodies that may wait in memory, on top of <see cref="GatewaySettings.EncodeMemory"/>.</summary>
+    /// <summary>
+    /// The number of bytes of request bodies that may be buffered in memory, in addition to <see cref="GatewaySettings.EncodeMemory"/>.
+    /// </summary>
     public long SpoolMemory => Math.Max(EncodeMemory / 8, 1);
 
-    /// <summary>The funded account behind the faucet; null: no development controls.</summary>
+    /// <summary>The account that funds the faucet, or null to disable the development controls.</summary>
     public required Ed25519Account? Development { get; init; }
 
-    /// <summary>Opens the admin API; null: there is none.</summary>
+    /// <summary>The token for the admin API, or null to disable that API.</summary>
     public AdminToken? AdminToken { get; init; }
 }
 
@@ -63,48 +67,50 @@ public sealed record GatewayOptions : GatewaySettings
 public sealed record GatewayLimits
 {
     /// <summary>
-    /// Uploads that may be on their way in, wait or be stored at a time; more are answered 429 before they send their body.
+    /// The maximum number of uploads that are being received, queued or stored. Further uploads get a 429 before they send their body.
     /// </summary>
     public int Uploads { get; init; } = 1000;
 
-    /// <summary>Uploads that are encoded and sent to the nodes at a time, once their bytes are here; the others wait in order.</summary>
+    /// <summary>
+    /// The maximum number of received uploads that are encoded and sent to the nodes concurrently. The rest are queued in order.
+    /// </summary>
     public int Stores { get; init; } = 8;
 
-    /// <summary>Bytes of uploads that may rest on disk.</summary>
+    /// <summary>The maximum number of bytes of uploads that may be spooled to disk.</summary>
     public long SpoolBytes { get; init; } = 64L << 30;
 
     /// <summary>How long an upload may pause before it is abandoned.</summary>
     public TimeSpan UploadSilence { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a small file waits for others to share a quilt with, where its client wants that.</summary>
+    /// <summary>How long a small file waits for other files to share a quilt with, if its client requested batching.</summary>
     public TimeSpan BatchWait { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Open connections, idle ones included; more are closed at once.</summary>
+    /// <summary>The maximum number of open connections, including idle ones. Further connections are closed immediately.</summary>
     public int Connections { get; init; } = 10_000;
 
-    /// <summary>The wait that a 429 or 503 asks of the client.</summary>
+    /// <summary>The <c>Retry-After</c> value of 429 and 503 responses.</summary>
     public TimeSpan RetryAfter { get; init; } = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>Settings of the aggregator: which blobs it serves, and with which headers.</summary>
 public sealed record ReadingOptions
 {
-    /// <summary>Names of attributes and tags that become headers of answers.</summary>
+    /// <summary>The names of the attributes and tags that are returned as response headers.</summary>
     public IReadOnlyList<string> AllowedHeaders { get; init; } =
         ["content-type", "authorization", "content-disposition", "content-encoding", "content-language", "content-location", "link"];
 
-    /// <summary>Whether all tags of files in quilts become headers, and not only those that are allowed.</summary>
+    /// <summary>Whether all tags of quilt files are returned as headers, rather than only the allowed ones.</summary>
     public bool SendsAllQuiltTags { get; init; }
 
-    /// <summary>Bytes of the largest blob that is read; null: any.</summary>
+    /// <summary>The size in bytes of the largest blob that may be read, or null for no limit.</summary>
     public long? MaxBlobSize { get; init; }
 
-    /// <summary>File with the ids of blobs that are neither read nor stored here; null: none is blocked.</summary>
+    /// <summary>The path of a file that lists the blobs that this gateway refuses to read or store, or null to block nothing.</summary>
     public string? Blocklist { get; init; }
 
-    /// <summary>Reads that may be worked on or wait at a time; more are answered 429.</summary>
+    /// <summary>The maximum number of active and queued reads. Further reads get a 429.</summary>
     public int Reads { get; init; } = 1000;
 
-    /// <summary>Bytes that columns of quilts may take while their files are sent, over all reads of the process.</summary>
+    /// <summary>The maximum number of bytes that all reads in the process may use for quilt columns while sending files.</summary>
     public long QuiltMemory { get; init; } = 512 << 20;
 }

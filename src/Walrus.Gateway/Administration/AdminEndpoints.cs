@@ -13,9 +13,7 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>
-/// The admin API, which an operator reaches from any machine with a token: the state of the storage nodes, drain, and scrub.
-/// </summary>
+/// <summary>The admin API, which lets an operator list, drain and scrub the storage nodes from any machine. It requires a token.</summary>
 internal sealed class AdminEndpoints(
     INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
 {
@@ -50,7 +48,7 @@ internal sealed class AdminEndpoints(
         && string.Equals(given.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
         && token.Matches(given.Parameter ?? "");
 
-    /// <summary>Drains a node, unless uploads would then lack a quorum and the request does not force it.</summary>
+    /// <summary>Drains a node. Unless the request is forced, it is rejected if uploads would no longer reach a quorum.</summary>
     private async Task DrainAsync(HttpContext http)
     {
         bool isForced = QueryReader.Strict(http.Request.Query, "force").Flag("force") ?? false;
@@ -82,7 +80,9 @@ internal sealed class AdminEndpoints(
         report.Blobs, report.Shards, [.. report.Failing.Select(static shard => shard.Value)], report.Lacking,
         report.NeededMs, report.AllowedMs);
 
-    /// <summary>Moves the network's time up to the ledger's, if a wrong clock had written a later one.</summary>
+    /// <summary>
+    /// Advances the network's clock to the ledger's time, after an incorrect clock has written a later time to the ledger.
+    /// </summary>
     private async Task CatchUpAsync(HttpContext http)
     {
         try

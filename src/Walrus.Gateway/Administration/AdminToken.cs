@@ -4,10 +4,10 @@ using System.Text;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>The secret that opens the admin API. Only its digest is kept, so that no log and no dump of memory shows it.</summary>
+/// <summary>The secret that grants access to the admin API. Only its hash is stored, so logs and memory dumps do not reveal it.</summary>
 public sealed class AdminToken
 {
-    /// <summary>Fewest characters: a shorter one could be guessed.</summary>
+    /// <summary>The minimum length of a token. A shorter token could be guessed.</summary>
     public const int MinLength = 16;
 
     private readonly byte[] _digest;
@@ -15,7 +15,7 @@ public sealed class AdminToken
     private AdminToken(string text) => _digest = Digest(text);
 
     /// <summary>
-    /// Takes a token of at least <see cref="MinLength"/> printable ASCII characters without spaces, which is what a header can carry.
+    /// Creates a token from at least <see cref="MinLength"/> printable ASCII characters without spaces, so that it is valid in a header.
     /// </summary>
     public static bool TryCreate(string text, [NotNullWhen(true)] out AdminToken? token)
     {
@@ -24,7 +24,7 @@ public sealed class AdminToken
         return token is not null;
     }
 
-    /// <summary>Whether this is the token. Takes equally long wherever a wrong one differs.</summary>
+    /// <summary>Compares the given string with the token in constant time.</summary>
     public bool Matches(string given) => CryptographicOperations.FixedTimeEquals(Digest(given), _digest);
 
     private static byte[] Digest(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));

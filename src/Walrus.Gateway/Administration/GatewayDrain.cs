@@ -3,13 +3,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Walrus.Gateway.Administration;
 
 /// <summary>
-/// Whether an operator takes this gateway out of service. It still answers, but is not healthy: load balancers look for another one.
+/// Tracks whether an operator has taken this gateway out of service. A drained gateway still serves requests, but reports itself as
+/// unhealthy so that load balancers choose another gateway.
 /// </summary>
 public sealed class GatewayDrain : IHealthCheck
 {
     private volatile bool _isOn;
 
-    /// <summary>Whether requests should go elsewhere.</summary>
+    /// <summary>Whether the gateway is drained.</summary>
     public bool IsOn
     {
         get => _isOn;

@@ -3,30 +3,30 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>An operator's actions on the storage nodes of the cluster, whichever process hosts them.</summary>
+/// <summary>Administrative operations on the cluster's storage nodes, regardless of which process hosts them.</summary>
 public interface INodeAdministration
 {
-    /// <summary>The nodes, in order of their index.</summary>
+    /// <summary>Lists the nodes, ordered by index.</summary>
     Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellation);
 
     /// <summary>
-    /// The node finishes the requests that it has, and takes no more until it is resumed or its process is started again. False: there is
-    /// no node of this index.
+    /// Drains a node. The node finishes its current requests and accepts no more until it is resumed or its process restarts. Returns false
+    /// if no node has this index.
     /// </summary>
-    /// <exception cref="NotSupportedException">The node's process does not run.</exception>
+    /// <exception cref="NotSupportedException">The node's process is not running.</exception>
     Task<bool> DrainAsync(int index, CancellationToken cancellation);
 
-    /// <summary>A drained node takes requests again. False: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run, or its port is taken.</exception>
+    /// <summary>Resumes a drained node. Returns false if no node has this index.</summary>
+    /// <exception cref="NotSupportedException">The node's process is not running, or its port is in use.</exception>
     Task<bool> ResumeAsync(int index, CancellationToken cancellation);
 
     /// <summary>
-    /// The node reads over everything it holds, from now on or after the present walk. False: there is no node of this index.
+    /// Starts a scrub of all of a node's data, either now or after the current scrub. Returns false if no node has this index.
     /// </summary>
-    /// <exception cref="NotSupportedException">The node is drained, or its process does not run.</exception>
+    /// <exception cref="NotSupportedException">The node is drained, or its process is not running.</exception>
     Task<bool> ScrubAsync(int index, CancellationToken cancellation);
 
-    /// <summary>The node's result if a storage challenge were held now; null: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run.</exception>
+    /// <summary>Returns the result that the node would get in a storage challenge now, or null if no node has this index.</summary>
+    /// <exception cref="NotSupportedException">The node's process is not running.</exception>
     Task<RehearsalReport?> RehearseAsync(int index, CancellationToken cancellation);
 }

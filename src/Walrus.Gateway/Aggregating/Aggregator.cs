@@ -16,28 +16,32 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>A read checks that the blob is certified, then fetches its metadata, then its slivers.</summary>
+/// <summary>Reads blobs. A read checks that the blob is certified, then fetches its metadata, and then fetches its slivers.</summary>
 internal sealed class Aggregator(
     LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts,
     ReadPause pause, Blocklist? blocked)
 {
-    /// <summary>Larger blobs are refused; null if there is no limit.</summary>
+    /// <summary>The size of the largest blob that may be read, or null if there is no limit.</summary>
     public long? MaxBlobSize { get; init; }
 
     public bool SkipsRoots { get; private init; }
 
-    /// <summary>The same for content that authenticates itself: the bytes of blobs and files that it opens may be wrong.</summary>
+    /// <summary>
+    /// Returns an aggregator that skips verification and may return incorrect bytes. Use it only for self-authenticating content.
+    /// </summary>
     public Aggregator WithoutVerification() =>
         new(replica, committees, reader, quilts, pause, blocked) { MaxBlobSize = MaxBlobSize, SkipsRoots = true };
 
     public Aggregator WithoutSizeLimit() => new(replica, committees, reader, quilts, pause, blocked) { SkipsRoots = SkipsRoots };
 
-    /// <summary>The same without the operator's blocklist and size limit, for bytes that are not served.</summary>
+    /// <summary>
+    /// Returns an aggregator that ignores the operator's blocklist and size limit, for data that is not served to clients.
+    /// </summary>
     public Aggregator Unfiltered() => new(replica, committees, reader, quilts, pause, blocked: null);
 
-    /// <summary>Completes when the blob is known to be certified.</summary>
-    /// <exception cref="RefusalException">It is not certified; or it is blocked.</exception>
-    /// <exception cref="LedgerBehindException">Whether it is cannot be said yet.</exception>
+    /// <summary>Throws unless the blob is certified.</summary>
+    /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
+    /// <exception cref="LedgerBehindException">The replica is too far behind to know the blob's status.</exception>
     public async ValueTask RequireCertifiedAsync(BlobId blob, CancellationToken cancellationToken)
     {
         await replica.RequireRecentAsync(cancellationToken);
@@ -48,10 +52,10 @@ internal sealed class Aggregator(
             throw Refusals.BlobNotFound($"the blob {blob} is unknown, expired, not certified or invalid");
     }
 
-    /// <summary>Metadata of a certified blob.</summary>
-    /// <exception cref="RefusalException">It is not certified; or it is blocked; or it is larger than this gateway reads.</exception>
-    /// <exception cref="LedgerBehindException">Whether it is certified cannot be said yet.</exception>
-    /// <exception cref="BlobUnavailableException">No node has metadata that verify.</exception>
+    /// <summary>Fetches the metadata of a certified blob.</summary>
+    /// <exception cref="RefusalException">The blob is not certified, is blocked, or exceeds this gateway's size limit.</exception>
+    /// <exception cref="LedgerBehindException">The replica is too far behind to know the blob's status.</exception>
+    /// <exception cref="BlobUnavailableException">No node returned valid metadata.</exception>
     public async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         await RequireCertifiedAsync(blob, cancellationToken);
@@ -63,8 +67,8 @@ internal sealed class Aggregator(
             : metadata;
     }
 
-    /// <summary>The blob object, shared or not; null if the ledger has none.</summary>
-    /// <exception cref="LedgerBehindException">Whether there is one cannot be said yet.</exception>
+    /// <summary>Returns the blob object, whether or not it is shared, or null if it does not exist.</summary>
+    /// <exception cref="LedgerBehindException">The replica is too far behind to know whether the object exists.</exception>
     public async ValueTask<BlobObject?> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
         if (blocked?.Contains(id.Bytes) == true)
@@ -76,12 +80,14 @@ internal sealed class Aggregator(
         return FindObject(id);
     }
 
-    /// <summary>For bytes from a cache: they too would help a node through its storage challenge.</summary>
+    /// <summary>
+    /// Waits for a storage challenge to end. Cached reads must wait too, because they could help a node pass the challenge.
+    /// </summary>
     /// <exception cref="ReadsPausedException">The challenge lasts more than ten seconds.</exception>
     public ValueTask WaitForChallengeAsync(BlobId blob, CancellationToken cancellationToken) => pause.WaitAsync(blob, cancellationToken);
 
-    /// <summary>Starts a read of the blob, or of a part of it.</summary>
-    /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
+    /// <summary>Starts reading a blob, or a range of it.</summary>
+    /// <exception cref="ReadsPausedException">A storage challenge blocks the read for more than ten seconds.</exception>
     public async Task<BlobRead> OpenAsync(
         VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
     {
@@ -91,25 +97,27 @@ internal sealed class Aggregator(
 
     /// <summary>Lists the files of a quilt.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
-    /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
+    /// <exception cref="ReadsPausedException">A storage challenge blocks the read for more than ten seconds.</exception>
     public async Task<QuiltListing> ListAsync(VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
         return await AskAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellationToken));
     }
 
-    /// <summary>The position of the named file in a quilt; null if there is none.</summary>
+    /// <summary>Returns the position of the named file in a quilt, or null if there is no such file.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
-    /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
+    /// <exception cref="ReadsPausedException">A storage challenge blocks the read for more than ten seconds.</exception>
     public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
         return await AskAsync(metadata.BlobId, nodes => quilts.FindAsync(metadata, nodes, identifier, cancellationToken));
     }
 
-    /// <summary>Starts a read of the file in these columns of a quilt, or of a part of it that is still to be selected.</summary>
-    /// <exception cref="InvalidQuiltException">There is none.</exception>
-    /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
+    /// <summary>
+    /// Starts reading the file in the given columns of a quilt. For a partial read, the caller selects the range afterwards.
+    /// </summary>
+    /// <exception cref="InvalidQuiltException">The columns do not contain a file.</exception>
+    /// <exception cref="ReadsPausedException">A storage challenge blocks the read for more than ten seconds.</exception>
     public async Task<QuiltFileRead> OpenFileAsync(
         VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
@@ -130,7 +138,7 @@ internal sealed class Aggregator(
         }
     }
 
-    /// <summary>Whether so many nodes block the blob that one of them is correct.</summary>
+    /// <summary>Returns whether enough nodes block the blob that at least one of them must be honest.</summary>
     private static bool IsBlocked(BlobUnavailableException refused, CommitteeSnapshot committee)
     {
         HashSet<Uri> blocking = [.. refused.NodesRefusing(StorageNodeReason.ForbiddenBlob)];

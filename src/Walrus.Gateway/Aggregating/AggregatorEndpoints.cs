@@ -17,7 +17,7 @@ using Walrus.Grains.Challenges;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>The routes that read (HTTP API 4). <c>HEAD</c> works wherever <c>GET</c> does, and costs nothing.</summary>
+/// <summary>Maps the read routes (HTTP API 4). Every <c>GET</c> route also supports <c>HEAD</c>, which is free.</summary>
 internal static class AggregatorEndpoints
 {
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
@@ -46,9 +46,7 @@ internal static class AggregatorEndpoints
     }
 }
 
-/// <summary>
-/// Wraps every read: limits how many run at a time, and answers their failures (HTTP API 2, 4.2).
-/// </summary>
+/// <summary>Limits the number of concurrent reads and converts their exceptions to error responses (HTTP API 2, 4.2).</summary>
 internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions options, ReadPayments payments, ILogger<ReadGuard> logger)
 {
     private const int ConcurrentReads = 64;
@@ -56,7 +54,8 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
         Limiters.Create(Math.Min(ConcurrentReads, options.Reading.Reads), Math.Max(options.Reading.Reads - ConcurrentReads, 0));
 
     /// <summary>
-    /// A handler that answers every failure of <paramref name="read"/>, which gives its pass back when only the client is awaited.
+    /// Creates a handler that converts exceptions from <paramref name="read"/> to error responses. The delegate releases its concurrency
+    /// permit once it is only waiting for the client.
     /// </summary>
     public RequestDelegate Around(Func<HttpContext, IDisposable, Task> read) => reads.Count(async http =>
     {
@@ -77,7 +76,7 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
         }
         catch (Exception broken) when (http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
-            // After the first byte only a broken connection tells the client that the rest is missing.
+            // Once the response has started, aborting the connection is the only way to signal that it is incomplete.
             Log.BrokenOff(logger, http.Request.Path, broken);
             RequestTally.NoteBrokenOff(http);
             http.Abort();
@@ -89,7 +88,7 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
         }
     }
 
-    /// <summary>The layers below the gateway know nothing of HTTP: this is what their failures mean to a reader.</summary>
+    /// <summary>Maps exceptions from the lower layers, which are independent of HTTP, to error responses.</summary>
     private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
         RefusalException refusal => refusal,

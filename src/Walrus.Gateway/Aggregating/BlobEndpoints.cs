@@ -11,7 +11,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>A blob by its id or by its object on the ledger: whole, or one range of it (HTTP API 4.2, 4.4).</summary>
+/// <summary>Serves a blob or a range of it, by blob id or by object id (HTTP API 4.2, 4.4).</summary>
 internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
 {
     /// <summary><c>GET /v1/blobs/{blob_id}</c>.</summary>
@@ -60,7 +60,7 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
 }
 
 /// <summary>
-/// <c>GET /v1/blobs/{blob_id}/byte-range?start=S&amp;length=L</c>: a part of a blob as an answer of its own (HTTP API 4.3).
+/// <c>GET /v1/blobs/{blob_id}/byte-range?start=S&amp;length=L</c>: returns a range of a blob as a complete response (HTTP API 4.3).
 /// </summary>
 internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
 {
@@ -92,7 +92,7 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         query.LongNumber(name) ?? throw RefusalException.Malformed($"query parameter '{name}' is missing");
 }
 
-/// <summary><c>GET /v1alpha/blobs/{blob_id}/stream</c>: a blob whose first bytes do not wait for its last (HTTP API 4.7).</summary>
+/// <summary><c>GET /v1alpha/blobs/{blob_id}/stream</c>: streams a blob while it is still being fetched (HTTP API 4.7).</summary>
 internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
 {
     public async Task ReadAsync(HttpContext http, IDisposable pass)
@@ -120,27 +120,27 @@ internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery deliver
     }
 }
 
-/// <summary>Hands blobs out: paid for, open, and only then announced.</summary>
+/// <summary>Sends blobs to clients. The response headers are set only after the read has been paid for and opened.</summary>
 internal sealed class BlobDelivery(Aggregator aggregator, ReadPayments payments)
 {
-    /// <summary>Sends a blob, or a part of it. Headers alone cost nothing.</summary>
+    /// <summary>Sends a blob, or a range of it. <c>HEAD</c> requests are free.</summary>
     /// <param name="http">The request.</param>
     /// <param name="metadata">The blob.</param>
-    /// <param name="part">What is sent of it; null: all.</param>
-    /// <param name="check">What a whole blob has to pass.</param>
-    /// <param name="announce">Sets status and headers, once nothing can keep the first bytes from being sent.</param>
-    /// <param name="pass">Given back while the client is awaited.</param>
+    /// <param name="part">The range to send, or null for the whole blob.</param>
+    /// <param name="check">The consistency check to apply when the whole blob is read.</param>
+    /// <param name="announce">Sets the status and headers. It is called once the first bytes are ready to be sent.</param>
+    /// <param name="pass">The concurrency permit, which is released before the body is sent.</param>
     public async Task SendAsync(
         HttpContext http, VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, Action announce, IDisposable pass)
     {
         bool isWanted = !HttpMethods.IsHead(http.Request.Method);
         long length = part?.Length ?? metadata.UnencodedLength;
-        // Before the payment, so that a read which is held does not use up its voucher.
+        // Wait before taking payment, so that a paused read does not use up its voucher.
         await aggregator.WaitForChallengeAsync(metadata.BlobId, http.RequestAborted);
         using PaidRead paid = isWanted ? await payments.AdmitAsync(http.Request, length, http.RequestAborted) : PaidRead.Free;
         await using BlobRead read = paid.Count(await aggregator.OpenAsync(metadata, part, check, http.RequestAborted));
         announce();
-        // The rest goes at the client's pace: a few slow ones must not keep all others out.
+        // The client determines the speed from here on. Release the permit so that slow clients do not block other reads.
         pass.Dispose();
         if (isWanted)
             await read.CopyToAsync(http.Response.BodyWriter, http.RequestAborted);

@@ -9,8 +9,8 @@ using Walrus.Grains.Jobs;
 namespace Walrus.Gateway.Aggregating;
 
 /// <summary>
-/// The blobs, collections and sites that an operator neither serves nor stores. The file has one id, host or URL per line, also as a YAML
-/// list, and comments after <c>#</c>. A change counts from the next request on.
+/// The blobs, collections and sites that an operator refuses to serve or store. The file has one id, host or URL per line, optionally as a
+/// YAML list, and <c>#</c> starts a comment. Changes take effect on the next request.
 /// </summary>
 /// <remarks>
 /// An entry blocks only what it names. A site can point to anyone's collection, and a root can list anyone's blobs, so following
@@ -26,7 +26,7 @@ public sealed partial class Blocklist
     /// <summary>Reads the file.</summary>
     /// <exception cref="FormatException">A line is invalid.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public Blocklist(string path, ILogger logger) : this(path, SiteHosts.Default, logger)
     {
     }
@@ -40,10 +40,10 @@ public sealed partial class Blocklist
     /// <summary>Whether the blob is on the list.</summary>
     public bool Contains(BlobId blob) => Contains(blob.Bytes);
 
-    /// <summary>The ids in a file.</summary>
+    /// <summary>Reads the ids in a blocklist file.</summary>
     /// <exception cref="FormatException">A line is invalid.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public static FrozenSet<BlobId> Read(string path) => Read(path, SiteHosts.Default).Select(static id => new BlobId(id)).ToFrozenSet();
 
     /// <inheritdoc cref="Read(string)"/>
@@ -56,10 +56,15 @@ public sealed partial class Blocklist
     /// <summary>Whether the blob, site or object with this id is on the list.</summary>
     internal bool Contains(Bytes32 id) => Refresh(isForced: false).Ids.Contains(id);
 
-    /// <summary>Why the file does not fully apply. It tries again, because fixing permissions does not change a file's date.</summary>
+    /// <summary>
+    /// Returns the error that prevents the file from loading fully, or null. After an error the file is always read again, because fixing
+    /// its permissions does not change its timestamp.
+    /// </summary>
     internal string? FindFault() => Refresh(isForced: _contents.Fault is not null).Fault;
 
-    /// <summary>While the file is damaged or missing, its valid lines apply, and nothing is unblocked.</summary>
+    /// <summary>
+    /// Reloads the file if it has changed. If it is invalid or missing, any valid lines are added and nothing is unblocked.
+    /// </summary>
     private Contents Refresh(bool isForced)
     {
         Contents known = _contents;
@@ -103,7 +108,7 @@ public sealed partial class Blocklist
         return (ids, fault);
     }
 
-    /// <summary>A report may name another gateway, so any domain will do.</summary>
+    /// <summary>Extracts the id from a URL. Any domain is accepted, because an abuse report may refer to another gateway.</summary>
     private static Bytes32? FindIdInUrl(string entry, SiteHosts hosts)
     {
         string absolute = entry.Contains("://", StringComparison.Ordinal) ? entry : $"http://{entry}";
@@ -122,25 +127,25 @@ public sealed partial class Blocklist
     private static string WithoutMarks(string line)
     {
         string text = line.Split('#')[0].Trim();
-        // An id may begin with a dash of its own.
+        // Require the space after a list marker, because an id can itself begin with a dash.
         return (text.StartsWith("- ", StringComparison.Ordinal) ? text[2..].Trim() : text).Trim('"', '\'');
     }
 
-    /// <summary>Two quick edits can have the same date, so the length counts too.</summary>
+    /// <summary>Identifies a version of the file. It includes the length, because two quick edits can have the same timestamp.</summary>
     private readonly record struct Stamp(DateTime Changed, long Length)
     {
         public static Stamp Of(string path)
         {
             try
             {
-                // A link has a date of its own, and Kubernetes mounts files as links.
+                // Kubernetes mounts files as symbolic links, and a link has its own timestamp, so use the target's.
                 FileInfo named = new(path);
                 FileSystemInfo? target = named.LinkTarget is null ? named : named.ResolveLinkTarget(returnFinalTarget: true);
                 return target is FileInfo { Exists: true } file ? new Stamp(file.LastWriteTimeUtc, file.Length) : default;
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
-                // Reading the file fails too, and reports the cause.
+                // Reading the file will also fail, and that failure reports the cause.
                 return default;
             }
         }

@@ -13,13 +13,13 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary><c>GET</c> and <c>POST /v1alpha/blobs/concat</c>: several blobs, one after the other (HTTP API 4.5).</summary>
+/// <summary><c>GET</c> and <c>POST /v1alpha/blobs/concat</c>: returns the concatenation of several blobs (HTTP API 4.5).</summary>
 internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payments, AttributeHeaders allowed)
 {
-    /// <summary>The blobs that the query names.</summary>
+    /// <summary>Sends the blobs that are listed in the query string.</summary>
     public Task ReadAsync(HttpContext http, IDisposable pass) => SendAsync(http, ConcatRequest.Parse(http.Request.Query), pass);
 
-    /// <summary>The blobs that the body names.</summary>
+    /// <summary>Sends the blobs that are listed in the request body.</summary>
     public async Task ReadPostedAsync(HttpContext http, IDisposable pass)
     {
         ConcatRequest request;
@@ -38,7 +38,7 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
             (BlobId blob, BlobObject? named) = await ResolveAsync(item, http.RequestAborted);
             if (blobs.Count == 0)
                 attributes = named?.Attributes?.Pairs ?? [];
-            // Check for missing data before the answer starts. After that, the only way to report it is to break the connection.
+            // Check for missing data before the response starts. After that, it can only be reported by aborting the connection.
             blobs.Add(await aggregator.FindAsync(blob, http.RequestAborted));
         }
 
@@ -76,21 +76,21 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
     }
 }
 
-/// <summary>Which blobs are to be sent one after the other, by blob or object id (HTTP API 4.5).</summary>
-/// <param name="Items">Trimmed, at least one.</param>
-/// <param name="Check">What each blob has to pass.</param>
+/// <summary>A request to concatenate blobs, which are given by blob id or object id (HTTP API 4.5).</summary>
+/// <param name="Items">The trimmed ids. There is at least one.</param>
+/// <param name="Check">The consistency check to apply to each blob.</param>
 internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyCheck Check)
 {
     private const string Ids = "ids";
 
-    /// <summary>The maximum number of blobs in one answer.</summary>
+    /// <summary>The maximum number of blobs in one response.</summary>
     public const int MaxItems = 1000;
 
-    /// <summary>The tag of the answer.</summary>
+    /// <summary>The ETag of the response.</summary>
     public string Tag => System.Buffers.Text.Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', Items))));
 
-    /// <summary>Reads <c>?ids=a,b</c> and the two flags.</summary>
-    /// <exception cref="RefusalException">The query is malformed, or names no blob; or both flags are true.</exception>
+    /// <summary>Parses <c>?ids=a,b</c> and the two consistency flags.</summary>
+    /// <exception cref="RefusalException">The query is malformed, lists no blobs, or sets both flags.</exception>
     public static ConcatRequest Parse(IQueryCollection query)
     {
         QueryReader read = new(query);
@@ -99,7 +99,7 @@ internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyChe
     }
 
     /// <summary>Reads the JSON body.</summary>
-    /// <exception cref="RefusalException">It is not what is expected; or it names no blob; or both flags are true.</exception>
+    /// <exception cref="RefusalException">The body is malformed, lists no blobs, or sets both flags.</exception>
     public static ConcatRequest Parse(JsonElement body)
     {
         JsonBody.RequireMembers(body, Ids, ConsistencyQuery.StrictCheck, ConsistencyQuery.SkipCheck);

@@ -4,16 +4,16 @@ using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>The two parameters that choose what a blob is checked for (HTTP API 4.2).</summary>
+/// <summary>Parses the two query parameters that select a read's consistency check (HTTP API 4.2).</summary>
 internal static class ConsistencyQuery
 {
     public const string StrictCheck = "strict_consistency_check";
     public const string SkipCheck = "skip_consistency_check";
 
-    /// <exception cref="RefusalException">A parameter is malformed; or both are true.</exception>
+    /// <exception cref="RefusalException">A parameter is malformed, or both are true.</exception>
     public static ConsistencyCheck Read(QueryReader query) => Choose(query.Flag(StrictCheck) ?? false, query.Flag(SkipCheck) ?? false);
 
-    /// <exception cref="RefusalException">Both are true.</exception>
+    /// <exception cref="RefusalException">Both flags are true.</exception>
     public static ConsistencyCheck Choose(bool strict, bool skip) => (strict, skip) switch
     {
         (true, true) => throw new RefusalException(

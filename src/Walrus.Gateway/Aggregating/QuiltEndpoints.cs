@@ -10,7 +10,7 @@ using Walrus.Gateway.Payments;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>Files in quilts, and what is in a quilt; only the columns that hold them are read (HTTP API 4.6).</summary>
+/// <summary>Serves the files and the listing of a quilt, reading only the columns that contain them (HTTP API 4.6).</summary>
 internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payments, AttributeHeaders allowed)
 {
     private const string IdentifierHeader = "X-Quilt-Patch-Identifier";
@@ -43,7 +43,7 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
             return;
         byte[] json = WalrusJson.ToUtf8(writer => QuiltJson.WriteListing(writer, id, listing.Index));
         bool isWanted = !HttpMethods.IsHead(http.Request.Method);
-        // Names and tags are bytes of the quilt like any others.
+        // Names and tags are part of the quilt's content, so reading them is charged too.
         using PaidRead paid = isWanted ? await payments.AdmitAsync(http.Request, json.Length, http.RequestAborted) : PaidRead.Free;
         paid.Count(() => json.Length, listing.Served);
         ReadHeaders.SetValidators(http.Response, id.ToString(), takesRanges: false);

@@ -7,8 +7,8 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Aggregating;
 
 /// <summary>
-/// The <c>Range</c> header as RFC 9110 has it: <c>a-b</c>, the open <c>a-</c> and the suffix <c>-n</c>. One that makes no sense is ignored,
-/// as are several: everything is sent then. Only ranges that begin behind the last byte are refused.
+/// Parses the <c>Range</c> header as defined by RFC 9110: <c>a-b</c>, <c>a-</c> and the suffix form <c>-n</c>. If the header is invalid or
+/// has multiple ranges, the whole content is sent. Only ranges that start after the last byte are rejected.
 /// </summary>
 internal static class RangeHeader
 {
@@ -16,10 +16,10 @@ internal static class RangeHeader
 
     /// <summary>Reads the header of a request for a blob of <paramref name="size"/> bytes.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="tag">What <c>If-Range</c> has to name, if it is there.</param>
-    /// <param name="size">Bytes of the blob.</param>
-    /// <param name="part">The part that is wanted, never empty; null: the whole blob.</param>
-    /// <returns>False when nothing can be sent.</returns>
+    /// <param name="tag">The ETag that <c>If-Range</c> must match, if that header is present.</param>
+    /// <param name="size">The size of the blob in bytes.</param>
+    /// <param name="part">The requested range, which is never empty, or null for the whole blob.</param>
+    /// <returns>False if the range cannot be satisfied.</returns>
     public static bool TryRead(HttpRequest request, string tag, long size, out ByteRange? part)
     {
         part = null;
@@ -27,11 +27,11 @@ internal static class RangeHeader
             || TryParse(request.Headers.Range.ToString(), size, out part);
     }
 
-    /// <summary>As <see cref="TryRead"/>, of the header alone.</summary>
+    /// <summary>Like <see cref="TryRead"/>, but parses only the header value.</summary>
     public static bool TryParse(string header, long size, out ByteRange? part)
     {
         part = null;
-        // Some programs send a range with every request: of an empty blob, all of it is what they want.
+        // Some clients send a range with every request, so ignore the range for an empty blob.
         if (size == 0 || !header.StartsWith(Unit, StringComparison.OrdinalIgnoreCase))
             return true;
         List<ByteRange> parts = [];
@@ -51,11 +51,11 @@ internal static class RangeHeader
         return there.Length > 0 || parts.Count == 0;
     }
 
-    /// <summary>Value of <c>Content-Range</c> for a part of a blob of <paramref name="size"/> bytes.</summary>
+    /// <summary>Formats the <c>Content-Range</c> value for a range of a blob of <paramref name="size"/> bytes.</summary>
     public static string ContentRange(ByteRange range, long size) =>
         string.Create(CultureInfo.InvariantCulture, $"bytes {range.Offset}-{range.End - 1}/{size}");
 
-    /// <summary>Makes an answer one with a part of so many bytes, if there is a part.</summary>
+    /// <summary>Sets status 206 and <c>Content-Range</c> if a range was requested.</summary>
     public static void Announce(HttpResponse answer, ByteRange? part, long size)
     {
         if (part is not { } range)
@@ -64,7 +64,7 @@ internal static class RangeHeader
         answer.Headers.ContentRange = ContentRange(range, size);
     }
 
-    /// <summary>Answers a request for a part that is not there.</summary>
+    /// <summary>Sends the error response for a range that cannot be satisfied.</summary>
     public static Task RefuseAsync(HttpContext http, long size)
     {
         http.Response.Headers.ContentRange = string.Create(CultureInfo.InvariantCulture, $"bytes */{size}");
@@ -73,7 +73,7 @@ internal static class RangeHeader
             $"'{http.Request.Headers.Range}' starts beyond the end of the {size} bytes");
     }
 
-    /// <summary>A number of any length: those that no blob reaches are as good as the largest.</summary>
+    /// <summary>Parses one end of a range. A number that overflows is treated as the maximum value.</summary>
     private static bool TryParseEnd(string text, out long? end)
     {
         end = null;

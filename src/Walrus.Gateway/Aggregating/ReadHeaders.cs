@@ -7,24 +7,25 @@ using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>The headers that every answer with bytes has, and those that caches live by (HTTP API 4.1).</summary>
+/// <summary>Sets the content and caching headers of read responses (HTTP API 4.1).</summary>
 internal static class ReadHeaders
 {
-    /// <summary>Sets what is the same for the bytes, a part of them, and the news that nothing has changed.</summary>
-    /// <param name="response">The answer.</param>
-    /// <param name="tag">Sent without quotation marks, as existing clients compare it.</param>
-    /// <param name="takesRanges">Whether parts can be asked for.</param>
+    /// <summary>Sets the headers that are common to 200, 206 and 304 responses.</summary>
+    /// <param name="response">The response.</param>
+    /// <param name="tag">The ETag. It is sent without quotes, because existing clients compare it in that form.</param>
+    /// <param name="takesRanges">Whether range requests are supported.</param>
     public static void SetValidators(HttpResponse response, string tag, bool takesRanges)
     {
         response.Headers["ETag"] = tag;
         response.Headers.CacheControl = "public, max-age=86400, stale-while-revalidate=3600";
         response.Headers.AcceptRanges = takesRanges ? "bytes" : "none";
-        // Any request may choose the content type: caches must not hand one client's wish to the others.
+        // A request can choose the content type, so caches must not reuse one client's choice for other clients.
         response.Headers.Append(HeaderNames.Vary, "accept, content-type");
     }
 
     /// <summary>
-    /// Ends a request that depends on the copy that its client has; false to continue. Call it only for content that exists.
+    /// Evaluates a conditional request and sends 304 or 412 if appropriate. Returns false if processing should continue. Call this only for
+    /// content that exists.
     /// </summary>
     public static async ValueTask<bool> TryEndAsync(HttpContext http, string tag, bool takesRanges)
     {
@@ -43,7 +44,7 @@ internal static class ReadHeaders
         return true;
     }
 
-    /// <summary>Sets the headers of an answer with bytes: the request's own wish comes before the attributes.</summary>
+    /// <summary>Sets the content headers. A content type from the request takes precedence over the blob's attributes.</summary>
     public static void SetContent(
         HttpContext http, long? length, AttributeHeaders allowed, IEnumerable<KeyValuePair<string, string>> attributes)
     {
@@ -57,7 +58,9 @@ internal static class ReadHeaders
             headers.ContentType = WalrusJson.BcsMediaType;
     }
 
-    /// <summary>Blobs have no type of their own: that of the request comes back, if it can be a header.</summary>
+    /// <summary>
+    /// Returns the content type that the request specifies, if it is a valid header value. Blobs have no type of their own.
+    /// </summary>
     private static string? WishedType(HttpRequest request)
     {
         string accept = request.Headers.Accept.ToString();
@@ -68,13 +71,13 @@ internal static class ReadHeaders
 }
 
 /// <summary>
-/// Makes headers of the attributes of blobs and the tags of files in quilts: those that are allowed, and that the answer does not have yet
-/// (HTTP API 4.4, 4.6).
+/// Converts blob attributes and the tags of quilt files to response headers. Only allowed headers are added, and existing headers are not
+/// replaced (HTTP API 4.4, 4.6).
 /// </summary>
-/// <param name="allowed">Names, compared without case; null: all but those that proxies obey.</param>
+/// <param name="allowed">The allowed names (case-insensitive), or null to allow all except the headers that control proxies.</param>
 internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
 {
-    // How long an answer is and where it ends is never an attribute's to say, nor who may read it.
+    // Attributes must never control a response's length, framing or access.
     private static readonly FrozenSet<string> Reserved = new[]
     {
         "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate",
@@ -86,7 +89,7 @@ internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
 
     private readonly FrozenSet<string>? _allowed = allowed?.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Adds headers to an answer whose own are there already.</summary>
+    /// <summary>Adds the attributes as headers. Call this after the response's own headers have been set.</summary>
     public void Add(IHeaderDictionary headers, IEnumerable<KeyValuePair<string, string>> attributes)
     {
         foreach ((string name, string value) in attributes)

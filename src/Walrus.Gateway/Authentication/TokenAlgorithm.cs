@@ -1,6 +1,6 @@
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>How the tokens of a publisher are signed, by the names of RFC 7518.</summary>
+/// <summary>The signature algorithms for upload tokens, named as in RFC 7518.</summary>
 public enum TokenAlgorithm
 {
     /// <summary>HMAC with SHA-256.</summary>

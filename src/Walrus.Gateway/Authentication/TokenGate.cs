@@ -6,15 +6,15 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>Admits requests whose token allows the store (HTTP API 6).</summary>
+/// <summary>Authorizes store requests by their upload token (HTTP API 6).</summary>
 internal sealed class TokenGate(TokenOptions options, TimeProvider time)
 {
     private const ulong LeewaySeconds = 60;
 
     private readonly UsedTokens _used = new();
 
-    /// <summary>Checks the token of a request and takes it. Disposing what is returned gives the token back, unless it was spent.</summary>
-    /// <exception cref="RefusalException">There is no token; or the token is refused.</exception>
+    /// <summary>Validates and reserves the request's token. Disposing the result releases the token unless it has been spent.</summary>
+    /// <exception cref="RefusalException">The token is missing or was rejected.</exception>
     public AdmittedToken Admit(HttpRequest request)
     {
         if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? header)
@@ -38,13 +38,13 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     }
 }
 
-/// <summary>A token that is in use for one store. Disposing gives it back, unless the store was allowed and the token is spent.</summary>
+/// <summary>A token that is reserved for one store. Disposing it releases the token unless it has been spent.</summary>
 internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, UsedTokens used) : IDisposable
 {
     private bool _isSpent;
 
-    /// <summary>Requires that the token allows what was asked for, before the body is sent.</summary>
-    /// <exception cref="RefusalException">It does not.</exception>
+    /// <summary>Checks the request's parameters against the token before the body is received.</summary>
+    /// <exception cref="RefusalException">The token does not allow these parameters.</exception>
     public void RequireRequest(StoreRequest request)
     {
         if (!verifiesUpload)
@@ -55,16 +55,16 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
             throw Refusals.Token("INVALID_SEND_OBJECT_TO", $"the token is for stores with send_object_to={receiver}");
     }
 
-    /// <summary>Requires that the token allows so many bytes, if their number is announced and compared.</summary>
-    /// <exception cref="RefusalException">It does not.</exception>
+    /// <summary>Checks the declared body size against the token, if the size is known and upload verification is enabled.</summary>
+    /// <exception cref="RefusalException">The token does not allow this size.</exception>
     public void RequireAnnounced(long? bytes)
     {
         if (verifiesUpload && bytes is { } announced)
             RequireSize(announced);
     }
 
-    /// <summary>Spends the token on a store of so many bytes.</summary>
-    /// <exception cref="RefusalException">It does not allow them.</exception>
+    /// <summary>Spends the token on a store of the given size.</summary>
+    /// <exception cref="RefusalException">The token does not allow this size.</exception>
     public void Spend(long bytes)
     {
         RequireSize(bytes);
@@ -84,7 +84,7 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
     }
 }
 
-/// <summary>Names of tokens that were used, until they expire: each is good for one store.</summary>
+/// <summary>Remembers the ids of used tokens until they expire, because each token is valid for only one store.</summary>
 internal sealed class UsedTokens
 {
     private const int MaxTokens = 10_000;
@@ -92,11 +92,11 @@ internal sealed class UsedTokens
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ulong> _expiries = new(StringComparer.Ordinal);
 
-    /// <summary>Takes a token for one store.</summary>
-    /// <param name="id">Its name.</param>
-    /// <param name="lastSecond">The last second in which it is accepted.</param>
-    /// <param name="now">The present second.</param>
-    /// <exception cref="RefusalException">It was used, or too many are remembered.</exception>
+    /// <summary>Reserves a token for one store.</summary>
+    /// <param name="id">The token's id.</param>
+    /// <param name="lastSecond">The last time at which the token is accepted, in Unix seconds.</param>
+    /// <param name="now">The current time, in Unix seconds.</param>
+    /// <exception cref="RefusalException">The token has already been used, or the set of used tokens is full.</exception>
     public void Take(string id, ulong lastSecond, ulong now)
     {
         lock (_lock)
@@ -111,7 +111,7 @@ internal sealed class UsedTokens
         }
     }
 
-    /// <summary>The store was refused: the token can be used again.</summary>
+    /// <summary>Releases a token after a rejected store, so that it can be used again.</summary>
     public void GiveBack(string id)
     {
         lock (_lock)

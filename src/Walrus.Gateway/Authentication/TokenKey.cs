@@ -5,7 +5,7 @@ using NSec.Cryptography;
 namespace Walrus.Gateway.Authentication;
 
 /// <summary>
-/// Checks the signatures of tokens, with the one algorithm that the operator chose: what a token says of its own counts for nothing.
+/// Verifies token signatures with the algorithm that the operator configured. A token cannot select a different algorithm.
 /// </summary>
 public sealed class TokenKey
 {
@@ -18,7 +18,9 @@ public sealed class TokenKey
     /// <summary>The only algorithm that is accepted.</summary>
     public TokenAlgorithm Algorithm { get; }
 
-    /// <summary>Reads a secret: raw text, or hex after <c>0x</c>; for asymmetric algorithms the hex of a public key in DER.</summary>
+    /// <summary>
+    /// Parses a secret, which is plain text or hex with a <c>0x</c> prefix. For asymmetric algorithms, it is a hex-encoded DER public key.
+    /// </summary>
     /// <exception cref="FormatException">The secret is not a key for the algorithm. The message never quotes it.</exception>
     public static TokenKey Parse(TokenAlgorithm algorithm, string secret)
     {

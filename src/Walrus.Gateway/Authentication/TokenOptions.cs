@@ -1,14 +1,14 @@
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>The requirements on the tokens that allow a store through a publisher.</summary>
+/// <summary>Options for validating the tokens that authorize stores through a publisher.</summary>
 public sealed record TokenOptions
 {
-    /// <summary>Checks signatures; null skips the check, because a proxy in front of the gateway has done it.</summary>
+    /// <summary>The key that verifies signatures, or null to skip verification because a proxy in front of the gateway does it.</summary>
     public TokenKey? Key { get; init; }
 
-    /// <summary>Seconds that must lie between <c>iat</c> and <c>exp</c>; 0: any number.</summary>
+    /// <summary>The required number of seconds between <c>iat</c> and <c>exp</c>, or 0 to accept any lifetime.</summary>
     public ulong ExpiringSeconds { get; init; }
 
-    /// <summary>Whether epochs, receiver and announced size are compared with the token.</summary>
+    /// <summary>Whether the request's epochs, receiver and declared size are checked against the token.</summary>
     public bool VerifiesUpload { get; init; }
 }

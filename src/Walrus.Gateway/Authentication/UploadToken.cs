@@ -10,13 +10,13 @@ namespace Walrus.Gateway.Authentication;
 /// <summary>The claims of a token (HTTP API 6).</summary>
 internal sealed record UploadToken
 {
-    /// <summary>Names the token, for its single use.</summary>
+    /// <summary>The token's unique id, which is used to enforce single use.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Seconds since 1970 at which it expires.</summary>
+    /// <summary>The expiration time, in Unix seconds.</summary>
     public required ulong Expiry { get; init; }
 
-    /// <summary>Seconds since 1970 at which it was issued.</summary>
+    /// <summary>The time of issue, in Unix seconds.</summary>
     public ulong? IssuedAt { get; init; }
 
     public Address? Receiver { get; init; }
@@ -30,9 +30,9 @@ internal sealed record UploadToken
     public ulong? MaxSize { get; init; }
 
     /// <summary>Reads a token and checks its signature.</summary>
-    /// <param name="text">Header, claims and signature, with dots between.</param>
-    /// <param name="key">Checks the signature; null skips the check.</param>
-    /// <exception cref="RefusalException">The text is not a token, uses another algorithm or key, or lacks a claim.</exception>
+    /// <param name="text">The header, claims and signature, separated by dots.</param>
+    /// <param name="key">The key that verifies the signature, or null to skip verification.</param>
+    /// <exception cref="RefusalException">The string is not a valid token, uses another algorithm or key, or lacks a claim.</exception>
     public static UploadToken Parse(string text, TokenKey? key)
     {
         string[] parts = text.Split('.');

@@ -5,11 +5,11 @@ using Walrus.Gateway.Publishing;
 namespace Walrus.Gateway.Batching;
 
 /// <summary>
-/// Stores small files that come at the same time as one quilt: each blob has a fixed cost, in WAL and in work, that they share. A batch is
-/// open until it is its turn to be stored, so that a quilt holds the more files the more there is to do.
+/// Stores small files that arrive at the same time as one quilt, so that they share a blob's fixed cost in WAL and processing. A batch
+/// stays open until it starts to be stored, so batches grow with the load.
 /// </summary>
 /// <param name="publisher">Stores the quilts.</param>
-/// <param name="wait">How long a batch waits for more files once the one before is stored.</param>
+/// <param name="wait">How long a batch waits for more files after the previous batch has been stored.</param>
 /// <param name="time">The clock.</param>
 internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProvider time)
 {
@@ -17,17 +17,17 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
     private readonly Dictionary<StoreRequest, UploadBatch> _open = [];
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Stores a file with others for which the same was asked.</summary>
-    /// <param name="file">The bytes; in use until the task has completed.</param>
+    /// <summary>Stores a file in a batch with other files that have the same store parameters.</summary>
+    /// <param name="file">The file's content. It is in use until the task completes.</param>
     /// <param name="request">The parameters of the store.</param>
-    /// <param name="arrival">When the request came.</param>
+    /// <param name="arrival">When the request arrived.</param>
     /// <returns>The batch, and the file's name in it.</returns>
     public async Task<(StoredBatch Batch, string Name)> StoreAsync(IBlobSource file, StoreRequest request, Arrival arrival)
     {
         (UploadBatch batch, string name, bool isFirst) = Join(file, request);
         if (isFirst)
         {
-            // A retry must find the same quilt: it does not wait for others.
+            // A request with an idempotency key is stored alone, because a retry must produce the same quilt.
             if (request.Key is null)
                 await batch.GatherAsync(wait, time);
             await batch.EndAsync(StoreAsync(batch, request, arrival));
@@ -53,7 +53,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
     private async Task<StoredBatch> StoreAsync(UploadBatch batch, StoreRequest request, Arrival arrival)
     {
         Quilt? quilt = null;
-        // Others wait for it too: it does not end with its first client.
+        // Other requests wait for this store too, so it is not canceled when the first client disconnects.
         PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, CancellationToken.None);
         return new StoredBatch(outcome, quilt!.Index);
 
@@ -72,13 +72,13 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
 }
 
 /// <summary>The result of a batch.</summary>
-/// <param name="Outcome">The outcome for its quilt.</param>
+/// <param name="Outcome">The outcome of storing the quilt.</param>
 /// <param name="Index">The position of each file.</param>
 internal sealed record StoredBatch(PublishOutcome Outcome, QuiltIndex Index);
 
-/// <summary>Small files of several clients on their way into one quilt.</summary>
-/// <param name="maxFiles">How many one quilt holds.</param>
-/// <param name="before">Completes when the batch before this one is stored.</param>
+/// <summary>Collects small files from several clients for one quilt.</summary>
+/// <param name="maxFiles">The maximum number of files in a quilt.</param>
+/// <param name="before">A task that completes when the previous batch has been stored.</param>
 internal sealed class UploadBatch(int maxFiles, Task before)
 {
     private const long MaxBytes = 32 << 20;
@@ -89,7 +89,7 @@ internal sealed class UploadBatch(int maxFiles, Task before)
     private long _bytes;
     private bool _isClosed;
 
-    /// <summary>Completes when the quilt is stored, or fails for all who wait.</summary>
+    /// <summary>A task that completes when the quilt has been stored. If the store fails, it fails for all waiting requests.</summary>
     public Task<StoredBatch> Stored => _stored.Task;
 
     /// <summary>Adds a file, if there is room for it, and returns its name in the quilt.</summary>
@@ -111,8 +111,8 @@ internal sealed class UploadBatch(int maxFiles, Task before)
     }
 
     /// <summary>
-    /// Waits for more files, unless there is no room for them. Clients that send one file after the other send the next when the batch
-    /// before is stored: to wait for that as well brings them together.
+    /// Waits for more files until the batch is full. It also waits for the previous batch, because clients that upload sequentially send
+    /// their next file only after that batch has been stored.
     /// </summary>
     public async Task GatherAsync(TimeSpan wait, TimeProvider time)
     {
@@ -128,7 +128,7 @@ internal sealed class UploadBatch(int maxFiles, Task before)
         return _files;
     }
 
-    /// <summary>Tells all who wait what became of the quilt.</summary>
+    /// <summary>Passes the result of the store to all waiting requests.</summary>
     public async Task EndAsync(Task<StoredBatch> store)
     {
         await ((Task)store).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -19,8 +19,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Gateway.Blobs;
 
 /// <summary>
-/// What a process needs to read and store blobs: the blocklist, memory budgets, caches and node reputation. All roles share one
-/// instance, so each limit holds for the whole process, and a dead node is discovered once.
+/// The services that a process needs to read and store blobs: the blocklist, memory budgets, caches and node reputation. All roles share
+/// one instance, so each limit applies to the whole process and a failed node is detected only once.
 /// </summary>
 internal sealed class BlobServices
 {
@@ -71,7 +71,7 @@ internal sealed class BlobServices
         if (settings.Reading.Blocklist is not null)
             services.AddSingleton(provider => OpenBlocklist(provider, settings)!).AddJob<BlocklistCheck>();
 
-        // For the dashboard, which does not reference this project.
+        // Registered separately for the dashboard, which does not reference this project.
         services.AddSingleton(static provider => provider.GetRequiredService<BlobServices>().Quilts);
     }
 

@@ -10,8 +10,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache of verified pieces. A piece is made of whole slivers, because a node sends no less,
-/// and the neighbours of a small file are often wanted next.
+/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, because nodes return nothing smaller
+/// and the neighbors of a small file are often requested next.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {
@@ -21,7 +21,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     private readonly PieceCache _pieces = shared ?? new(CacheBytes);
     private readonly KeyedTurns<PieceKey> _loads = new(64);
 
-    /// <summary>The same cache, under the checks of another aggregator.</summary>
+    /// <summary>Returns a reader that shares this cache but applies the checks of another aggregator.</summary>
     public BlobPieces Through(Aggregator other) => new(other, _pieces);
 
     /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
@@ -35,7 +35,9 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         return bytes;
     }
 
-    /// <summary>The same in slices, so that a slow client holds little memory. Each is valid until the next is taken.</summary>
+    /// <summary>
+    /// Reads a range in slices, so that a slow client holds little memory. Each slice is valid until the next one is requested.
+    /// </summary>
     /// <inheritdoc cref="ReadAsync"/>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadSlicesAsync(
         BlobId blob, ByteRange range, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -53,7 +55,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         }
     }
 
-    /// <summary>The metadata of a blob that has this range.</summary>
+    /// <summary>Returns the blob's metadata, after checking that the blob contains the range.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public async ValueTask<VerifiedBlobMetadata> FindAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
@@ -67,8 +69,8 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         return Math.Min((MinPieceBytes + sliver - 1) / sliver * sliver, MaxPieceBytes);
     }
 
-    /// <summary>Caches all pieces of a range, so that a failure comes before the answer has started.</summary>
-    /// <remarks>A slow client does not pin them. Evicted pieces are loaded again, and a failure then breaks the answer off.</remarks>
+    /// <summary>Caches all pieces of a range, so that any failure occurs before the response starts.</summary>
+    /// <remarks>The pieces are not pinned. Evicted pieces are loaded again, and a failure at that point aborts the response.</remarks>
     private async ValueTask LoadMissingAsync(VerifiedBlobMetadata metadata, ByteRange range, CancellationToken cancellationToken)
     {
         int size = PieceBytesOf(metadata);
@@ -76,7 +78,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
             await CopyNextAsync(metadata, offset, range.End, Memory<byte>.Empty, cancellationToken);
     }
 
-    /// <summary>Fills the destination with the start of a range. A load takes the rest of the range along.</summary>
+    /// <summary>Fills the destination with the start of a range. A cache miss also prefetches the rest of the range.</summary>
     private async ValueTask FillAsync(
         VerifiedBlobMetadata metadata, ByteRange wanted, Memory<byte> destination, CancellationToken cancellationToken)
     {
@@ -105,7 +107,9 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         }
     }
 
-    /// <summary>A missing piece and the missing ones after it. One read of them all costs less, above all with nodes down.</summary>
+    /// <summary>
+    /// Returns the range of consecutive missing pieces. Reading them together is cheaper, especially when nodes are down.
+    /// </summary>
     private ByteRange MissingFrom(VerifiedBlobMetadata metadata, PieceKey first, long wantedEnd)
     {
         int size = PieceBytesOf(metadata);
@@ -122,7 +126,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         await using Stream destination = bytes.AsStream();
         await read.CopyToAsync(destination, cancellationToken);
 
-        // With many nodes down, the blob's other pieces would each cost another decoding.
+        // If the whole blob had to be rebuilt because many nodes are down, cache all of it to avoid decoding it again for each piece.
         if (read.Rebuilt is { Length: <= CacheBytes / 2 } whole)
             Keep(metadata, offset: 0, whole.Slice(0, (int)whole.Length).Span);
         else
@@ -137,7 +141,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     }
 }
 
-/// <summary>Runs work with equal keys one after the other, and at most <paramref name="lanes"/> pieces of work at a time.</summary>
+/// <summary>Serializes operations that have the same key, and runs at most <paramref name="lanes"/> operations at a time.</summary>
 internal sealed class KeyedTurns<TKey>(int lanes) where TKey : notnull
 {
     private readonly SemaphoreSlim[] _lanes = [.. Enumerable.Range(0, lanes).Select(static _ => new SemaphoreSlim(1, 1))];

@@ -11,8 +11,8 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Lists the blobs of a collection whose root is on the blocklist. The operator needs them to block its packs, and the owner to delete
-/// any collection without harming another.
+/// Lists the blobs of a collection whose root is on the blocklist. The operator needs this list to block the collection's packs, and the
+/// owner needs it to delete a collection without breaking another that shares its blobs.
 /// </summary>
 internal sealed class BlockedCollectionEndpoint(BlobServices blobs)
 {
@@ -27,7 +27,7 @@ internal sealed class BlockedCollectionEndpoint(BlobServices blobs)
         CancellationToken aborted = http.RequestAborted;
         if (blobs.Blocklist?.Contains(id) != true)
         {
-            // This tells apart a collection that has ended, or that the whole network denies.
+            // Opening the collection throws a more specific error if it has expired or is denied network-wide.
             await blobs.Collections.OpenAsync(id, aborted);
             throw new RefusalException(ErrorStatus.NotFound, "NOT_BLOCKED", $"the collection {id} is not on this gateway's blocklist");
         }

@@ -15,13 +15,13 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Serves collections and sites: below the gateway's routes, and at origins of their own (collections 5, 6).</summary>
+/// <summary>Serves collections and sites, both under the gateway's routes and at their own origins (collections 5, 6).</summary>
 internal sealed class CollectionEndpoints
 {
     private const string Immutable = "public, max-age=31536000, immutable", Revalidated = "public, max-age=0, must-revalidate";
     private const string Collections = "/v1/collections/", Sites = "/v1/sites/";
 
-    // A gateway that is cut off still serves what it has, but does not say that something is missing.
+    // A gateway that cannot reach the ledger still serves the content that it knows, but must not report a file as missing.
     private const ConfigureAwaitOptions Loudly = ConfigureAwaitOptions.None, Quietly = ConfigureAwaitOptions.SuppressThrowing;
 
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
@@ -48,19 +48,19 @@ internal sealed class CollectionEndpoints
 
     public OpenCollections Opened { get; }
 
-    /// <summary>What a request asks for. <c>Site</c> is null for a collection.</summary>
+    /// <summary>The target of a request. <c>Site</c> is null for a collection.</summary>
     private sealed record Visit(HttpContext Http, BlobId Collection, SitePointer? Site, string SentPath, bool IsOrigin)
     {
         public string Path { get; } = UrlPath.MergeSlashes(Uri.UnescapeDataString(SentPath));
 
-        /// <summary>Only a URL that contains the collection's id always has the same content.</summary>
+        /// <summary>The <c>Cache-Control</c> value. Content is immutable only if its URL contains the collection's id.</summary>
         public string Caching =>
             Site is null && (!IsOrigin || SiteHosts.IdInHost(Http.Request.Host.Host) == Collection.Bytes) ? Immutable : Revalidated;
     }
 
     private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<ManifestFile> Answer)
     {
-        /// <summary>Whether a site lacks the file, or answers with a page where a script or an image may be wanted.</summary>
+        /// <summary>Whether the site lacks the file, or would return a page for a path that may be a script or an image.</summary>
         public bool MayBeOutdated => Visit.Site is not null && Answer.File?.Path != Visit.Path
             && (Answer.Status == StatusCodes.Status404NotFound || Visit.Path.Contains('.', StringComparison.Ordinal));
     }
@@ -75,7 +75,7 @@ internal sealed class CollectionEndpoints
 
     public bool IsForOrigin(HttpContext http) => _hosts.IsOrigin(http.Request.Host.Host, out _);
 
-    /// <summary>Answers every request to an origin. No route of the gateway can be reached there.</summary>
+    /// <summary>Creates the handler for all requests to a site's origin. The gateway's own routes are not reachable there.</summary>
     public RequestDelegate CreateOriginHandler() => _guard.Around(async (http, pass) =>
     {
         try
@@ -128,7 +128,7 @@ internal sealed class CollectionEndpoints
             : ServeAsync(http, () => new Visit(http, new BlobId(id), Site: null, rest[1], IsOrigin: false), pass);
     }
 
-    /// <summary>The id is a site's, or else at an origin a collection's. Null if the replica knows neither.</summary>
+    /// <summary>Looks up the id as a site or, at an origin, also as a collection. Returns null if the replica has neither.</summary>
     private Visit? Visiting(HttpContext http, Bytes32 id, string path, bool isOrigin)
     {
         Visit? visit = _replica.Read(machine =>
@@ -138,7 +138,10 @@ internal sealed class CollectionEndpoints
         return visit?.Site is not null && _blocklist?.Contains(id) == true ? throw Refusals.Blocked(new ObjectId(id)) : visit;
     }
 
-    /// <summary>Another gateway may have served a page of a site, or of a version, that this one does not know yet.</summary>
+    /// <summary>
+    /// Serves a request, and catches up with the ledger if the result may be stale. Another gateway may have served a page of a site or
+    /// version that this gateway has not seen yet.
+    /// </summary>
     private async Task ServeAsync(HttpContext http, Func<Visit?> find, IDisposable pass)
     {
         await _replica.RequireRecentAsync(http.RequestAborted);
@@ -156,7 +159,7 @@ internal sealed class CollectionEndpoints
         await SendAsync(resolved!, pass);
     }
 
-    /// <summary>Null if a site's collection is gone: the site may have moved on.</summary>
+    /// <summary>Returns null if the site's collection no longer exists, because the site may now point to a newer one.</summary>
     private async ValueTask<Resolved?> TryResolveAsync(Visit visit)
     {
         try
@@ -197,7 +200,7 @@ internal sealed class CollectionEndpoints
 
         if (answer.Location is { } location)
         {
-            // Browsers would keep a 301 for good, even after a rollback.
+            // Without this header, browsers would cache a 301 forever, even after a rollback.
             http.Response.Headers.CacheControl = visit.Caching;
             Redirect(http, answer.Status, location);
         }
@@ -222,7 +225,7 @@ internal sealed class CollectionEndpoints
         (ManifestFile file, string? coding) =
             resolved.Visit.IsOrigin ? await CompressedFiles.ChooseAsync(http.Request, resolved.Collection, found) : (found, null);
 
-        // A revalidation must not need the nodes, and the cache has the type already.
+        // Revalidation must not depend on the storage nodes, and the client's cache already has the content type.
         bool isSettled = status == StatusCodes.Status200OK && Preconditions.Evaluate(http.Request, file.Hash.ToString()) is not null;
         string? type = isSettled ? null : await _types.FindAsync(found with { ContentType = file.ContentType }, http.RequestAborted);
         await _files.SendAsync(http, file, status, () => Describe(resolved, type, coding), pass);
@@ -244,7 +247,7 @@ internal sealed class CollectionEndpoints
             headers[header.Key] = string.Join(", ", header.Select(static rule => rule.Value).Distinct());
         headers.Append(HeaderNames.Vary, "accept-encoding");
 
-        // A cache would also give a file of the previous version to other kinds of requests.
+        // Do not cache a file from the previous version, because a cache would also serve it to other kinds of requests.
         if (resolved.Collection.Id != visit.Collection)
             headers.CacheControl = "no-store";
     }

@@ -3,11 +3,11 @@ using Walrus.Gateway.Websites;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>The files of a collection for one request.</summary>
+/// <summary>Looks up the files of a collection for one request.</summary>
 internal sealed class CollectionFiles(Manifest collection, string? hidden, CancellationToken cancellationToken)
     : IWebsiteFiles<ManifestFile>
 {
-    /// <summary>Links usually have composed letters, while files from macOS may not.</summary>
+    /// <summary>Finds a file. Links usually use composed Unicode characters, but file names from macOS may be decomposed.</summary>
     public async ValueTask<ManifestFile?> FindAsync(string path)
     {
         if (path == hidden)

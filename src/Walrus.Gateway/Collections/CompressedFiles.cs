@@ -9,11 +9,11 @@ internal static class CompressedFiles
 {
     private static readonly (string Extension, string Coding)[] Codings = [(".br", "br"), (".gz", "gzip")];
 
-    // Unity asks for these by their compressed names. Other such files, as data.csv.gz, are downloads.
-    // A page that asks for one although the plain file exists unpacks it itself.
+    // Unity requests these files by their compressed names. Other compressed files, such as data.csv.gz, are downloads.
+    // If the uncompressed file also exists, a page that requests the compressed name decompresses the file itself.
     private static readonly string[] Parts = [".js", ".wasm", ".data", ".symbols.json"];
 
-    /// <summary>The file to send in place of the one that was found, with its type and its <c>Content-Encoding</c>, if any.</summary>
+    /// <summary>Returns the file to send for the file that was found, with its content type and any <c>Content-Encoding</c>.</summary>
     public static async ValueTask<(ManifestFile File, string? Coding)> ChooseAsync(
         HttpRequest request, Manifest collection, ManifestFile file)
     {

@@ -12,18 +12,18 @@ namespace Walrus.Gateway.Collections;
 /// <summary>Sends a file of a collection, or one range of it.</summary>
 internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadPayments payments)
 {
-    // Longer reads would only push the small files out of the cache.
+    // Caching longer reads would only evict the small files.
     public const int MaxCachedBytes = 1 << 20;
 
-    // Each run costs at least a sliver, so a file of scattered bytes would multiply the work of one request.
+    // Each run reads at least one sliver, so a highly fragmented file would multiply the cost of a request.
     private const int FreeRuns = 16, MinBytesPerRun = 256 << 10;
 
-    /// <summary>Sends a file. Ranges and conditions apply only to an answer of 200.</summary>
+    /// <summary>Sends a file. Range and conditional headers apply only if the status is 200.</summary>
     /// <param name="http">The request.</param>
     /// <param name="file">The file.</param>
-    /// <param name="status">The status of a whole answer.</param>
-    /// <param name="describe">Sets the type and caching, once nothing can keep the answer from starting.</param>
-    /// <param name="pass">Given back while the client is awaited.</param>
+    /// <param name="status">The status code for a complete response.</param>
+    /// <param name="describe">Sets the content type and caching headers. It is called once the response is ready to start.</param>
+    /// <param name="pass">The concurrency permit, which is released before the body is sent.</param>
     public async Task SendAsync(HttpContext http, ManifestFile file, int status, Action describe, IDisposable pass)
     {
         string tag = file.Hash.ToString();
@@ -61,7 +61,7 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
         }
     }
 
-    /// <summary>The ranges of blobs that hold a range of a file. Neighbouring chunks are read as one.</summary>
+    /// <summary>Returns the blob ranges that contain a range of a file. Adjacent chunks are merged.</summary>
     private static List<(BlobId Blob, ByteRange Range)> RunsOf(ManifestFile file, ByteRange wanted)
     {
         List<(BlobId Blob, ByteRange Range)> runs = [];
@@ -90,7 +90,7 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
         bool hasBegun = false;
         foreach ((BlobId blob, ByteRange range) in runs)
         {
-            // Nodes are paid for what they serve, so a paid read goes to them.
+            // Nodes are paid for the bytes that they serve, so paid reads bypass the cache.
             if (range.Length <= MaxCachedBytes && paid == PaidRead.Free)
             {
                 await foreach (ReadOnlyMemory<byte> slice in pieces.ReadSlicesAsync(blob, range, aborted))

@@ -13,7 +13,9 @@ using Walrus.Gateway.Payments;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Streams a folder's entries as JSON or HTML. A listing has no pages, because tools that follow links would miss them.</summary>
+/// <summary>
+/// Streams a folder's entries as JSON or HTML. Listings are not paginated, because tools that follow links would miss pages.
+/// </summary>
 internal sealed class FolderListing(ReadPayments payments)
 {
     private const int EntriesPerFlush = 256;
@@ -25,7 +27,7 @@ internal sealed class FolderListing(ReadPayments payments)
     {
         bool isJson = WantsJson(http.Request);
         bool isWanted = !HttpMethods.IsHead(http.Request.Method);
-        // Names are content too: a listing costs as much as the pages that it may need.
+        // File names are content too, so a listing is charged for the manifest pages that it may read.
         long price = isWanted ? PageBytesOf(collection.Root, folder) : 0;
         using PaidRead paid = await payments.AdmitAsync(http.Request, price, http.RequestAborted);
         await using IAsyncEnumerator<FolderEntry> entries = collection.ListAsync(folder, http.RequestAborted).GetAsyncEnumerator();
@@ -74,7 +76,9 @@ internal sealed class FolderListing(ReadPayments payments)
         ApiJson.Write(json, new ListingEntryBody(entry.Name, entry.File?.Size, type, entry.File?.Hash.ToString()));
     }
 
-    /// <summary>Tools such as fsspec take each link for an entry, so only a browser gets one to the parent.</summary>
+    /// <summary>
+    /// Returns the start of the page. Only browsers get a link to the parent, because tools such as fsspec treat every link as an entry.
+    /// </summary>
     private static string HtmlHead(HttpRequest request, string folder)
     {
         bool linksParent = folder.Length > 0 && request.IsNavigation();

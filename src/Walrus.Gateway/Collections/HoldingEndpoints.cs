@@ -13,7 +13,7 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Says which collections and sites exist, where they are served, and who holds their blobs (collections 5).</summary>
+/// <summary>Reports which collections and sites exist, where they are served, and who owns their blobs (collections 5).</summary>
 internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, GatewayOptions options)
 {
     private const uint DefaultLimit = 100;
@@ -61,7 +61,9 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         return ListAsync(http, query, (published, after) => published.Sites.List(owner, after));
     }
 
-    /// <summary>A client deletes what it does not find in a list, so an outdated one is worse than none.</summary>
+    /// <summary>
+    /// Lists objects after catching up with the ledger. A stale list is dangerous, because clients delete data that is not listed.
+    /// </summary>
     private async Task ListAsync(HttpContext http, QueryReader query, Func<PublishedObjects, ObjectId?, IEnumerable<ObjectId>> list)
     {
         ObjectId? after = query.Text("after") is not { } text ? null

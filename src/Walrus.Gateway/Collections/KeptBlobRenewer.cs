@@ -10,14 +10,14 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Finds the kept blobs that are due, and has them renewed from their own funds (collections 3). Every gateway runs one, so no single
-/// operator is needed. A pass goes through the queue a page at a time, earliest end first, and starts over with each epoch.
-/// A gateway does not renew the blobs that it blocks.
+/// Finds the kept blobs that are due and renews them from their own funds (collections 3). Every gateway runs this job, so renewals do not
+/// depend on a single operator. Each pass processes the queue one page at a time, ordered by end epoch, and restarts when the epoch
+/// changes. A gateway does not renew blobs that are on its blocklist.
 /// </summary>
 internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService renewals, GatewayOptions options, Blocklist? blocked = null)
     : IJob
 {
-    // Blobs that wait or have no funds stay in the queue. After so many pages of them, the pass pauses for a period.
+    // Blobs that are waiting or have no funds stay in the queue. After this many pages without a renewal, the pass pauses for one period.
     private const int IdlePagesPerPeriod = 16;
     private const double ShortestPeriodMs = 100, LongestPeriodMs = 5000;
 
@@ -68,7 +68,7 @@ internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService rene
         if (funded.Length == 0)
             return RenewalResult.None;
 
-        // If this page takes long or throws, the outlook must show about how much is left.
+        // Report an estimate of the backlog first, in case this page takes a long time or throws.
         long queued = ledger.Read(machine => machine.Published.Renewals.Count(funded[0].End, pass.LastEnd));
         long left = page.Length < RenewalService.PageSize ? pass.Result.StillDue + funded.Length : queued;
         renewals.ReportBacklog(_payer.Name, left, pass.Result.EarliestEnd ?? funded[0].End);

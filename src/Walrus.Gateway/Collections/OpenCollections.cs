@@ -9,12 +9,12 @@ using Walrus.Gateway.Websites;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Opens collections, and keeps their roots, pages and rules. None of them can change, but a collection can end.</summary>
+/// <summary>Opens collections and caches their roots, pages and rules. These are immutable, but a collection can expire.</summary>
 internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
 {
     private const int RootBytes = 64 << 20, PageBytes = 64 << 20, RuleBytes = 16 << 20;
 
-    // A parsed root or rule takes several times its bytes.
+    // A parsed root or rule uses several times as much memory as its serialized form.
     private const int RootGrowth = 3, RuleGrowth = 32, EntryBytes = 512;
 
     private readonly LruCache<BlobId, Manifest> _roots = new(RootBytes);
@@ -40,7 +40,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         async Task<Manifest> LoadOnceAsync() => _roots.Find(id) ?? await LoadAsync(id, cancellationToken);
     }
 
-    /// <summary>How a collection behaves at an origin of its own (collections 6).</summary>
+    /// <summary>Returns the rules that apply when a collection is served at its own origin (collections 6).</summary>
     public async ValueTask<WebsiteRules> GetRulesAsync(Manifest collection, CancellationToken cancellationToken)
     {
         if (_rules.Find(collection.Id) is { } known)
@@ -49,7 +49,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         string redirects = await ReadRulesAsync(collection, SiteFiles.Redirects, cancellationToken);
         string headers = await ReadRulesAsync(collection, SiteFiles.Headers, cancellationToken);
         bool hasIndex = await collection.FindAsync(WebsiteRules.Plain.Index, cancellationToken) is not null;
-        // The publisher has seen the warnings.
+        // Ignore warnings, because they were already shown when the collection was published.
         WebsiteRules rules = new()
         {
             Redirects = SiteFiles.ReadRedirects(redirects, warn: static _ => { }),
@@ -67,7 +67,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     {
         long length = (await aggregator.FindAsync(id, cancellationToken)).UnencodedLength;
         ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));
-        // The first bytes tell most other blobs apart, so those are not read whole.
+        // Check the first bytes so that most blobs that are not collections are rejected without a full read.
         if (length is 0 or > ManifestRoot.MaxBytes
             || !(await pieces.ReadAsync(id, start, cancellationToken)).Span.SequenceEqual(ManifestRoot.Magic))
             throw new InvalidManifestException("the blob is not a collection");

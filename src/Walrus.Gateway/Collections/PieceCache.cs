@@ -4,21 +4,21 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>A piece of a blob, by its first byte.</summary>
+/// <summary>Identifies a piece of a blob by its offset.</summary>
 internal readonly record struct PieceKey(BlobId Blob, long Offset);
 
 /// <summary>
-/// Keeps the pieces that were used last, in pooled buffers. The garbage collector would let evicted arrays pile up to many times the
-/// cache's size. Readers get copies, so a buffer can be reused at once. Safe for concurrent use.
+/// Caches the most recently used pieces in pooled buffers. Without pooling, evicted arrays would accumulate to many times the cache's size
+/// before being collected. Readers receive copies, so a buffer can be reused immediately. This class is thread-safe.
 /// </summary>
-/// <param name="capacity">The bytes of all pieces together. Their buffers are up to twice as large.</param>
+/// <param name="capacity">The total size of all pieces in bytes. Their buffers can be up to twice as large.</param>
 internal sealed class PieceCache(int capacity)
 {
     private const int EntryBytes = 256;
 
     private readonly LruCache<PieceKey, Piece> _pieces = new(capacity, static piece => piece.Release());
 
-    /// <summary>Whether the piece is here. That counts as a use.</summary>
+    /// <summary>Returns whether the piece is cached, and marks it as recently used.</summary>
     public bool Contains(PieceKey key) => _pieces.Find(key) is not null;
 
     public void Add(PieceKey key, ReadOnlySpan<byte> bytes)
@@ -30,7 +30,7 @@ internal sealed class PieceCache(int capacity)
             piece.Release();
     }
 
-    /// <summary>Copies as much of a piece as fits, and returns the number of bytes. Null if the piece is not here.</summary>
+    /// <summary>Copies as much of a piece as fits. Returns the number of bytes copied, or null if the piece is not cached.</summary>
     public int? TryCopy(PieceKey key, int skipped, Span<byte> destination) => _pieces.Find(key)?.TryCopy(skipped, destination);
 
     private sealed class Piece(PooledBytes bytes)

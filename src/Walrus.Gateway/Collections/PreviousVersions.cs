@@ -8,14 +8,16 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Gives pages that were open during a site's move the scripts, styles and images of their version. Pages and data never come from that
-/// version: a removed page must be gone, and a dataset must not mix two versions.
+/// Serves scripts, styles and images from a site's previous version to pages that were open when the site was updated. Pages and data are
+/// never served from that version, because a removed page must stay removed and a dataset must not mix two versions.
 /// </summary>
 internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollections collections)
 {
     private static readonly TimeSpan Overlap = TimeSpan.FromDays(1);
 
-    /// <summary>Whether a page wants a subresource, and the current version has only an error or another page in its place.</summary>
+    /// <summary>
+    /// Returns whether the request is for a subresource for which the current version would return an error or a fallback page.
+    /// </summary>
     public static bool AreWanted(HttpRequest request, string path, WebsiteAnswer<ManifestFile> current)
     {
         bool isOtherPage = current is { Status: StatusCodes.Status200OK, File: { } file } && IsPage(file) && file.Path != path;
@@ -37,7 +39,7 @@ internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollec
         }
         catch (Exception gone) when (gone is RefusalException { StatusCode: 404 or 451 } or InvalidManifestException)
         {
-            // That version may have been deleted, or have been a mistake.
+            // The previous version may have been deleted or blocked, or may not be a valid collection.
             return null;
         }
     }
@@ -54,7 +56,7 @@ internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollec
         return headers["Sec-Fetch-Dest"].ToString() switch
         {
             "document" or "frame" or "iframe" or "embed" or "object" => false,
-            // fetch() loads both code and data. Over plain HTTP, browsers do not name the destination at all.
+            // fetch() loads both code and data. Over plain HTTP, browsers do not send the destination at all.
             "empty" or "" => CodeOrFont().IsMatch(path) || headers.Accept.ToString().StartsWith("image/", StringComparison.Ordinal),
             _ => true,
         };

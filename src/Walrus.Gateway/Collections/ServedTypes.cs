@@ -12,17 +12,17 @@ using Walrus.Gateway.Payments;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Corrects the types that clients guess when they publish. Those are part of a collection's id, so the clients' table cannot change.
-/// A type that differs from that guess was the publisher's choice, and stays.
+/// Corrects the content types that clients guess when they publish. The guessed types are part of a collection's id, so the clients' table
+/// cannot change. A type that differs from the guess was chosen by the publisher and is left unchanged.
 /// </summary>
 internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments payments)
 {
     private const string Unknown = "application/octet-stream", Utf8Suffix = "; charset=utf-8";
 
-    // Browsers look this far for a page's character set.
+    // Browsers scan this many bytes for a page's character set.
     private const int SampleBytes = 1024;
 
-    // ASP.NET Core's table, plus what it lacks or has under an outdated name.
+    // ASP.NET Core's table, plus the types that are missing or outdated in it.
     private static readonly FileExtensionContentTypeProvider Table = new()
     {
         Mappings =
@@ -50,7 +50,9 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
     public static string ByName(ManifestFile file) =>
         file.ContentType == Unknown && IsGuessed(file) && Table.TryGetContentType(file.Path, out string? type) ? type : file.ContentType;
 
-    /// <summary>Looks only into files that are sent from the same cache: small ones, while reads are free.</summary>
+    /// <summary>
+    /// Determines a file's content type. The content is inspected only for cached files, that is, small files when reads are free.
+    /// </summary>
     public async ValueTask<string> FindAsync(ManifestFile file, CancellationToken cancellationToken)
     {
         if (!IsGuessed(file) || file.Chunks is not [{ Length: <= FileSender.MaxCachedBytes } chunk] || payments.HasPrice)
@@ -74,7 +76,9 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
 
     private static bool IsGuessed(ManifestFile file) => file.ContentType == (FileTypes.Find(file.Path) ?? Unknown);
 
-    /// <summary>The closing bracket for JSON that starts with a byte order mark. Clients recognize JSON without one.</summary>
+    /// <summary>
+    /// Returns the expected closing bracket of JSON that starts with a byte order mark. Clients already detect JSON without one.
+    /// </summary>
     private static byte? FindJsonEnd(ReadOnlySpan<byte> start) => start is not [0xEF, 0xBB, 0xBF, .. var text]
         ? null
         : text.TrimStart(JsonSpace) switch
@@ -84,7 +88,9 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
             _ => null,
         };
 
-    /// <summary>A character set in the header would override the one that the file declares.</summary>
+    /// <summary>
+    /// Returns whether the file is not UTF-8. A character set in the header would override the one that the file declares.
+    /// </summary>
     private static bool HasOtherCharset(string type, ReadOnlySpan<byte> start)
     {
         Span<char> letters = stackalloc char[SampleBytes];
@@ -92,7 +98,7 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
         if (status == OperationStatus.InvalidData)
             return true;
 
-        // Valid UTF-8 beyond ASCII is better evidence than a declaration.
+        // Valid non-ASCII UTF-8 is stronger evidence than a declaration.
         bool canDeclare = type is $"text/html{Utf8Suffix}" or $"text/css{Utf8Suffix}";
         return canDeclare && Ascii.IsValid(start) && OtherDeclaration().IsMatch(letters[..count]);
     }

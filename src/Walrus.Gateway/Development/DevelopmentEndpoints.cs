@@ -17,8 +17,8 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Gateway.Development;
 
 /// <summary>
-/// Fault and clock controls and the faucet of a development network (interfaces 4). They are for the tools of the server's owner.
-/// Web pages are refused, including the stored ones that this gateway serves on the same origin.
+/// The fault injection, clock and faucet endpoints of a development network (interfaces 4). They are intended for tools that the server's
+/// owner runs. Requests from web pages are rejected, including stored pages that this gateway serves on the same origin.
 /// </summary>
 internal sealed class DevelopmentEndpoints(
     INodeControls nodes, ClockDriver clock, Ed25519Account faucet, AccountSubmitters submitters)
@@ -29,7 +29,7 @@ internal sealed class DevelopmentEndpoints(
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/dev/v1");
-        // The list holds no secret, and Aspire's dashboard links to it.
+        // The list contains no secrets, and Aspire's dashboard links to it.
         group.MapGet("/nodes", Guarded(ListAsync, static request => ServerOwner.IsConnected(request) && request.Headers.Origin.Count == 0));
         group.MapPost("/nodes/{index:int}/stop", Guarded(http => SwitchAsync(http, nodes.StopAsync)));
         group.MapPost("/nodes/{index:int}/start", Guarded(http => SwitchAsync(http, nodes.StartAsync)));
@@ -119,7 +119,9 @@ internal sealed class DevelopmentEndpoints(
             && value.ValueKind == JsonValueKind.Number && value.TryGetUInt32(out count) && count > 0;
     }
 
-    /// <summary>Amounts are decimal strings in ledger JSON; a number is taken as well (interfaces 2).</summary>
+    /// <summary>
+    /// Reads an amount. The ledger's JSON uses decimal strings for amounts, but a number is also accepted (interfaces 2).
+    /// </summary>
     private static bool TryGetAmount(JsonElement value, out ulong amount)
     {
         amount = 0;
@@ -132,7 +134,7 @@ internal sealed class DevelopmentEndpoints(
         } && amount > 0;
     }
 
-    /// <summary>Takes JSON of any media type, so that a plain <c>curl -d</c> works.</summary>
+    /// <summary>Parses the body as JSON regardless of its media type, so that a plain <c>curl -d</c> works.</summary>
     private static async Task<JsonDocument> ReadBodyAsync(HttpContext http)
     {
         try

@@ -5,18 +5,18 @@ using Walrus.Client.Json;
 
 namespace Walrus.Gateway.Development;
 
-/// <summary>How requests about storage nodes are answered: those of developers and those of operators.</summary>
+/// <summary>Writes the responses about storage nodes for both the development controls and the admin API.</summary>
 internal static class NodeControlAnswers
 {
-    /// <summary>The nodes as JSON.</summary>
+    /// <summary>Writes the list of nodes as JSON.</summary>
     public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) =>
         http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
 
-    /// <summary>Controls the node whose index is in the path.</summary>
+    /// <summary>Runs an operation on the node whose index is in the path.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="control">False: there is no such node.</param>
-    /// <param name="refusal">The reason in the answer when the node cannot do this.</param>
-    /// <param name="answer">Answers when it was done; with an empty object if null.</param>
+    /// <param name="control">The operation. It returns false if there is no such node.</param>
+    /// <param name="refusal">The error reason to return if the node does not support the operation.</param>
+    /// <param name="answer">Writes the success response. If it is null, an empty object is returned.</param>
     public static async Task ControlAsync(
         HttpContext http, Func<int, CancellationToken, Task<bool>> control, string refusal, Func<HttpContext, Task>? answer = null)
     {
@@ -35,7 +35,7 @@ internal static class NodeControlAnswers
         }
     }
 
-    /// <summary>An empty object: it was done.</summary>
+    /// <summary>Writes an empty JSON object to indicate success.</summary>
     public static Task DoneAsync(HttpContext http) => http.JsonAsync(static json => json.WriteRawValue("{}"));
 
     private static NodeBody ToBody(ControlledNode node) => new(

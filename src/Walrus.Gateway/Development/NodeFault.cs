@@ -2,44 +2,44 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Gateway.Development;
 
-/// <summary>How a storage node is made to fail.</summary>
+/// <summary>The kinds of fault that can be injected into a storage node.</summary>
 public enum NodeFaultKind
 {
-    /// <summary>Not at all, from now on. What it lost stays lost until it is recovered.</summary>
+    /// <summary>Clears any ongoing fault. Lost data remains missing until the node recovers it.</summary>
     None,
 
-    /// <summary>Everything it stores is gone at once.</summary>
+    /// <summary>Immediately deletes all of the node's data.</summary>
     Wipe,
 
-    /// <summary>Bits of slivers that it stores flip at once; the rate is the share of slivers.</summary>
+    /// <summary>Immediately flips bits in stored slivers. The rate is the fraction of slivers affected.</summary>
     BitRot,
 
-    /// <summary>It gives wrong bytes from now on; the rate is the share of answers.</summary>
+    /// <summary>The node returns incorrect bytes. The rate is the fraction of responses affected.</summary>
     Lie,
 
-    /// <summary>It answers late from now on; the rate is the share of answers.</summary>
+    /// <summary>The node responds slowly. The rate is the fraction of responses affected.</summary>
     Slow,
 
-    /// <summary>Its store takes no writes from now on; the rate is the share of writes.</summary>
+    /// <summary>The node's store rejects writes. The rate is the fraction of writes affected.</summary>
     RefuseWrites,
 
-    /// <summary>Slivers that it stores are gone at once; the rate is the share of blobs.</summary>
+    /// <summary>Immediately deletes stored slivers. The rate is the fraction of blobs affected.</summary>
     DropSlivers,
 
-    /// <summary>From now on it has no part in storage challenges.</summary>
+    /// <summary>The node does not participate in storage challenges.</summary>
     StaySilent,
 
-    /// <summary>From now on it makes up its answers in storage challenges.</summary>
+    /// <summary>The node fabricates its responses to storage challenges.</summary>
     AnswerWrongly,
 
-    /// <summary>From now on it disputes the answers of all nodes in storage challenges.</summary>
+    /// <summary>The node disputes every node's response in storage challenges.</summary>
     DisputeAll,
 }
 
 /// <summary>A fault to inject.</summary>
-/// <param name="Kind">What happens.</param>
-/// <param name="Rate">How often, from 0 to 1.</param>
-/// <param name="Seed">Draws when and where: the same seed does the same to the same requests.</param>
+/// <param name="Kind">The kind of fault.</param>
+/// <param name="Rate">The probability of the fault, from 0 to 1.</param>
+/// <param name="Seed">The random seed. The same seed produces the same faults for the same requests.</param>
 public sealed record NodeFault(NodeFaultKind Kind, double Rate = 1, int Seed = 0)
 {
     private static readonly Dictionary<string, NodeFaultKind> Kinds = new()
@@ -59,10 +59,10 @@ public sealed record NodeFault(NodeFaultKind Kind, double Rate = 1, int Seed = 0
     /// <summary>The names of all kinds.</summary>
     public static IReadOnlyCollection<string> Names => Kinds.Keys;
 
-    /// <summary>Name of the kind.</summary>
+    /// <summary>The name of this fault's kind.</summary>
     public string Name => Kinds.Single(kind => kind.Value == Kind).Key;
 
-    /// <summary>Reads the name of a kind.</summary>
+    /// <summary>Parses the name of a kind.</summary>
     public static bool TryParseKind([NotNullWhen(true)] string? name, out NodeFaultKind kind)
     {
         kind = default;

@@ -3,7 +3,7 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Proofs for smart contracts.</summary>
+/// <summary>Describes the operations that produce proofs for smart contracts.</summary>
 internal static class EvmProofCalls
 {
     private const string Route = "/v1/evm/proofs";

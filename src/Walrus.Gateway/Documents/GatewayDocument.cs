@@ -6,7 +6,7 @@ using Walrus.OpenApi.Pages;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>The gateway's interfaces. A test holds them against the routes, and all answers against them.</summary>
+/// <summary>The gateway's API document. Tests check it against the mapped routes, and validate all responses against it.</summary>
 public static class GatewayDocument
 {
     private const string Description = "Publisher, aggregator, upload relay and ledger API of a gateway. "
@@ -14,7 +14,7 @@ public static class GatewayDocument
         + "Blob ids depend on the network's number of shards (GET /v1/ledger/info); the public networks have 1000. "
         + "HEAD returns the headers of a read free of charge.";
 
-    /// <summary>Describes them.</summary>
+    /// <summary>Creates the document.</summary>
     public static ApiDocument Create() => new(
         "Walrus.Cloud gateway",
         Description,

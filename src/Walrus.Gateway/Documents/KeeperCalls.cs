@@ -3,7 +3,7 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>The keeper, which stores what is paid for on an Ethereum chain.</summary>
+/// <summary>Describes the operations of the keeper, which stores blobs that are paid for on an Ethereum chain.</summary>
 internal static class KeeperCalls
 {
     private static readonly Parameter Id = Parameter.InPath("id", "The order's id in the escrow.", $"0x{new string('1', 64)}");

@@ -15,10 +15,10 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Schemas of what the ledger holds, made from its records: every event, command and object there is.</summary>
+/// <summary>Generates JSON schemas for all of the ledger's events, commands and objects from their record types.</summary>
 internal static class LedgerSchemas
 {
-    // These have records of their own for their JSON, and their schemas follow from those.
+    // These types have dedicated JSON records, from which their schemas are generated.
     private static readonly Type[] Described = [typeof(StorageReservation), typeof(BlobObject), typeof(SharedBlob)];
 
     public static IEnumerable<KeyValuePair<string, JsonNode?>> Create() =>
@@ -30,7 +30,7 @@ internal static class LedgerSchemas
             BodySchemas.WithLabel("type", LedgerJson.TypeOf(item), RecordSchema.Of(item))),
     ];
 
-    /// <summary>A schema for each kind, and one that is any of them and tells them apart by <paramref name="label"/>.</summary>
+    /// <summary>Creates a schema for each kind, and a union schema that uses <paramref name="label"/> as its discriminator.</summary>
     private static IEnumerable<KeyValuePair<string, JsonNode?>> Family(
         string name, string label, IEnumerable<Type> kinds, Func<Type, JsonObject> describe)
     {
@@ -54,12 +54,12 @@ internal static class LedgerSchemas
     ]);
 }
 
-/// <summary>The form in which <see cref="RecordJson"/> writes the records of the ledger, as JSON Schema.</summary>
+/// <summary>Generates the JSON Schema for ledger records as <see cref="RecordJson"/> writes them.</summary>
 internal static class RecordSchema
 {
     private const string HexDigits = "^0x[0-9a-f]{64}$";
 
-    /// <summary>An object with the fields of a record.</summary>
+    /// <summary>Returns an object schema with the fields of a record.</summary>
     public static JsonObject Of(Type record)
     {
         NullabilityInfoContext nullability = new();
@@ -67,7 +67,7 @@ internal static class RecordSchema
             .Select(field => KeyValuePair.Create<string, JsonNode?>(field.Name, OfField(field.Property, nullability))));
     }
 
-    /// <summary>An object that has all these fields.</summary>
+    /// <summary>Returns an object schema in which all the given fields are required.</summary>
     public static JsonObject Object(IEnumerable<KeyValuePair<string, JsonNode?>> fields)
     {
         JsonObject properties = new(fields);
@@ -79,10 +79,10 @@ internal static class RecordSchema
         };
     }
 
-    /// <summary>One of the document's schemas.</summary>
+    /// <summary>Returns a reference to one of the document's schemas.</summary>
     public static JsonObject Reference(string name) => new() { ["$ref"] = $"#/components/schemas/{name}" };
 
-    /// <summary>A whole number from 0 on.</summary>
+    /// <summary>Returns the schema of a non-negative integer.</summary>
     public static JsonObject Number() => new() { ["type"] = "integer", ["minimum"] = 0 };
 
     private static JsonObject OfField(PropertyInfo property, NullabilityInfoContext nullability) =>
@@ -133,7 +133,7 @@ internal static class RecordSchema
         return type.IsAbstract ? new JsonObject { ["anyOf"] = new JsonArray([.. KindsOf(type).Select(Of)]) } : Of(type);
     }
 
-    /// <summary>The kinds of a closed hierarchy, by name.</summary>
+    /// <summary>Returns the concrete types of a closed hierarchy, ordered by name.</summary>
     public static IEnumerable<Type> KindsOf(Type family) =>
         family.Assembly.GetTypes().Where(type => type.IsSubclassOf(family) && !type.IsAbstract)
             .OrderBy(static type => type.Name, StringComparer.Ordinal);

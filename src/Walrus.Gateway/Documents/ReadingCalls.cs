@@ -3,7 +3,7 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Reading blobs (HTTP API 4).</summary>
+/// <summary>Describes the operations that read blobs (HTTP API 4).</summary>
 internal static class ReadingCalls
 {
     private const string TooLarge = "The blob exceeds this gateway's size limit (BLOB_TOO_LARGE).";
@@ -30,7 +30,7 @@ internal static class ReadingCalls
         File = new(200, "The file.", Content.Bytes, Content.Anything) { Headers = [Tag, FileName] },
         MissingFile = new(404, "There is no such quilt, or no such file in it.", Content.Error);
 
-    // A range, and what is wrong with it.
+    // The responses to range requests.
     private static readonly Answer[] Ranges =
     [
         new(206, "The bytes of one range.", Content.Bytes, Content.Anything)
@@ -43,7 +43,7 @@ internal static class ReadingCalls
         },
     ];
 
-    // Of every read.
+    // The responses that all reads have in common.
     private static readonly Answer[] Common =
     [
         new(304, "If-None-Match matches the ETag.") { Headers = [Tag] },
@@ -153,7 +153,7 @@ internal static class ReadingCalls
             .. Ranges,
         ]);
 
-    /// <summary>A read, which costs what the network asks, and its <c>HEAD</c>, which is free.</summary>
+    /// <summary>Describes a read, which is charged at the network's price, and its <c>HEAD</c> variant, which is free.</summary>
     private static Operation[] Read(string path, string id, string summary, Parameter[] parameters, Answer[] own, string? headId = null)
     {
         Operation read =
@@ -178,7 +178,7 @@ internal static class ReadingCalls
     ];
 }
 
-/// <summary>The call that tells the price of reads.</summary>
+/// <summary>Describes the operation that returns the price of reads.</summary>
 internal static class ReadPaymentCalls
 {
     private static readonly Operation Terms = new(

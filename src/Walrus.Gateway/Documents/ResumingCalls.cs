@@ -3,12 +3,12 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Uploads in parts, which can be resumed.</summary>
+/// <summary>Describes the operations for resumable uploads.</summary>
 internal static class ResumingCalls
 {
     private const string Path = "/v1/uploads/{upload}";
 
-    /// <summary>Says what does not fit in an upload.</summary>
+    /// <summary>The problem details that are returned for an invalid upload request.</summary>
     public static readonly Content Problem = new("application/problem+json", Schema.Of("Problem"));
 
     private static readonly Parameter Upload = Parameter.InPath(
@@ -22,7 +22,7 @@ internal static class ResumingCalls
         get;
     } = new("Upload-Limit", "max-size: maximum total bytes; max-age: seconds until an idle upload expires.");
 
-    /// <summary>How far an upload is.</summary>
+    /// <summary>The headers that report an upload's progress.</summary>
     public static ImmutableArray<AnswerHeader> Progress { get; } =
     [
         new("Upload-Offset", "Bytes received so far.", new("""{"type":"integer"}""")),

@@ -3,7 +3,7 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Storing blobs and quilts (HTTP API 5, 6).</summary>
+/// <summary>Describes the operations that store blobs and quilts (HTTP API 5, 6).</summary>
 internal static class StoringCalls
 {
     private static readonly Parameter[] Options =
@@ -29,7 +29,7 @@ internal static class StoringCalls
             "Authorization", "A bearer JWT, if the publisher requires one.", "Bearer eyJhbGciOiJIUzI1NiJ9.e30.c2lnbmF0dXJl"),
     ];
 
-    /// <summary>Refusals that every store may get.</summary>
+    /// <summary>The error responses that all store operations have in common.</summary>
     public static ImmutableArray<Answer> Refusals { get; } =
     [
         new(403, "The ledger refused: an object is not the publisher's.", Content.Error),
@@ -103,7 +103,7 @@ internal static class StoringCalls
         },
     ];
 
-    /// <summary>A store that failed inside, or ended with one of these results.</summary>
+    /// <summary>Describes the 500 response of a store, whose body is an error or one of the given result types.</summary>
     public static Answer Failed(params string[] results) =>
         new(
             500, "Internal server error, or the blob id is known to be inconsistent (markedInvalid).",

@@ -2,7 +2,7 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
-/// <summary>Examples and parts of calls that several interfaces share.</summary>
+/// <summary>Example values and definitions that several API sections share.</summary>
 internal static class Values
 {
     public const string BlobId = "M4hsZGQ1oCktdzegB6HnI6Mi28S2nqOPHxK-W7_4BUk";

@@ -16,7 +16,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Gateway.Evm;
 
-/// <summary><c>/v1/evm/proofs</c>: proofs that blobs are stored, ready for a contract's call (contracts 6).</summary>
+/// <summary><c>/v1/evm/proofs</c>: returns proofs that blobs are stored, encoded for a contract call (contracts 6).</summary>
 internal sealed class EvmProofEndpoints(
     StorageProver prover, OpenCollections collections, ReadGuard guard, LedgerReplica replica, NetworkClock clock)
 {
@@ -24,7 +24,7 @@ internal sealed class EvmProofEndpoints(
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
-    // Every node signs for each proof, and anyone may ask.
+    // Requests are rate limited, because anyone can request a proof and every node must sign it.
     private readonly ClientBudget _eachClient = new(burst: 120, perSecond: 4, MaxWait, clock.Underlying);
     private readonly ClientBudget _allClients = new(burst: 300, perSecond: 10, MaxWait, clock.Underlying);
 
@@ -35,7 +35,7 @@ internal sealed class EvmProofEndpoints(
         routes.MapPost(Route, reads.Guard(PostAsync));
     }
 
-    /// <summary>Contracts write ids in hex, so both forms are taken.</summary>
+    /// <summary>Parses a blob id. Hex is accepted too, because contracts use that form.</summary>
     private static BlobId ParseId(string text) => text.Trim() switch
     {
         var id when BlobId.TryParse(id, out BlobId blob) => blob,
@@ -68,7 +68,9 @@ internal sealed class EvmProofEndpoints(
         await ProveAsync(http, [.. JsonBody.Texts(body.RootElement, "blobs").Select(ParseId)], one);
     }
 
-    /// <summary>Reads the manifest like any other read. Returns null if that has failed, and the client has been told why.</summary>
+    /// <summary>
+    /// Lists a collection's blobs under the usual read limits. Returns null if the read failed and an error response was sent.
+    /// </summary>
     private async Task<BlobId[]?> ListAsync(HttpContext http, BlobId collection)
     {
         BlobId[]? blobs = null;
@@ -113,7 +115,7 @@ internal sealed class EvmProofEndpoints(
             throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
         }
 
-        // Others may come to share this proof, so it outlives the request.
+        // Other requests may share this proof, so it is not canceled with this request.
         async Task AdmitAsync()
         {
             if (!await _allClients.TryPayAsync(client: null, StatementEndpoint.CostOf(tree.Blobs.Length), CancellationToken.None))

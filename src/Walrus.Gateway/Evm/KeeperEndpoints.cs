@@ -10,7 +10,7 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Evm;
 
-/// <summary>The keeper as its clients see it. It refuses with a <see cref="RefusalException"/>.</summary>
+/// <summary>The keeper's client-facing operations. They reject requests by throwing <see cref="RefusalException"/>.</summary>
 internal interface IKeeperDesk
 {
     KeeperBody Describe();

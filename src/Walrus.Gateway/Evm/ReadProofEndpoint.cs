@@ -18,7 +18,7 @@ internal sealed class ReadProofEndpoint(Aggregator aggregator, ReadPayments paym
 {
     public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/v1/evm/bytes/{blob_id}", guard.Around(ProveAsync));
 
-    /// <summary>The indexes of the source symbols that hold a range.</summary>
+    /// <summary>Returns the indexes of the source symbols that contain a range.</summary>
     private static IEnumerable<int> SymbolsOf(VerifiedBlobMetadata blob, ulong offset, uint length)
     {
         if ((UInt128)offset + length > blob.Metadata.UnencodedLength)

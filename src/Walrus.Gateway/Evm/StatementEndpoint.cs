@@ -16,7 +16,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Gateway.Evm;
 
-/// <summary>A storage node signs that some blobs are permanent, if its own replica and its own clock say so (contracts 1).</summary>
+/// <summary>Signs a statement that blobs are permanent, after checking it against this node's replica and clock (contracts 1).</summary>
 internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica, NetworkClock clock, LocalNode node)
 {
     // An idle ledger makes a block every 30 s.
@@ -24,7 +24,7 @@ internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    // More than a gateway passes on for its clients, so that its keeper is still served.
+    // This exceeds the rate that a gateway allows its clients, which leaves capacity for the gateway's keeper.
     private readonly ClientBudget _budget = new(burst: 600, perSecond: 30, MaxWait, clock.Underlying);
 
     /// <summary>A signature takes about as long as looking up and hashing 100 blobs.</summary>
@@ -50,7 +50,7 @@ internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica
     {
         if (http.Request.ContentLength is not (<= StatementRequest.MaxBytes and long length))
             throw RefusalException.Malformed($"the request needs a Content-Length of at most {StatementRequest.MaxBytes} bytes");
-        // This process's own requests have no address.
+        // In-process requests have no remote address.
         if (http.Connection.RemoteIpAddress is { } client
             && !await _budget.TryPayAsync(client, CostOf(length / Bytes32.Length), http.RequestAborted))
             throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "this address asks for too many statements");

@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Http.Extensions;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// No error is kept by caches, since what is missing now may be there a moment later, and none is empty: a request that no route takes is
-/// answered with the reason and the right call in one line. Clients that are still sending a body can read it, too.
+/// Middleware that finishes error responses. Errors are never cached, because missing content may appear a moment later. A request that
+/// matches no route gets a one-line explanation with the correct call. Clients can read the error even while still sending a body.
 /// </summary>
 public static class ErrorAdvice
 {
     private const string ApiPage = "/v1/api";
 
-    /// <summary>Adds both to every answer that lacks them. Call it before the routes are mapped.</summary>
+    /// <summary>Adds the middleware. Call this before the routes are mapped.</summary>
     public static IApplicationBuilder UseErrorAdvice(this IApplicationBuilder app)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -54,7 +54,7 @@ public static class ErrorAdvice
     private static string Explain(HttpContext http)
     {
         string gateway = UriHelper.BuildAbsolute(http.Request.Scheme, http.Request.Host).TrimEnd('/');
-        // Escaped, so that no character of it does anything in a terminal.
+        // Escape the path so that it cannot inject control characters into a terminal.
         string path = http.Request.Path.ToUriComponent();
         if (http.Response.StatusCode == StatusCodes.Status404NotFound)
             return $"There is nothing at {path}. All calls: {gateway}{ApiPage}";

@@ -8,14 +8,16 @@ internal static class HeaderText
     private static readonly SearchValues<char> NameCharacters = SearchValues.Create(
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789!#$%&'*+-.^_`|~");
 
-    /// <summary>Whether this can be the name of a header.</summary>
+    /// <summary>Returns whether the string is a valid header name.</summary>
     public static bool IsName(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(NameCharacters);
 
-    /// <summary>Whether this can be the value of a header, sent as UTF-8: no line break ends it, and nothing of it gets lost.</summary>
+    /// <summary>Returns whether the string can be sent as a UTF-8 header value without line breaks or loss of characters.</summary>
     public static bool IsValue(string text) =>
         text.Length > 0 && !text.Any(char.IsControl) && !char.IsWhiteSpace(text[0]) && !char.IsWhiteSpace(text[^1]) && IsUnicode(text);
 
-    /// <summary>Whether this can be the value of a header that programs compare: visible ASCII characters and spaces.</summary>
+    /// <summary>
+    /// Returns whether the string has only visible ASCII characters and spaces, as required for headers that clients compare.
+    /// </summary>
     public static bool IsAsciiValue(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     private static bool IsUnicode(string text)

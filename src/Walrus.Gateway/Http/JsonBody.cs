@@ -4,20 +4,20 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Reads JSON bodies: bad syntax is 400, a wrong type or an unknown member 422, another media type
-/// 415, and too many bytes 413 (HTTP API 2.2).
+/// Reads JSON request bodies. It returns 400 for invalid syntax, 422 for a wrong type or an unknown member, 415 for another media type, and
+/// 413 for an oversized body (HTTP API 2.2).
 /// </summary>
 internal static class JsonBody
 {
     private const int MaxBytes = 1 << 20;
 
-    /// <exception cref="RefusalException">There is no JSON.</exception>
+    /// <exception cref="RefusalException">The body is not JSON, or is too large.</exception>
     public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         if (!request.HasJsonContentType())
             throw new RefusalException(
                 StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
-        // The limit below has an answer that explains it.
+        // Lift the server's limit, because the check below returns a more helpful error.
         ServerBodyLimit.Lift(request.HttpContext);
         using MemoryStream body = new();
         byte[] piece = new byte[16 << 10];
@@ -38,7 +38,7 @@ internal static class JsonBody
         }
     }
 
-    /// <exception cref="RefusalException">The body is not an object, or has other members.</exception>
+    /// <exception cref="RefusalException">The body is not an object, or has unknown members.</exception>
     public static void RequireMembers(JsonElement body, params ReadOnlySpan<string> known)
     {
         if (body.ValueKind != JsonValueKind.Object)
@@ -50,16 +50,16 @@ internal static class JsonBody
         }
     }
 
-    /// <summary>A member that is true or false; false when it is not there.</summary>
-    /// <exception cref="RefusalException">It is something else.</exception>
+    /// <summary>Reads a Boolean member. Returns false if the member is missing.</summary>
+    /// <exception cref="RefusalException">The member is not a Boolean.</exception>
     public static bool Flag(JsonElement body, string name) =>
         !body.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null
             ? false
             : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean()
             : throw Wrong($"'{name}' must be true or false");
 
-    /// <summary>A member that is a list of strings.</summary>
-    /// <exception cref="RefusalException">It is missing, or something else.</exception>
+    /// <summary>Reads a member that is an array of strings.</summary>
+    /// <exception cref="RefusalException">The member is missing, or is not an array of strings.</exception>
     public static IReadOnlyList<string> Texts(JsonElement body, string name)
     {
         if (!body.TryGetProperty(name, out JsonElement list) || list.ValueKind != JsonValueKind.Array
@@ -68,7 +68,7 @@ internal static class JsonBody
         return [.. list.EnumerateArray().Select(item => item.Text() ?? throw Wrong($"'{name}' has a string that is not valid Unicode"))];
     }
 
-    /// <summary>The text of a string, or null: JSON may spell halves of characters.</summary>
+    /// <summary>Returns the value of a JSON string, or null if it is invalid. JSON escapes can encode unpaired surrogates.</summary>
     public static string? Text(this JsonElement item)
     {
         try

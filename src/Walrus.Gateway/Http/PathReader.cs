@@ -7,10 +7,10 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Reads the segments of a path. One that does not parse is refused with 400 in plain text (HTTP API 2.2).</summary>
+/// <summary>Parses path segments. An invalid segment is rejected with a plain-text 400 response (HTTP API 2.2).</summary>
 internal static class PathReader
 {
-    /// <summary>The start of a path that names a quilt and a file in it.</summary>
+    /// <summary>The prefix of paths that identify a file in a quilt.</summary>
     public const string QuiltFiles = "/v1/blobs/by-quilt-id/";
 
     public static BlobId BlobId(this HttpContext http, string name) => ParseBlobId(Segment(http, name));
@@ -29,7 +29,7 @@ internal static class PathReader
 
     public static ulong Height(this HttpContext http) => http.Number<ulong>("height", "a height");
 
-    /// <summary>A number that fits <typeparamref name="T"/>; the refusal calls it <paramref name="noun"/>.</summary>
+    /// <summary>Parses a segment as a <typeparamref name="T"/>. The error message describes the value as <paramref name="noun"/>.</summary>
     private static T Number<T>(this HttpContext http, string name, string noun) where T : struct, IBinaryInteger<T> =>
         T.TryParse(Segment(http, name), NumberStyles.None, CultureInfo.InvariantCulture, out T value)
             ? value
@@ -41,7 +41,7 @@ internal static class PathReader
             : throw RefusalException.Malformed(
                 $"the path does not contain a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
-    /// <summary>What follows a prefix in the path, still escaped.</summary>
+    /// <summary>Returns the part of the path after the prefix, without unescaping it.</summary>
     public static string RestOfPath(this HttpContext http, string prefix)
     {
         string path = SentPath(http);
@@ -51,7 +51,9 @@ internal static class PathReader
             : throw RefusalException.Malformed($"the path must start with {prefix}");
     }
 
-    /// <summary>The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c>.</summary>
+    /// <summary>
+    /// Parses a quilt id and a file name from the path. The name is the rest of the path, and its slashes may be escaped as <c>%2F</c>.
+    /// </summary>
     public static (BlobId Quilt, string Identifier) QuiltFile(this HttpContext http)
     {
         string path = SentPath(http);
@@ -59,11 +61,14 @@ internal static class PathReader
         return (ParseBlobId(Uri.UnescapeDataString(parts[0])), parts.Length == 1 ? "" : Uri.UnescapeDataString(parts[1]));
     }
 
-    /// <summary>The server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.</summary>
+    /// <summary>
+    /// Returns the path as the client sent it. The server's parsed path drops <c>.</c> and <c>..</c> segments, and does not distinguish
+    /// <c>%2F</c> from <c>%252F</c>.
+    /// </summary>
     private static string SentPath(HttpContext http)
     {
         string sent = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
-        // Servers in memory have no request line, and a proxy may send a whole URL.
+        // In-memory servers have no request line, and a proxy may send an absolute URL.
         return (sent is ['/', ..] ? sent : http.Request.Path.ToUriComponent()).Split('?')[0];
     }
 

@@ -4,15 +4,15 @@ using Microsoft.Extensions.Primitives;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Conditional requests (RFC 9110, 13). Evaluate them only for content that exists: a cache keeps an answer of 304 for good.
-/// Tags are taken with and without quotation marks, since the interface sends them without (HTTP API 4.1).
+/// Evaluates conditional requests (RFC 9110, 13). Use this only for content that exists, because a cache keeps its copy after a 304. ETags
+/// are accepted with or without quotes, because the API sends them unquoted (HTTP API 4.1).
 /// </summary>
 internal static class Preconditions
 {
     private const string Any = "*";
     private const string Weak = "W/";
 
-    /// <summary>The status that ends the request, or null to continue.</summary>
+    /// <summary>Returns the status code that ends the request, or null if processing should continue.</summary>
     public static int? Evaluate(HttpRequest request, string tag)
     {
         if (request.Headers.IfMatch.Count > 0 && !Names(request.Headers.IfMatch, tag, isStrong: true))
@@ -20,7 +20,9 @@ internal static class Preconditions
         return Names(request.Headers.IfNoneMatch, tag, isStrong: false) ? StatusCodes.Status304NotModified : null;
     }
 
-    /// <summary>Whether the ranges of a request are wanted of this content: without <c>If-Range</c>, or when it names the tag.</summary>
+    /// <summary>
+    /// Returns whether the <c>Range</c> header applies, which is the case if <c>If-Range</c> is absent or matches the ETag.
+    /// </summary>
     public static bool WantsRange(HttpRequest request, string tag) =>
         request.Headers.IfRange.Count == 0
         || (request.Headers.IfRange.ToString() != Any && Names(request.Headers.IfRange, tag, isStrong: true));

@@ -6,17 +6,17 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Reads query strings: a repeated parameter is an error, booleans are the words true and false (HTTP API 3). Unknown parameters are
-/// ignored, since links to files get some on their way: <c>?v=2</c>, <c>?fbclid=…</c>.
+/// Parses query strings. A repeated parameter is an error, and Booleans must be true or false (HTTP API 3). Unknown parameters are ignored,
+/// because links to files often acquire extra ones, such as <c>?v=2</c> or <c>?fbclid=…</c>.
 /// </summary>
 internal sealed class QueryReader(IQueryCollection query)
 {
     private const uint MaxPage = 1000;
 
     /// <summary>
-    /// The query of a request that stores or changes something: there an unknown parameter is an error, as it may be a misspelt one.
+    /// Creates a reader for a request that changes state. Unknown parameters are rejected, because they may be misspellings.
     /// </summary>
-    /// <exception cref="RefusalException">The query has another parameter than these.</exception>
+    /// <exception cref="RefusalException">The query has an unknown parameter.</exception>
     public static QueryReader Strict(IQueryCollection query, params ReadOnlySpan<string> known)
     {
         foreach (string name in query.Keys)
@@ -47,7 +47,7 @@ internal sealed class QueryReader(IQueryCollection query)
 
     public ulong? LongNumber(string name) => Number<ulong>(name);
 
-    /// <summary>The size of a page: <c>limit</c>, from 1 to 1000.</summary>
+    /// <summary>Reads the page size from the <c>limit</c> parameter, which must be from 1 to 1000.</summary>
     public int Limit(uint otherwise)
     {
         uint limit = Number("limit") ?? otherwise;

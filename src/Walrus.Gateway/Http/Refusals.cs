@@ -4,33 +4,33 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Sends the gateway's refusals (HTTP API 2), and creates those that several routes share.</summary>
+/// <summary>Sends the gateway's error responses (HTTP API 2), and creates the errors that several routes share.</summary>
 internal static class Refusals
 {
-    /// <summary>The blob is blocked: here, network-wide, or by the nodes that hold it.</summary>
+    /// <summary>Creates the error for a blob that is blocked by this gateway, by the network, or by the nodes that store it.</summary>
     public static RefusalException Blocked(BlobId blob) =>
         new(ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB", $"the blob {blob} is blocked");
 
-    /// <summary>The operator has blocked a site or a blob object.</summary>
+    /// <summary>Creates the error for a site or blob object that the operator has blocked.</summary>
     public static RefusalException Blocked(ObjectId id) =>
         new(ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB", $"the site or object {id} is blocked");
 
     public static RefusalException BlobNotFound(string message) => new(ErrorStatus.NotFound, "BLOB_NOT_FOUND", message);
 
-    /// <summary>A body that parses, but does not hold what the route needs.</summary>
+    /// <summary>Creates the error for a body that can be parsed but lacks the content that the route needs.</summary>
     public static RefusalException Invalid(string message) => new(ErrorStatus.InvalidArgument, "MALFORMED_REQUEST", message);
 
-    /// <summary>An upload token does not allow the request (HTTP API 6).</summary>
+    /// <summary>Creates the error for a request that its upload token does not allow (HTTP API 6).</summary>
     public static RefusalException Token(string reason, string message, ErrorStatus status = ErrorStatus.FailedPrecondition) =>
         new(status, reason, message, ErrorDomains.PublisherAuthentication);
 
-    /// <summary>A refusal of the ledger API or of a control (interfaces 2).</summary>
+    /// <summary>Creates an error for the ledger API or a development control (interfaces 2).</summary>
     public static RefusalException Ledger(ErrorStatus status, string reason, string message) =>
         new(status, reason, message, ErrorDomains.Ledger);
 
-    /// <summary>Wraps a handler so that the refusals it throws are sent.</summary>
+    /// <summary>Wraps a handler so that any refusal that it throws is sent as an error response.</summary>
     /// <param name="handler">The handler.</param>
-    /// <param name="envelopeDomain">The error domain of malformed requests, for routes that never answer in plain text.</param>
+    /// <param name="envelopeDomain">The error domain for malformed requests, on routes that never respond in plain text.</param>
     public static RequestDelegate Guard(RequestDelegate handler, string? envelopeDomain = null) => async http =>
     {
         try
@@ -49,7 +49,10 @@ internal static class Refusals
     public static Task RefuseAsync(this HttpContext http, RefusalException refusal) =>
         refusal.Envelope is { } envelope ? http.ErrorAsync(envelope) : http.RefuseAsync(refusal.StatusCode, refusal.Message);
 
-    /// <summary>Sends one line of plain text. Browsers get a page. Programs that ask for JSON get the envelope, if one fits.</summary>
+    /// <summary>
+    /// Sends an error as one line of plain text. Browsers get an HTML page instead, and clients that accept JSON get an error envelope if
+    /// the status has one.
+    /// </summary>
     public static Task RefuseAsync(this HttpContext http, int code, string message)
     {
         if (http.Request.IsNavigation())

@@ -5,7 +5,7 @@ using Walrus.Client.Watching;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Counts requests of one kind by what became of them.</summary>
+/// <summary>Counts requests of one kind by their outcome.</summary>
 internal sealed class RequestTally
 {
     private const string Done = "done";
@@ -18,22 +18,22 @@ internal sealed class RequestTally
     private readonly Counter<long> _counter;
     private readonly Histogram<double> _duration;
 
-    /// <summary>A tally that starts at nothing.</summary>
-    /// <param name="meters">Makes the meter.</param>
-    /// <param name="name">Name of the counter.</param>
-    /// <param name="unit">What is counted, in braces.</param>
-    /// <param name="description">What is counted, in a sentence.</param>
+    /// <summary>Creates the counter and a duration histogram.</summary>
+    /// <param name="meters">The meter factory.</param>
+    /// <param name="name">The name of the counter.</param>
+    /// <param name="unit">The counter's unit, in braces.</param>
+    /// <param name="description">The counter's description.</param>
     public RequestTally(IMeterFactory meters, string name, string unit, string description)
     {
         _counter = meters.Create(WalrusTelemetry.Name).CreateCounter<long>(name, unit, description);
         _duration = meters.CreateDuration(
             $"{name}.duration", "Duration of successful requests.");
-        // An increase shows only in a series that was there before it.
+        // Start each series at zero, because monitoring systems cannot detect an increase without an earlier value.
         foreach (string result in new[] { Done, Refused, Failed, Abandoned })
             Add(result, 0);
     }
 
-    /// <summary>The same handler, counted.</summary>
+    /// <summary>Wraps a handler so that its requests are counted.</summary>
     public RequestDelegate Count(RequestDelegate handler) => async http =>
     {
         long start = Stopwatch.GetTimestamp();
@@ -52,7 +52,9 @@ internal sealed class RequestTally
         }
     };
 
-    /// <summary>Notes that the gateway broke off its answer: the client sees that, the status does not show it.</summary>
+    /// <summary>
+    /// Records that the gateway aborted the response. The request counts as failed even though its status code indicates success.
+    /// </summary>
     public static void NoteBrokenOff(HttpContext http) => http.Items[BrokenOff] = BrokenOff;
 
     private static string ResultOf(HttpContext http, bool hasEnded)

@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Every answer of 429 or 503 says when to try again.</summary>
+/// <summary>Middleware that adds <c>Retry-After</c> to every 429 and 503 response.</summary>
 public static class RetryAdvice
 {
-    /// <summary>Adds <c>Retry-After</c> where no handler has. Call it before the routes are mapped.</summary>
+    /// <summary>Adds <c>Retry-After</c> unless a handler has already set it. Call this before the routes are mapped.</summary>
     public static IApplicationBuilder UseRetryAdvice(this IApplicationBuilder app, TimeSpan pause)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -22,7 +22,7 @@ public static class RetryAdvice
         };
         return app.Use(next => http =>
         {
-            // Set as late as possible: an exception handler clears the headers that were there before it.
+            // Set the header as late as possible, because exception handlers clear the existing headers.
             http.Response.OnStarting(advise, http.Response);
             return next(http);
         });

@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// The web server's own limit for bodies. When a client sends more, the server breaks the connection before the client has read why. With
-/// the limit lifted, the server reads on for some seconds.
+/// Controls the web server's own request body limit. If a client exceeds it, the server closes the connection before the client can read
+/// the error. Without the limit, the server keeps reading for a few seconds.
 /// </summary>
 internal static class ServerBodyLimit
 {
-    /// <summary>Lifts the limit for this request, unless its body is being read.</summary>
+    /// <summary>Removes the limit for this request, unless reading of the body has already started.</summary>
     public static void Lift(HttpContext http)
     {
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } server)

@@ -6,7 +6,7 @@ using IPNetwork = System.Net.IPNetwork;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>The proxies whose <c>X-Forwarded-For</c> and <c>X-Forwarded-Proto</c> count.</summary>
+/// <summary>The proxies whose <c>X-Forwarded-For</c> and <c>X-Forwarded-Proto</c> headers are trusted.</summary>
 internal sealed class TrustedProxies(IPNetwork[] ranges)
 {
     public const string Expected = "a comma-separated list of addresses or ranges, such as 127.0.0.1,10.0.0.0/8";
@@ -26,7 +26,7 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
         return all.Contains(null) ? null : new TrustedProxies([.. all.OfType<IPNetwork>()]);
     }
 
-    /// <summary>Gives requests from these proxies the address and the scheme of their clients.</summary>
+    /// <summary>Adds middleware that applies the client's address and scheme to requests from these proxies.</summary>
     public void Use(IApplicationBuilder application)
     {
         if (ranges is [])
@@ -49,16 +49,18 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
     private static IPAddress? AddressOf(HttpContext http) =>
         http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress;
 
-    /// <summary>Whether a proxy has passed the request on, and its client's address is unknown.</summary>
+    /// <summary>Returns whether a proxy forwarded the request and the client's address is unknown.</summary>
     private bool HidesClient(HttpContext http) => ranges is [] ? IsForwarded(http) : http.Items.ContainsKey(this);
 
-    /// <summary>Until the operator names proxies, any peer in a private network may say that its client uses HTTPS.</summary>
+    /// <summary>
+    /// Returns whether the client uses HTTPS. If no proxies are configured, any peer on a private network is trusted to say so.
+    /// </summary>
     private bool IsSecure(HttpContext http) => http.Request.IsHttps
         || (ranges is [] && http.Request.Headers["X-Forwarded-Proto"] == "https" && (AddressOf(http) is null || Private.Sent(http)));
 
     private static bool IsForwarded(HttpContext http) => Array.Exists(ForwardingHeaders, http.Request.Headers.ContainsKey);
 
-    /// <summary>The parser of addresses would take "10" for 0.0.0.10.</summary>
+    /// <summary>Parses an address or range. Short forms are rejected, because the address parser would read "10" as 0.0.0.10.</summary>
     private static IPNetwork? TryParseRange(string text) => text switch
     {
         _ when !text.Contains(':', StringComparison.Ordinal) && text.AsSpan().Count('.') != 3 => null,
@@ -68,7 +70,9 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
 
     private bool Sent(HttpContext http) => AddressOf(http) is { } peer && Array.Exists(ranges, range => range.Contains(peer));
 
-    /// <summary>A proxy that does not name its client must not lend it its own address.</summary>
+    /// <summary>
+    /// Marks requests whose proxy does not identify the client, so that the proxy's address is not mistaken for the client's.
+    /// </summary>
     private Task NoteHiddenClient(HttpContext http, RequestDelegate next)
     {
         string? client = http.Request.Headers.GetCommaSeparatedValues("X-Forwarded-For").LastOrDefault();

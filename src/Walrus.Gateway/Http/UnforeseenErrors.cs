@@ -8,10 +8,10 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Unhandled exceptions: logged in full, and answered without internal details.</summary>
+/// <summary>Middleware that logs unhandled exceptions in full and returns an error response without internal details.</summary>
 public static partial class UnforeseenErrors
 {
-    /// <summary>Answers every exception that leaves a handler. Call it before the routes are mapped.</summary>
+    /// <summary>Handles every exception that escapes a handler. Call this before the routes are mapped.</summary>
     public static IApplicationBuilder UseUnforeseenErrors(this IApplicationBuilder app)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -28,7 +28,7 @@ public static partial class UnforeseenErrors
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The client is gone, so no answer is sent.
+            // The client has disconnected, so no response is sent.
             http.Abort();
         }
         catch (BadHttpRequestException malformed) when (!http.Response.HasStarted)
@@ -60,7 +60,7 @@ public static partial class UnforeseenErrors
         }
         catch (Exception failure)
         {
-            // An answer that broke off must not look complete.
+            // Abort the connection so that a truncated response does not look complete.
             Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, failure);
             http.Abort();
         }

@@ -11,8 +11,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// <c>GET /v1/ledger/blocks/{height}</c>: header, transactions and events as JSON, or the block itself in BCS. Blocks of any age come from
-/// the journal, their events from this process's log; how their transactions ended is known until these expire.
+/// <c>GET /v1/ledger/blocks/{height}</c>: returns a block's header, transactions and events as JSON, or the block itself as BCS. Blocks of
+/// any age are read from the journal, and their events from this process's event log. The outcome of a transaction is available until the
+/// transaction expires.
 /// </summary>
 internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
 {
@@ -41,7 +42,7 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
         await LedgerReads.AnswerAsync(http, reads.Height, block, found => LedgerJson.Of(found, effects, events));
     }
 
-    /// <summary>The block's events, or null when they are not kept here.</summary>
+    /// <summary>Returns the block's events, or null if this process does not retain them.</summary>
     private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(
         Block block, List<TransactionEffects?> effects, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// <c>GET /v1/ledger/events</c>: a page of events in order, or, as <c>text/event-stream</c>, all from a position on, live.
+/// <c>GET /v1/ledger/events</c>: returns a page of events in order or, for <c>text/event-stream</c>, a live stream from a given position.
 /// </summary>
 internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, EventStream stream)
 {
@@ -25,7 +25,7 @@ internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, E
     {
         EventQuery events = new(query);
         ulong? from = query.LongNumber("from");
-        // A stream has no headers worth waiting for its end.
+        // Only GET starts a stream. A HEAD request would otherwise wait for a stream that never ends.
         if (HttpMethods.IsGet(http.Request.Method)
             && http.Request.Headers.Accept.ToString().Contains(EventStream.MediaType, StringComparison.OrdinalIgnoreCase))
         {
@@ -40,10 +40,10 @@ internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, E
     }
 }
 
-/// <summary>Which events are asked for: all, or some kinds.</summary>
+/// <summary>A query for all events, or for events of certain kinds.</summary>
 internal sealed class EventQuery
 {
-    /// <summary>How many events one answer looks through for the kinds that are wanted.</summary>
+    /// <summary>The maximum number of events that one request scans for the requested kinds.</summary>
     private const int MaxScanned = 4096;
 
     private readonly HashSet<EventKind>? _kinds;
@@ -58,8 +58,8 @@ internal sealed class EventQuery
                 : throw RefusalException.Malformed($"'{name}' is not a kind of event"))];
     }
 
-    /// <summary>Up to <paramref name="limit"/> events from a position on, and the position to continue from.</summary>
-    /// <exception cref="RefusalException">They are not kept here, or cannot be read.</exception>
+    /// <summary>Returns up to <paramref name="limit"/> events starting at a position, and the position of the next page.</summary>
+    /// <exception cref="RefusalException">The events are not retained by this process, or cannot be read.</exception>
     public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(
         LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
     {
@@ -96,14 +96,14 @@ internal sealed class EventQuery
         }
     }
 
-    /// <summary>The refusal when the log of events is damaged.</summary>
+    /// <summary>Creates the error for a damaged event log.</summary>
     public static RefusalException Unreadable(EventsUnreadableException failure) =>
         Refusals.Ledger(ErrorStatus.Internal, "EVENTS_UNREADABLE", failure.Message);
 }
 
 /// <summary>
-/// Events as they happen, each with its position as the id, so that a client that reconnects with <c>Last-Event-ID</c> misses none. A slow
-/// reader holds up nothing: it is sent what is kept when it is ready for more, and cut off when that is gone.
+/// Streams live events. Each event's id is its position, so a client that reconnects with <c>Last-Event-ID</c> misses none. A slow client
+/// blocks nothing: it reads retained events at its own pace, and is disconnected if they are no longer retained.
 /// </summary>
 internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, NetworkClock clock, CancellationToken stopping)
 {
@@ -115,13 +115,15 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
 
     private readonly ConcurrencyLimiter _streams = Limiters.Create(MaxStreams);
 
-    /// <summary>Follows from the event after <c>Last-Event-ID</c>, else from <paramref name="from"/>, else from now on.</summary>
+    /// <summary>
+    /// Streams events after <c>Last-Event-ID</c> if it is present, otherwise from <paramref name="from"/>, otherwise from now.
+    /// </summary>
     public async Task FollowAsync(HttpContext http, EventQuery events, ulong? from)
     {
         ulong position = LastEventId(http.Request) is { } last
             ? last + 1
             : from ?? replica.Read(static machine => machine.NextEventPosition);
-        // Refused before the answer begins, if it must be.
+        // Read once before the response starts, so that a failure can still be returned as an error.
         _ = await events.PageAsync(history, position, 1, http.RequestAborted);
         using IDisposable lease = _streams.TryEnter()
             ?? throw Refusals.Ledger(
@@ -134,7 +136,7 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested || http.RequestAborted.IsCancellationRequested)
         {
-            // The client left, or this process stops: a stream has no other end.
+            // The client disconnected or the process is stopping. These are the normal ways for a stream to end.
         }
     }
 
@@ -168,7 +170,7 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         }
         catch (RefusalException gone)
         {
-            // The answer has started: a broken connection tells the client, who learns the reason when it comes back.
+            // The response has already started, so abort the connection. The client gets the reason when it reconnects.
             throw new IOException(gone.Message);
         }
     }

@@ -43,7 +43,9 @@ internal static class LedgerApiRoutes
         new SourceEndpoints(reads, services).Map(routes);
     }
 
-    /// <summary>The part that storage nodes serve too, so that followers and verifying clients need no gateway. Answers are BCS.</summary>
+    /// <summary>
+    /// Maps the routes that storage nodes also serve, so that followers and verifying clients need no gateway. Responses are BCS.
+    /// </summary>
     public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services, LocalNode node)
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
@@ -60,22 +62,22 @@ internal static class LedgerApiRoutes
 }
 
 /// <summary>
-/// Shared by all routes of the ledger API: <c>minHeight</c>, answers of one moment of the local replica with its height
-/// beside them, and errors in the envelope.
+/// Implements the behavior that all ledger API routes share: waiting for <c>minHeight</c>, reading a consistent state of the local replica
+/// and reporting its height, and returning errors in the JSON envelope.
 /// </summary>
 internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
 {
-    /// <summary>Query parameter of every read: the lowest height that the answer may be of.</summary>
+    /// <summary>The query parameter, accepted by every read, that sets the minimum ledger height of the response.</summary>
     public const string MinHeight = "minHeight";
 
     private const string HeightHeader = "X-Walrus-Height";
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly TimeSpan HeightTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether a storage node serves the routes.</summary>
+    /// <summary>Whether the routes are served by a storage node.</summary>
     public bool IsNode { get; init; }
 
-    /// <summary>Maps a read. Its handler gets the query once the replica is at the height that it asks for.</summary>
+    /// <summary>Maps a read route. The handler is called once the replica has reached the requested height.</summary>
     public void Map(IEndpointRouteBuilder routes, string path, Func<HttpContext, QueryReader, Task> handler) =>
         routes.MapMethods(path, Reading, Guard(async http =>
         {
@@ -87,7 +89,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
             await handler(http, query);
         }));
 
-    /// <summary>A handler whose refusals become envelopes.</summary>
+    /// <summary>Wraps a handler so that any refusal that it throws is sent as an error envelope.</summary>
     public RequestDelegate Guard(RequestDelegate handler) => async http =>
     {
         if (IsNode)
@@ -108,7 +110,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     };
 
     /// <summary>
-    /// Sends the record that <paramref name="find"/> makes. If there is none, even after catching up with the journal, refuses with 404.
+    /// Sends the record that <paramref name="find"/> returns. If there is none even after catching up with the journal, responds with 404.
     /// </summary>
     public async Task FindAsync(HttpContext http, Func<LedgerMachine, object?> find, string reason, string message)
     {
@@ -119,7 +121,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
             throw Refusals.Ledger(ErrorStatus.NotFound, reason, message);
     }
 
-    /// <summary>Sends a record made under the replica's lock, so that it shows one height; false if there is none.</summary>
+    /// <summary>
+    /// Sends a record that is built under the replica's lock, so that it reflects one height. Returns false if there is no record.
+    /// </summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, Func<LedgerMachine, object?> find)
     {
         await replica.RequireRecentAsync(http.RequestAborted);
@@ -132,7 +136,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     }
 
     /// <summary>
-    /// Sends a value as BCS if the client asks for that, otherwise as the record that <paramref name="toRecord"/> makes of it.
+    /// Sends a value as BCS if the client requests it, or otherwise as the JSON record that <paramref name="toRecord"/> returns.
     /// </summary>
     public static Task AnswerAsync<T>(HttpContext http, ulong height, T value, Func<T, object> toRecord) where T : IBcs<T>
     {
@@ -147,7 +151,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     public static void SetHeight(HttpContext http, ulong height) =>
         http.Response.Headers[HeightHeader] = height.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The height of the replica now.</summary>
+    /// <summary>The current height of the replica.</summary>
     public ulong Height => replica.Read(static machine => machine.Head.Height);
 
     private static RefusalException ToRefusal(LedgerBehindException behind) =>

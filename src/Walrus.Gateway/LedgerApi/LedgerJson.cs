@@ -22,7 +22,7 @@ internal static class LedgerJson
         machine.Network.ToString(),
         machine.Epoch.Value,
         machine.EpochStatus.Phase.Kind.ToString(),
-        // Not known while the nodes attest: the epoch's clock starts with the quorum (control plane 4.8).
+        // The times are unknown while the nodes attest, because the epoch's clock starts when they reach a quorum (control plane 4.8).
         machine.EpochStatus.StartMs is { } start ? Time(start) : null,
         machine.EpochStatus.EndMs is { } end ? Time(end) : null,
         machine.Genesis.EpochDurationMs,
@@ -41,11 +41,11 @@ internal static class LedgerJson
                 fees.UnitPrice, fees.StatePrice, fees.FloorPrice, fees.StoreFee, fees.DefaultMaxFee, fees.Budget, fees.RecentUnits)
             : null);
 
-    /// <summary>An account with a page of its objects; null if it was never sent anything.</summary>
+    /// <summary>Returns an account with a page of its objects, or null if nothing was ever sent to it.</summary>
     public static AccountBody? FindAccount(LedgerMachine machine, Address address, ObjectId? after, int limit)
     {
         Account? found = machine.FindAccount(address);
-        // An address that was given objects, but never WAL, has no account of coins.
+        // An address that has received objects but no WAL has no account entry.
         if (found is null && machine.OwnedObjects(address).Any())
             found = new Account(Balance: 0, Nonce: 0);
         if (found is not { } account)
@@ -56,7 +56,7 @@ internal static class LedgerJson
         return new AccountBody(address, account.Balance, account.Nonce, [.. objects], page.Length > limit ? page[limit - 1] : null);
     }
 
-    /// <summary>An object, or a storage node, which has an id of the same kind; null if there is neither.</summary>
+    /// <summary>Returns the object or storage node with this id, or null if there is neither. Both use the same kind of id.</summary>
     public static object? FindObject(LedgerMachine machine, ObjectId id) => ((object?)machine.FindObject(id) ?? machine.FindNode(id)) switch
     {
         null => null,
@@ -67,7 +67,7 @@ internal static class LedgerJson
         var other => RecordJson.ToElement(other, ("type", TypeOf(other.GetType()))),
     };
 
-    /// <summary>The name of a kind of object.</summary>
+    /// <summary>Returns the JSON name of an object type.</summary>
     public static string TypeOf(Type kind) =>
         kind == typeof(StorageReservation) ? "storage"
             : kind == typeof(BlobObject) ? "blob" : JsonNamingPolicy.CamelCase.ConvertName(kind.Name);
@@ -87,7 +87,7 @@ internal static class LedgerJson
         block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header),
         [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
 
-    /// <summary>The proof with a readable copy of its statement; verifiers read only <paramref name="bcs"/>.</summary>
+    /// <summary>Returns the proof with a readable copy of its statement. Verifiers use only <paramref name="bcs"/>.</summary>
     public static ProofBody Of(AvailabilityProof proof, byte[] bcs)
     {
         AvailabilityStatement statement = proof.Statement;

@@ -14,8 +14,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// The routes for light clients: <c>GET /v1/ledger/proofs/blobs/{blobId}</c>, the newest checkpoint, the hand-over of an epoch's committee,
-/// and the genesis from which all of it follows. JSON, or BCS alone for <c>Accept: application/octet-stream</c>.
+/// The routes for light clients: <c>GET /v1/ledger/proofs/blobs/{blobId}</c>, the latest checkpoint, the hand-over of an epoch's committee,
+/// and the genesis against which they are verified. Responses are JSON, or raw BCS for <c>Accept: application/octet-stream</c>.
 /// </summary>
 internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prover, CheckpointKeeper keeper, LedgerReplica replica)
 {

@@ -14,14 +14,14 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// Fields of a command, an event or an object of the ledger, by their names in camelCase. It follows the records themselves, so that a
-/// kind that is added later needs no code here.
+/// Serializes ledger commands, events and objects as JSON with camelCase names. It uses reflection, so new record types need no changes
+/// here.
 /// </summary>
 internal static class RecordJson
 {
     private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Fields = new();
 
-    /// <summary>An object with the fields, after the label that names its kind if one is given.</summary>
+    /// <summary>Returns a JSON object with the record's fields, preceded by the type label if one is given.</summary>
     public static JsonElement ToElement(object record, (string Name, string Value)? label = null) =>
         JsonElement.Parse(WalrusJson.ToUtf8(json =>
         {
@@ -41,7 +41,7 @@ internal static class RecordJson
         }
     }
 
-    /// <summary>The fields of a record, as they are written.</summary>
+    /// <summary>Returns the fields of a record type in the order in which they are written.</summary>
     public static IReadOnlyList<(string Name, PropertyInfo Property)> FieldsOf(Type record) => Fields.GetOrAdd(record, FindFields);
 
     private static void WriteValue(Utf8JsonWriter json, object? value)
@@ -102,7 +102,9 @@ internal static class RecordJson
         json.WriteEndObject();
     }
 
-    /// <summary>The public properties in the order of the record's parameters, without those that only its kind repeats.</summary>
+    /// <summary>
+    /// Returns the public properties in declaration order, except for the redundant kind property of commands and events.
+    /// </summary>
     private static (string Name, PropertyInfo Property)[] FindFields(Type type) =>
         [.. type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
             .Where(

@@ -14,8 +14,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// <c>POST /v1/ledger/simulate</c>: effects and cost of a transaction, signed or not, if it came next; nothing is applied. Certificates are
-/// checked like in earnest, which takes time, so simulations run one after the other.
+/// <c>POST /v1/ledger/simulate</c>: returns the effects and cost that a signed or unsigned transaction would have if it ran next, without
+/// applying it. Certificates are fully verified, which is expensive, so simulations run one at a time.
 /// </summary>
 internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica, NetworkClock clock)
 {

@@ -93,7 +93,9 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         await http.OctetsAsync(BcsFormat.ToBytes(new BlockRange(head, [.. blocks])));
     }
 
-    /// <summary>A listener that stops does not wait for the next block. Without a wait, the answer has all that is durable.</summary>
+    /// <summary>
+    /// Waits for a block, unless the server is stopping. With no wait time, it catches up so that all durable blocks are returned.
+    /// </summary>
     private async Task WaitAsync(HttpContext http, ulong height, TimeSpan wait)
     {
         if (wait == TimeSpan.Zero && _replica.Copier is null && height > reads.Height)

@@ -8,8 +8,8 @@ using Walrus.Grains.Challenges;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// The state of the network, accounts and objects, from the local replica (interfaces 2), and
-/// transcripts of challenges (proof of storage 8).
+/// Serves the network's state, accounts and objects from the local replica (interfaces 2), and the transcripts of storage challenges (proof
+/// of storage 8).
 /// </summary>
 internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcripts)
 {

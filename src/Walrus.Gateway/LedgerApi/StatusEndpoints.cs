@@ -38,7 +38,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
     {
         ulong now = clock.GetUnixMilliseconds(), duration = machine.Genesis.EpochDurationMs;
         EpochStatus status = machine.EpochStatus;
-        // While shards move, the epoch's clock has not started.
+        // The epoch's clock does not start until the shards have moved.
         ulong untilEnd = status.EndMs is { } end ? Until(end) : duration;
         ulong untilSelection = status.VotingEndMs is { } selection ? Until(selection) : duration / 2;
         bool isSelected = machine.NextCommittee is not null;

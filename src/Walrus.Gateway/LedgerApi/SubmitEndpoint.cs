@@ -15,8 +15,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// <c>POST /v1/ledger/transactions</c>: orders a signed transaction and answers its effects, whether it succeeded or aborted. The same
-/// transaction sent again is answered the same and applied once, so that a client which does not know the outcome just sends it again.
+/// <c>POST /v1/ledger/transactions</c>: submits a signed transaction and returns its effects, whether it succeeded or aborted. Submission
+/// is idempotent, so a client that does not know the outcome can simply resend the transaction.
 /// </summary>
 internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock)
 {
@@ -30,7 +30,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
 
     private async Task SubmitAsync(HttpContext http)
     {
-        // Followers send to any member, so passing it on could go round in circles.
+        // A node that follows the ledger does not forward transactions. Followers can send to any member, so forwarding could loop.
         if (reads.IsNode && replica.Copier is not null)
             throw Refusals.Ledger(ErrorStatus.Unavailable, "LEDGER_ELSEWHERE", "another operator orders the ledger; send it to that one");
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
@@ -46,7 +46,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         await LedgerReads.AnswerAsync(http, reads.Height, effects, LedgerJson.Of);
     }
 
-    /// <summary>Refuses bytes that are not a transaction before they reach the ledger.</summary>
+    /// <summary>Rejects a malformed transaction before it reaches the ledger.</summary>
     private static void RequireTransaction(byte[] bytes)
     {
         try

@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.LedgerApi;
 
-/// <summary>Reads the transaction of a request: the bytes themselves, or base64 in <c>{"transaction": …}</c>.</summary>
+/// <summary>Reads a transaction from a request body, either as raw bytes or as Base64 in <c>{"transaction": …}</c>.</summary>
 internal static class TransactionBody
 {
     private const int MaxBytes = TransactionLimits.MaxBytes + SignedTransaction.SignatureOverhead;

@@ -3,21 +3,21 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Keeps each reader's latest voucher, so that unsettled ones survive a crash. Safe for concurrent use by different readers.
+/// Stores each reader's latest voucher, so that unsettled vouchers survive a crash. Calls for different readers may run concurrently.
 /// </summary>
 public interface IVoucherStore
 {
-    /// <summary>Everything that is kept.</summary>
+    /// <summary>Loads all stored vouchers.</summary>
     ValueTask<IReadOnlyList<StoredVoucher>> LoadAsync(CancellationToken cancellation);
 
-    /// <summary>Returns when the voucher is durable; it replaces the reader's one before.</summary>
+    /// <summary>Replaces the reader's stored voucher. The task completes when the voucher is durable.</summary>
     ValueTask SaveAsync(StoredVoucher voucher);
 
-    /// <summary>Forgets a reader.</summary>
+    /// <summary>Deletes a reader's voucher.</summary>
     ValueTask DeleteAsync(Address reader);
 }
 
-/// <summary>For networks that keep nothing.</summary>
+/// <summary>An in-memory voucher store, for networks that do not persist data.</summary>
 public sealed class MemoryVoucherStore : IVoucherStore
 {
     private readonly System.Collections.Concurrent.ConcurrentDictionary<Address, StoredVoucher> _vouchers = new();

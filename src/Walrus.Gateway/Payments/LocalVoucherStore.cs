@@ -4,8 +4,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// A file for each reader, replaced whole: written beside the old one, synced, and given its name. A damaged file, which no crash leaves,
-/// counts as none: what it would have settled is lost.
+/// Stores one file per reader. A file is replaced atomically by writing a new file, flushing it and renaming it, so a crash cannot corrupt
+/// it. A file that is damaged anyway is ignored, and its unsettled payment is lost.
 /// </summary>
 public sealed class LocalVoucherStore : IVoucherStore
 {
@@ -13,10 +13,10 @@ public sealed class LocalVoucherStore : IVoucherStore
     private const string NewExtension = ".new";
     private readonly IStorageDevice _device;
 
-    /// <summary>A store in this folder, which is created when it does not exist.</summary>
+    /// <summary>Creates a store in the given folder, and creates the folder if it does not exist.</summary>
     public LocalVoucherStore(string folder) : this(new LocalDevice(folder)) { }
 
-    /// <summary>A store on this device.</summary>
+    /// <summary>Creates a store on the given device.</summary>
     public LocalVoucherStore(IStorageDevice device) => _device = device;
 
     /// <inheritdoc/>
@@ -43,7 +43,7 @@ public sealed class LocalVoucherStore : IVoucherStore
         ArgumentNullException.ThrowIfNull(voucher);
         string name = NameOf(voucher.Latest.Reader);
         string fresh = name + NewExtension;
-        // A crash, or a full disk, may have left one.
+        // A crash or a full disk may have left a temporary file behind.
         _device.Delete(fresh);
         using (IStorageFile file = _device.Create(fresh))
         {

@@ -4,30 +4,30 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>A read that may be delivered. Disposing it settles the books: what was not handed out is the reader's again.</summary>
+/// <summary>A read that has been paid for. Disposing it credits any undelivered bytes back to the reader.</summary>
 internal sealed class PaidRead(ReaderAccount? account, ulong bytes) : IDisposable
 {
     private readonly List<(Func<long> HandedOut, ServedTally Served)> _reads = [];
     private ReaderAccount? _open = account;
 
-    /// <summary>A read that costs nothing.</summary>
+    /// <summary>A read that is free of charge.</summary>
     public static PaidRead Free { get; } = new(null, 0);
 
-    /// <summary>Counts what <paramref name="read"/> hands out, and what the nodes serve for it.</summary>
+    /// <summary>Counts the bytes that <paramref name="read"/> delivers, and the bytes that the nodes serve for it.</summary>
     public BlobRead Count(BlobRead read)
     {
         Count(() => read.HandedOut, read.Served);
         return read;
     }
 
-    /// <summary>As the other overload, of a file in a quilt.</summary>
+    /// <summary>Counts the bytes that are delivered and served for a file in a quilt.</summary>
     public QuiltFileRead Count(QuiltFileRead read)
     {
         Count(() => read.HandedOut, read.Served);
         return read;
     }
 
-    /// <summary>Counts what is handed out of anything else.</summary>
+    /// <summary>Counts the bytes that are delivered and served for any other content.</summary>
     public void Count(Func<long> handedOut, ServedTally served)
     {
         if (_open is not null)

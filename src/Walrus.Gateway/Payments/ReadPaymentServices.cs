@@ -5,12 +5,12 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>Registers what a gateway needs to be paid for reads.</summary>
+/// <summary>Registers the services that let a gateway charge for reads.</summary>
 public static class ReadPaymentServices
 {
     /// <summary>
-    /// Adds payments for reads by the gateway's account (<see cref="GatewayOptions"/>).
-    /// Call it before the gateway's listener is added, so that reads have ended when the last batch is settled.
+    /// Adds read payments, which are paid to the gateway's account (<see cref="GatewayOptions"/>). Call this before adding the gateway's
+    /// listener, so that all reads have finished when the last batch is settled.
     /// </summary>
     public static IServiceCollection AddReadPayments(this IServiceCollection services, IVoucherStore vouchers, SettlementOptions options)
     {

@@ -13,8 +13,8 @@ using Walrus.Ledger.Reads;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Lets reads in that vouchers pay for. A voucher is checked by the ledger's rules, kept, and what it is for counted as delivered, all
-/// before the first byte goes out. While the read price is 0 everything is let in, and nothing is asked.
+/// Admits reads that are paid for with vouchers. Before the first byte is sent, the voucher is validated by the ledger's rules and saved,
+/// and its bytes are counted as delivered. While the read price is 0, no voucher is required.
 /// </summary>
 internal sealed class ReadPayments(
     LedgerReplica replica, ReaderAccounts accounts, ReadSettler settler, Address gateway, NetworkClock clock)
@@ -24,8 +24,8 @@ internal sealed class ReadPayments(
 
     public bool HasPrice => Now().Price > 0;
 
-    /// <summary>Lets a read of <paramref name="bytes"/> unencoded bytes in; to be disposed when it has ended, however it did.</summary>
-    /// <exception cref="RefusalException">No voucher covers it, or too much is unpaid and the ledger refuses to settle.</exception>
+    /// <summary>Admits a read of <paramref name="bytes"/> unencoded bytes. Always dispose the result when the read ends.</summary>
+    /// <exception cref="RefusalException">No voucher covers the read, or the unpaid limit is reached and settlement fails.</exception>
     public async ValueTask<PaidRead> AdmitAsync(HttpRequest request, long bytes, CancellationToken cancellationToken)
     {
         if (bytes == 0 || Now().Price == 0)
@@ -38,21 +38,21 @@ internal sealed class ReadPayments(
         catch (RefusalException refused)
             when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
         {
-            // The reader may have paid in a moment ago: a miss is only a miss after catching up (interfaces 7.3).
+            // The reader may have just made a deposit, so catch up with the ledger and try again (interfaces 7.3).
             await replica.RequireCaughtUpAsync(cancellationToken);
         }
 
         return await AdmitAsync(voucher, (ulong)bytes, cancellationToken);
     }
 
-    /// <summary>While reads have a price, a shared cache would give one reader's response to all others for free.</summary>
+    /// <summary>Marks paid responses as private. Otherwise a shared cache would serve one reader's response to others for free.</summary>
     public void KeepFromSharedCaches(HttpContext http)
     {
         if (HasPrice || http.Request.Headers.ContainsKey(VoucherHeader.Name))
             http.Response.OnStarting(MakePrivate, http.Response);
     }
 
-    /// <summary>This gateway's terms and the state of a reader's channel.</summary>
+    /// <summary>Returns this gateway's terms and the state of a reader's channel.</summary>
     public async ValueTask<PaymentTerms> TermsForAsync(Address reader, CancellationToken cancellationToken)
     {
         if (accounts.Find(reader) is null)
@@ -121,7 +121,7 @@ internal sealed class ReadPayments(
                 throw Unsettled();
             try
             {
-                // Settling continues if this reader gives up: others wait for it too.
+                // Settlement is not canceled with this request, because other readers are waiting for it too.
                 await settler.SettleAsync(CancellationToken.None).WaitAsync(SettlementLimit, clock.Underlying, cancellationToken);
             }
             catch (Exception failed) when (failed is not OperationCanceledException)
@@ -154,7 +154,7 @@ internal sealed class ReadPayments(
     private PaymentTerms TermsFor(ReaderAccount? account, ulong bytes)
     {
         (_, Epoch epoch, ulong price) = Now();
-        // One whole epoch to settle in, whatever keeps the gateway from it now.
+        // Require vouchers to be valid through the next epoch, so that the gateway has a full epoch to settle them.
         return new PaymentTerms(gateway, price, epoch.Plus(1), bytes, account?.TermsFor(bytes));
     }
 
@@ -162,7 +162,7 @@ internal sealed class ReadPayments(
         replica.Read(static (LedgerMachine machine) => (machine.Network, machine.Epoch, machine.Prices.Read));
 }
 
-/// <summary>Human-readable reasons for refused reads.</summary>
+/// <summary>Provides the human-readable messages for rejected reads.</summary>
 internal static class PaymentMessages
 {
     public static string Of(string reason) => reason switch

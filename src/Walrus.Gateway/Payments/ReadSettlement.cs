@@ -11,14 +11,14 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Settles vouchers in one transaction. A voucher that the ledger would refuse is left out, because it would fail
-/// the whole transaction. Its amount is lost.
+/// Settles vouchers in one transaction. A voucher that the ledger would reject is omitted, because it would fail the whole transaction. Its
+/// amount is lost.
 /// </summary>
 internal sealed partial class ReadSettlement(
     LedgerReplica replica, ReaderAccounts accounts, AccountSubmitter submitter, ILogger<ReadSettlement> logger)
 {
-    /// <summary>Settles those that can be settled.</summary>
-    /// <exception cref="LedgerRefusedException">The ledger refuses the transaction, and not for one of the vouchers.</exception>
+    /// <summary>Settles the valid vouchers and drops the others.</summary>
+    /// <exception cref="LedgerRefusedException">The ledger rejected the transaction for a reason other than a voucher.</exception>
     public async Task RunAsync(IReadOnlyList<UnsettledVoucher> vouchers, CancellationToken cancellationToken)
     {
         List<UnsettledVoucher> good = [.. vouchers.Where(IsGood)];
@@ -30,7 +30,7 @@ internal sealed partial class ReadSettlement(
         }
         catch (LedgerRefusedException refused) when (IsOfVoucher(refused.Reason))
         {
-            // Something moved between the check and the block: one of them is to blame.
+            // The ledger changed after the check and one voucher is now invalid, so settle them individually.
             foreach (UnsettledVoucher voucher in good)
                 await RunSinglyAsync(voucher, cancellationToken);
         }
@@ -56,7 +56,7 @@ internal sealed partial class ReadSettlement(
         await submitter.SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
         foreach (UnsettledVoucher settled in vouchers)
             settled.Account.Settled(settled, accounts.FindChannel(settled.Account));
-        // All are counted as settled before any is kept: a full disk must not have them settled again.
+        // Mark all vouchers as settled before saving any, so that a full disk cannot cause them to be settled again.
         foreach (UnsettledVoucher settled in vouchers)
             await accounts.SaveAsync(settled.Account);
     }
@@ -67,7 +67,7 @@ internal sealed partial class ReadSettlement(
             new ServedBytes(node, parts.Aggregate(0UL, static (sum, part) => sum + part.Bytes)))
         .OrderBy(static served => served.Node);
 
-    /// <summary>Whether the ledger would take it now; if not it is dropped.</summary>
+    /// <summary>Returns whether the ledger would accept the voucher now, and drops the voucher if not.</summary>
     private bool IsGood(UnsettledVoucher unsettled)
     {
         (NetworkId network, Epoch epoch, ulong price) =

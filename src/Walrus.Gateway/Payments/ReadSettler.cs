@@ -9,8 +9,9 @@ using Walrus.Grains.Time;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Says when to settle: when a batch is half full, so that reads need not wait; after a while; when an epoch has started or a reader closes
-/// its channel; at an orderly stop; and at once on request. Vouchers that an earlier process kept are settled at start.
+/// Decides when to settle vouchers: when a batch is half full (so that reads do not have to wait), at a fixed interval, when an epoch
+/// starts, when a reader closes its channel, on graceful shutdown, and on request. Vouchers that a previous process saved are settled at
+/// startup.
 /// </summary>
 internal sealed partial class ReadSettler(
     LedgerReplica replica, ReaderAccounts accounts, ReadSettlement settlement,
@@ -21,18 +22,18 @@ internal sealed partial class ReadSettler(
     private readonly Channel<bool> _due = System.Threading.Channels.Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    /// <summary>The latest failure since a settlement succeeded; null if there is none.</summary>
+    /// <summary>The most recent failure since the last successful settlement, or null if there is none.</summary>
     internal string? Failure { get; private set; }
 
-    /// <summary>Called when a read is admitted. Settles soon if enough is unpaid.</summary>
+    /// <summary>Called when a read is admitted. Schedules a settlement if the unpaid amount is large enough.</summary>
     public void Notice()
     {
         if (accounts.Unpaid.IsHalfFull || accounts.Unpaid.Readers >= options.BatchVouchers)
             _due.Writer.TryWrite(true);
     }
 
-    /// <summary>Settles every voucher that is accepted when the call begins.</summary>
-    /// <exception cref="LedgerRefusedException">The ledger refuses the settlement, and not for one of its vouchers.</exception>
+    /// <summary>Settles every voucher that was accepted before this call.</summary>
+    /// <exception cref="LedgerRefusedException">The ledger rejected the settlement for a reason other than a voucher.</exception>
     public Task SettleAsync(CancellationToken cancellationToken) => SettleAsync(whileReading: true, cancellationToken);
 
     private async Task SettleAsync(bool whileReading, CancellationToken cancellationToken)
@@ -42,7 +43,7 @@ internal sealed partial class ReadSettler(
         {
             foreach (UnsettledVoucher[] batch in accounts.Unsettled(whileReading).Chunk(options.BatchVouchers))
                 await settlement.RunAsync(batch, cancellationToken);
-            // A voucher that was settled but not saved is in no batch.
+            // After a failure, save all accounts. A voucher that was settled but not saved would not appear in any batch.
             if (Failure is not null)
                 await accounts.SaveAllAsync();
             Failure = null;
@@ -64,7 +65,7 @@ internal sealed partial class ReadSettler(
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        // A process that is being killed settles at its next start.
+        // On a forced shutdown, settlement is left to the next start.
         if (cancellationToken.IsCancellationRequested)
             return;
         await TryAsync(SettleAsync, cancellationToken);
@@ -110,11 +111,11 @@ internal sealed partial class ReadSettler(
         for (Task moved = replica.NextMove(); ; moved = replica.NextMove())
         {
             Epoch now = replica.Read(static machine => machine.Epoch);
-            // Vouchers expire and channels close: these do not wait for reads to end.
+            // Do not wait for reads to finish here, because the vouchers could expire or their channels could close.
             if (now != seen || accounts.IsAnyClosing())
             {
                 await TryAsync(SettleAsync, stopping);
-                // An aborted settlement makes a block, which must not start the next attempt at once.
+                // Back off after a failure. An aborted settlement creates a block, which would otherwise trigger an immediate retry.
                 if (Failure is null)
                     backoff.Reset();
                 else
@@ -126,7 +127,7 @@ internal sealed partial class ReadSettler(
         }
     }
 
-    /// <summary>Runs a step that may fail without stopping the settler: stored vouchers are tried again.</summary>
+    /// <summary>Runs a step and logs any failure without stopping the settler. Stored vouchers are retried later.</summary>
     private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         try
@@ -140,7 +141,7 @@ internal sealed partial class ReadSettler(
         }
         catch (OperationCanceledException)
         {
-            // Out of time: what is not settled is kept, and settled at the next start.
+            // Shutdown has canceled the step. Unsettled vouchers remain stored and are settled at the next start.
             return;
         }
     }

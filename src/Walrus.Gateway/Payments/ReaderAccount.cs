@@ -6,12 +6,12 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>A voucher to be settled, with what the nodes served for it.</summary>
+/// <summary>A voucher to settle, with the number of bytes that each node served for it.</summary>
 internal sealed record UnsettledVoucher(ReaderAccount Account, SignedVoucher Voucher, ImmutableArray<ServedBytes> Served);
 
 /// <summary>
-/// One reader's channel as the gateway keeps it: what vouchers promise, what was delivered, which nodes served it. Safe for concurrent
-/// use; to accept a voucher and keep it, one takes the turn.
+/// The gateway's state for one reader's channel: the amount that vouchers cover, the bytes delivered, and the nodes that served them. This
+/// class is thread-safe, but callers must hold <c>Turn</c> while they accept and save a voucher.
 /// </summary>
 internal sealed class ReaderAccount : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class ReaderAccount : IDisposable
             ? new ReadMeter(network, channel, options.BatchBytes)
             : new ReadMeter(network, channel, options.BatchBytes, stored.Latest, stored.DeliveredBytes);
         _latest = stored?.Latest;
-        // An amount is not claimed twice if the process stopped between settling it and recording that.
+        // Restore the served bytes only if they are unsettled. The process may have stopped after settling but before saving.
         if (stored is not null && _meter.Unsettled is not null)
         {
             foreach (ServedBytes served in stored.Served)
@@ -42,7 +42,7 @@ internal sealed class ReaderAccount : IDisposable
         Recount();
     }
 
-    /// <summary>Held while a voucher is accepted and kept.</summary>
+    /// <summary>The lock that is held while a voucher is accepted and saved.</summary>
     public SemaphoreSlim Turn { get; } = new(1, 1);
 
     /// <summary>Held while the account is saved, so that an older state cannot overwrite a newer one.</summary>
@@ -58,17 +58,21 @@ internal sealed class ReaderAccount : IDisposable
         SaveLock.Dispose();
     }
 
-    /// <summary>The state of the channel for a reader who wants to read <paramref name="bytes"/> more.</summary>
+    /// <summary>Returns the state of the channel for a reader that wants to read another <paramref name="bytes"/> bytes.</summary>
     public ChannelTerms TermsFor(ulong bytes) => Locked(() => new ChannelTerms(
         _meter.Channel.Id, _meter.Channel.Balance, _meter.Channel.SettledBytes,
         _meter.AcceptedBytes, _meter.DeliveredBytes, _meter.CoverFor(bytes),
         _meter.Channel.WithdrawableFrom));
 
-    /// <summary>Follows the ledger; what was seen before something newer is passed over.</summary>
+    /// <summary>Updates the channel from the ledger. A state that is older than the known one is ignored.</summary>
     public void Follow(ReadChannel channel) => Locked(() => FollowLocked(channel));
 
-    /// <summary>Accepts a voucher that covers <paramref name="bytes"/> more; false when it is good but does not.</summary>
-    /// <exception cref="Walrus.Ledger.Errors.LedgerException">The ledger would refuse it, or it adds nothing to the last one.</exception>
+    /// <summary>
+    /// Accepts a voucher that covers another <paramref name="bytes"/> bytes. Returns false if it is valid but insufficient.
+    /// </summary>
+    /// <exception cref="Walrus.Ledger.Errors.LedgerException">
+    /// The ledger would reject the voucher, or it does not exceed the previous one.
+    /// </exception>
     public bool Accept(SignedVoucher voucher, ulong bytes, NetworkId network, Epoch now, ulong price) => Locked(() =>
     {
         ulong promised = voucher.Voucher.CumulativeBytes;
@@ -83,7 +87,7 @@ internal sealed class ReaderAccount : IDisposable
         return true;
     });
 
-    /// <summary>Counts bytes as delivered before they are, if they may be. If not, the voucher is to be settled first.</summary>
+    /// <summary>Counts bytes as delivered in advance. Returns false if the voucher must be settled first.</summary>
     public bool TryReserve(ulong bytes) => Locked(() =>
     {
         bool may = _meter.MayDeliver(bytes) && TryCount(_meter.UnpaidAfter(bytes));
@@ -98,7 +102,7 @@ internal sealed class ReaderAccount : IDisposable
         return true;
     });
 
-    /// <summary>A read has ended: <paramref name="undelivered"/> of what was reserved for it was not delivered.</summary>
+    /// <summary>Ends a read, and credits back the <paramref name="undelivered"/> part of its reservation.</summary>
     public void Close(ulong undelivered, IReadOnlyDictionary<ObjectId, long> served) => Locked(() =>
     {
         _openReads--;
@@ -108,24 +112,25 @@ internal sealed class ReaderAccount : IDisposable
             _served[node] = _served.GetValueOrDefault(node) + (ulong)bytes;
     });
 
-    /// <summary>The state to persist; it exists once a voucher was accepted.</summary>
+    /// <summary>Returns the state to persist, or null if no voucher has been accepted yet.</summary>
     public StoredVoucher? ToStore() =>
         Locked(() => _latest is { } latest ? new StoredVoucher(latest, _meter.DeliveredBytes, Served()) : null);
 
-    /// <summary>The voucher to settle, when something was delivered for it or a read waits for it to be settled.</summary>
+    /// <summary>Returns the voucher to settle, if bytes were delivered against it or a read is waiting for its settlement.</summary>
     /// <param name="whileReading">
-    /// Whether to settle it while reads are running: one that fails is paid for then, and the reader's next read is free.
+    /// Whether to settle even while reads are running. If such a read fails, it has already been paid for and the reader's next read is
+    /// free.
     /// </param>
     public UnsettledVoucher? FindUnsettled(bool whileReading = true) => Locked(() =>
     {
-        // From the turn on in which its voucher is accepted.
+        // A read counts as running from the moment that it takes the lock to accept its voucher.
         bool isReading = _openReads > 0 || Turn.CurrentCount == 0;
         return _meter.Unsettled is { } voucher && (_isAheadWanted || _meter.UnpaidBytes > 0) && (whileReading || !isReading)
             ? new UnsettledVoucher(this, voucher, Served())
             : null;
     });
 
-    /// <summary>A voucher was settled, and the nodes paid.</summary>
+    /// <summary>Records that a voucher was settled and the nodes were paid.</summary>
     public void Settled(UnsettledVoucher settled, ReadChannel? channel) => Locked(() =>
     {
         foreach (ServedBytes paid in settled.Served)
@@ -141,7 +146,9 @@ internal sealed class ReaderAccount : IDisposable
             FollowLocked(channel);
     });
 
-    /// <summary>The ledger refuses the voucher: what it stood for is lost, until the reader covers it by a later one.</summary>
+    /// <summary>
+    /// Writes off a voucher that the ledger rejects. Its amount is lost unless the reader covers it with a later voucher.
+    /// </summary>
     public void WriteOff() => Locked(() =>
     {
         _meter.Drop();

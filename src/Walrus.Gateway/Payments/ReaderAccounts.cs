@@ -6,7 +6,7 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>The accounts of all readers that have paid here: found by the ledger's channels, and gone with them.</summary>
+/// <summary>The accounts of all readers that pay this gateway. An account exists as long as its channel exists on the ledger.</summary>
 internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVoucherStore store, SettlementOptions options) : IDisposable
 {
     private readonly ConcurrentDictionary<Address, ReaderAccount> _accounts = new();
@@ -16,14 +16,14 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     /// <summary>The unpaid total of all readers.</summary>
     public UnpaidTotal Unpaid { get; } = new(options.BatchBytes);
 
-    /// <summary>Takes up what an earlier process kept.</summary>
+    /// <summary>Loads the vouchers that a previous process saved.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         foreach (StoredVoucher voucher in await store.LoadAsync(cancellationToken))
             _stored[voucher.Latest.Reader] = voucher;
     }
 
-    /// <summary>The account of a reader, up to date with the ledger; null when it has no channel to this gateway.</summary>
+    /// <summary>Returns a reader's account, updated from the ledger, or null if the reader has no channel to this gateway.</summary>
     public ReaderAccount? Find(Address reader)
     {
         (ReadChannel? channel, NetworkId network) = replica.Read(machine => (machine.FindChannel(reader, gateway), machine.Network));
@@ -46,7 +46,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     }
 
     /// <summary>
-    /// Opens the accounts that an earlier process kept, and forgets those whose channels are gone. The replica must be up to date.
+    /// Opens the accounts that a previous process saved, and deletes those whose channels no longer exist. The replica must be up to date.
     /// </summary>
     public async Task AdoptAsync()
     {
@@ -61,23 +61,23 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     }
 
     /// <summary>
-    /// Every voucher that is to be settled; without those of readers whose reads are running, if <paramref name="whileReading"/> is false.
+    /// Returns the vouchers to settle. If <paramref name="whileReading"/> is false, readers with running reads are skipped.
     /// </summary>
     public IReadOnlyList<UnsettledVoucher> Unsettled(bool whileReading = true) =>
         [.. _accounts.Values.Select(account => account.FindUnsettled(whileReading)).OfType<UnsettledVoucher>()];
 
-    /// <summary>Whether a reader that owes something wants its balance back.</summary>
+    /// <summary>Returns whether any reader with an unsettled voucher is closing its channel.</summary>
     public bool IsAnyClosing() =>
         _accounts.Values.Any(account => account.FindUnsettled() is not null && FindChannel(account)?.WithdrawableFrom is not null);
 
-    /// <summary>The channel of an account as the ledger has it now; null when it is gone.</summary>
+    /// <summary>Returns an account's current channel from the ledger, or null if it no longer exists.</summary>
     public ReadChannel? FindChannel(ReaderAccount account)
     {
         ReadChannel? channel = replica.Read(machine => machine.FindChannel(account.Reader, gateway));
         return channel?.Id == account.Channel.Id ? channel : null;
     }
 
-    /// <summary>Forgets the readers whose channels are gone.</summary>
+    /// <summary>Removes the readers whose channels no longer exist.</summary>
     public async Task SweepAsync()
     {
         foreach ((Address reader, ReaderAccount account) in _accounts)
@@ -89,7 +89,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         }
     }
 
-    /// <summary>Keeps what an account has to outlast this process; returns when that is durable.</summary>
+    /// <summary>Saves an account. The task completes when the data is durable.</summary>
     public async Task SaveAsync(ReaderAccount account)
     {
         await account.SaveLock.WaitAsync();
@@ -104,7 +104,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         }
     }
 
-    /// <summary>Keeps everything: what was delivered and served is known exactly once all reads have ended.</summary>
+    /// <summary>Saves all accounts. The delivered and served byte counts are exact only after all reads have finished.</summary>
     public async Task SaveAllAsync()
     {
         foreach (ReaderAccount account in _accounts.Values)

@@ -1,14 +1,16 @@
 namespace Walrus.Gateway.Payments;
 
-/// <summary>When a gateway settles what readers owe it.</summary>
+/// <summary>Options that control when a gateway settles its readers' vouchers.</summary>
 public sealed record SettlementOptions
 {
-    /// <summary>Unencoded bytes that may be unpaid across all readers: the most that the gateway can lose.</summary>
+    /// <summary>The maximum number of unpaid, unencoded bytes across all readers. This limits how much the gateway can lose.</summary>
     public ulong BatchBytes { get; init; } = 256UL << 20;
 
-    /// <summary>Vouchers of one settlement, at most; as many unsettled ones are a full batch.</summary>
+    /// <summary>The maximum number of vouchers in one settlement. This many unsettled vouchers also trigger a settlement.</summary>
     public int BatchVouchers { get; init; } = 256;
 
-    /// <summary>Longest time, by the network's clock, that a voucher stays unsettled while the ledger takes transactions.</summary>
+    /// <summary>
+    /// The maximum time, on the network's clock, that a voucher stays unsettled while the ledger is accepting transactions.
+    /// </summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -6,8 +6,8 @@ namespace Walrus.Gateway.Payments;
 
 /// <summary>The state of one reader that survives a restart of the gateway.</summary>
 /// <param name="Latest">The last voucher that was accepted.</param>
-/// <param name="DeliveredBytes">Unencoded bytes delivered or about to be, since the channel was opened.</param>
-/// <param name="Served">What the nodes served for what is not settled, by ascending id.</param>
+/// <param name="DeliveredBytes">The number of unencoded bytes delivered or reserved since the channel was opened.</param>
+/// <param name="Served">The unsettled bytes that each node has served, ordered by node id.</param>
 public sealed record StoredVoucher(SignedVoucher Latest, ulong DeliveredBytes, ImmutableArray<ServedBytes> Served) : IBcs<StoredVoucher>
 {
     /// <inheritdoc/>

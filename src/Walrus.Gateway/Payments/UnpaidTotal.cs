@@ -1,7 +1,8 @@
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Unencoded bytes that were delivered and not paid for, over all readers; never more than one batch. Safe for concurrent use.
+/// Tracks the unencoded bytes that were delivered but not yet paid for, across all readers. The total never exceeds one batch. This class
+/// is thread-safe.
 /// </summary>
 internal sealed class UnpaidTotal(ulong batchBytes)
 {
@@ -9,7 +10,7 @@ internal sealed class UnpaidTotal(ulong batchBytes)
     private ulong _bytes;
     private int _readers;
 
-    /// <summary>How many readers owe something.</summary>
+    /// <summary>The number of readers that have unpaid bytes.</summary>
     public int Readers
     {
         get
@@ -28,17 +29,19 @@ internal sealed class UnpaidTotal(ulong batchBytes)
         }
     }
 
-    /// <summary>Whether enough is unpaid to start settling, so that reads need not wait for it.</summary>
+    /// <summary>Whether the total is large enough to start settling early, so that reads do not have to wait.</summary>
     public bool IsHalfFull => Bytes >= batchBytes / 2;
 
-    /// <summary>Changes one reader's part.</summary>
+    /// <summary>Updates one reader's share of the total.</summary>
     public void Replace(ulong before, ulong after)
     {
         lock (_lock)
             Set(before, after);
     }
 
-    /// <summary>Raises one reader's part; false, with nothing changed, when the batch has no room for it.</summary>
+    /// <summary>
+    /// Updates one reader's share of the total. Returns false and changes nothing if an increase would exceed the batch size.
+    /// </summary>
     public bool TryReplace(ulong before, ulong after)
     {
         lock (_lock)

@@ -7,7 +7,7 @@ using Walrus.Storage;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// The bytes of a kept voucher: <c>"WALVOUCH" ‖ version u32 ‖ SHA-256 of the rest ‖ BCS of <see cref="StoredVoucher"/></c>.
+/// The file format of a stored voucher: <c>"WALVOUCH" ‖ version u32 ‖ SHA-256 of the rest ‖ BCS of <see cref="StoredVoucher"/></c>.
 /// </summary>
 internal static class VoucherFile
 {
@@ -30,8 +30,8 @@ internal static class VoucherFile
         return file;
     }
 
-    /// <summary>The contents of a file; null when it is damaged.</summary>
-    /// <exception cref="StorageFormatException">Another version wrote it (interfaces 8.1).</exception>
+    /// <summary>Decodes a file. Returns null if it is damaged.</summary>
+    /// <exception cref="StorageFormatException">The file has a different format version (interfaces 8.1).</exception>
     public static StoredVoucher? Decode(string name, ReadOnlySpan<byte> file)
     {
         if (file.Length < HeaderLength || !file.StartsWith(Magic))

@@ -8,16 +8,14 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// Runs an upload for the current committee. The end of the epoch voids all confirmations, so the upload is then cancelled and repeated for
-/// the next committee, whose members lack little.
+/// Runs an upload against the current committee. Confirmations become invalid when the epoch ends, so the upload is then canceled and
+/// repeated for the next committee, whose members already have most of the data.
 /// </summary>
-/// <param name="replica">The ledger.</param>
-/// <param name="committees">The committees.</param>
 internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory committees)
 {
     /// <summary>Returns the result of the first attempt that finishes within its epoch.</summary>
-    /// <param name="work">One attempt.</param>
-    /// <param name="noteEpochEnd">Called for every epoch that ended too early.</param>
+    /// <param name="work">Runs one attempt.</param>
+    /// <param name="noteEpochEnd">Called for each epoch that ends before its attempt finishes.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<T> RunAsync<T>(
         Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
@@ -57,7 +55,8 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     private bool IsOver(Epoch epoch) => replica.Read(static machine => machine.Epoch) != epoch;
 
     /// <summary>
-    /// The failures of an upload whose epoch is over. A request that breaks just as it is cancelled throws its transport's own error.
+    /// Returns whether the end of the epoch could have caused the failure. A request whose connection fails just as it is canceled throws a
+    /// transport error instead of a cancellation.
     /// </summary>
     private static bool MayBeStale(Exception failure) => ConnectionFailure.IsBroken(failure) || failure
         is OperationCanceledException or InsufficientConfirmationsException

@@ -10,21 +10,21 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The header <c>Idempotency-Key</c>: a store that is sent again with the same key and the same bytes is not paid for again. The blob
-/// object carries a hash of the key, so that every gateway of the network knows it, also after a restart.
+/// The <c>Idempotency-Key</c> header. A store that is repeated with the same key and content is not paid for again. A hash of the key is
+/// stored on the blob object, so every gateway in the network recognizes it, even after a restart.
 /// </summary>
-/// <param name="Hash">What the blob object carries.</param>
+/// <param name="Hash">The hash that is stored on the blob object.</param>
 internal sealed record IdempotencyKey(string Hash)
 {
     private const string Header = "Idempotency-Key";
     private const string Attribute = "_walrusIdempotencyKey";
     private const int MaxLength = 255;
 
-    /// <summary>A key that no other store has.</summary>
+    /// <summary>Creates a unique random key.</summary>
     public static IdempotencyKey Random() => new(Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes)));
 
-    /// <summary>The key of a request; null when it has none.</summary>
-    /// <exception cref="RefusalException">It is empty, too long, or given twice.</exception>
+    /// <summary>Returns the request's key, or null if it has none.</summary>
+    /// <exception cref="RefusalException">The header is empty, too long or repeated.</exception>
     public static IdempotencyKey? Of(HttpRequest request)
     {
         if (request.Headers[Header] is not { Count: > 0 } values)
@@ -44,7 +44,7 @@ internal sealed record IdempotencyKey(string Hash)
     /// <summary>Whether an object was registered with any key.</summary>
     public static bool IsOnAny(BlobObject blob) => blob.Attributes?.Find(Attribute) is not null;
 
-    /// <summary>The certified object that was stored with this key; null if there is none.</summary>
+    /// <summary>Returns the certified object that was stored with this key, or null if there is none.</summary>
     public StoredObject? Find(LedgerMachine machine, BlobId blob) => machine.FindBlob(blob)?.Objects.Values
         .Where(static known => known.CertifiedEpoch is not null)
         .Select(known => FindObject(machine, known.Id) ?? FindShared(machine, known))
@@ -53,10 +53,10 @@ internal sealed record IdempotencyKey(string Hash)
     private static StoredObject? FindObject(LedgerMachine machine, ObjectId id) =>
         machine.FindBlobObject(id) is { } found ? new StoredObject(id, found) : null;
 
-    /// <summary>A shared blob has an id of its own, which the transaction that certified it knows.</summary>
+    /// <summary>Finds a shared blob. It has its own id, which is in the effects of the transaction that certified it.</summary>
     private static StoredObject? FindShared(LedgerMachine machine, BlobObjectInfo known) =>
         machine.FindEffects(known.Event.TransactionDigest) is { Created: [.., ObjectId last] } ? FindObject(machine, last) : null;
 
-    /// <summary>A blob object under the id that it is found by.</summary>
+    /// <summary>A blob object and the id under which the ledger stores it.</summary>
     internal sealed record StoredObject(ObjectId Id, BlobObject Blob);
 }

@@ -3,14 +3,14 @@ using System.Text;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The name of a part of a form, as the client's user typed it. Some clients escape with a backslash, others write <c>"</c> as <c>%22</c>
-/// and leave backslashes alone, and a few send <c>name*</c>: what the text means has to follow from the text alone (HTTP API 5.2).
+/// Recovers the original name of a form part. Some clients escape with a backslash, others write <c>"</c> as <c>%22</c> and leave
+/// backslashes unescaped, and a few send <c>name*</c>. The convention must be inferred from the header itself (HTTP API 5.2).
 /// </summary>
 internal static class PartName
 {
     private const string ExtendedPrefix = "utf-8''";
 
-    /// <summary>Reads the part's <c>Content-Disposition</c>; null when it has no name.</summary>
+    /// <summary>Reads the name from a part's <c>Content-Disposition</c>. Returns null if there is none.</summary>
     public static string? Read(string? disposition)
     {
         string? extended = null;
@@ -31,7 +31,7 @@ internal static class PartName
         return string.IsNullOrEmpty(extended) ? null : extended;
     }
 
-    /// <summary>Where the next parameter begins; 0 when there is none.</summary>
+    /// <summary>Returns the index of the next parameter, or 0 if there is none.</summary>
     private static int Next(string? text, int from) => (text?.IndexOf(';', from) ?? -1) + 1;
 
     private static string ReadValue(string text, int start, out int end)
@@ -50,7 +50,7 @@ internal static class PartName
         StringBuilder value = new();
         for (end = start; end < text.Length && !(text[end] == '"' && IsLast(text, end)); end++)
         {
-            // Before these a backslash is an escape, unless it is the end of a name that a browser sent.
+            // A backslash escapes these characters, unless it is the last character of a name that a browser sent unescaped.
             if (text[end] == '\\' && end + 1 < text.Length && text[end + 1] is '\\' or '"' or ' '
                 && !(text[end + 1] == '"' && IsLast(text, end + 1)))
                 end++;
@@ -60,10 +60,10 @@ internal static class PartName
         return value.ToString();
     }
 
-    /// <summary>Whether this quotation mark ends a value: another parameter follows, or nothing.</summary>
+    /// <summary>Returns whether this quote ends a value, which is the case if it is followed by another parameter or by nothing.</summary>
     private static bool IsLast(string text, int quote) => text.AsSpan(quote + 1).TrimStart(' ') is [] or [';', ..];
 
-    /// <summary>.NET sends names beyond ASCII as a MIME word.</summary>
+    /// <summary>Decodes a name. .NET sends non-ASCII names as MIME encoded words.</summary>
     private static string Decode(string value)
     {
         byte[] bytes = new byte[value.Length];

@@ -8,7 +8,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Answer to a store (HTTP API 5.1); one case per key of the JSON object.</summary>
+/// <summary>The result of a store (HTTP API 5.1). Each case corresponds to one key of the JSON response.</summary>
 internal abstract record PublishOutcome
 {
     private PublishOutcome() { }
@@ -31,7 +31,9 @@ internal abstract record PublishOutcome
         }
     }
 
-    /// <summary>A sufficient permanent copy was there: by the event that certified it, or by an object of the publisher.</summary>
+    /// <summary>
+    /// A sufficient copy already exists. It is identified by the event that certified it, or by one of the publisher's objects.
+    /// </summary>
     public sealed record AlreadyCertified(BlobId Blob, EventReference? Event, ObjectId? Object, Epoch EndEpoch) : PublishOutcome
     {
         public override BlobId BlobId => Blob;
@@ -44,10 +46,10 @@ internal abstract record PublishOutcome
     }
 }
 
-/// <summary>Name of a ledger event in the interfaces.</summary>
+/// <summary>Identifies a ledger event in API responses.</summary>
 internal readonly record struct EventReference(string TransactionDigest, ulong Sequence);
 
-/// <summary>How the space of a new blob was obtained; the name is the JSON key.</summary>
+/// <summary>Describes how the storage for a new blob was obtained. The name is used as the JSON key.</summary>
 internal abstract record ResourceOperation(string Name, ulong EncodedLength)
 {
     public sealed record FromScratch(ulong EncodedLength, uint EpochsAhead) : ResourceOperation("registerFromScratch", EncodedLength);
@@ -60,10 +62,10 @@ internal abstract record ResourceOperation(string Name, ulong EncodedLength)
         : ResourceOperation(WasCertified ? "reuseAndExtend" : "reuseAndExtendNonCertified", EncodedLength);
 }
 
-/// <summary>JSON of <see cref="PublishOutcome"/>.</summary>
+/// <summary>Converts a <see cref="PublishOutcome"/> to JSON.</summary>
 internal static class PublishOutcomeJson
 {
-    /// <summary>HTTP status of the answer.</summary>
+    /// <summary>Returns the HTTP status code for an outcome.</summary>
     public static int CodeOf(PublishOutcome outcome) =>
         outcome is PublishOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
 

@@ -11,13 +11,15 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary><c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c> (HTTP API 5). What needs no body is checked before it is sent.</summary>
-/// <param name="publisher">Stores what came.</param>
-/// <param name="intake">Takes in the bodies.</param>
-/// <param name="guard">Answers what goes wrong.</param>
-/// <param name="resumable">Takes bodies that come in parts.</param>
-/// <param name="batches">Puts small files of several clients into one quilt.</param>
-/// <param name="gate">Checks tokens; null if none is required.</param>
+/// <summary>
+/// <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c> (HTTP API 5). Checks that do not need the body run before it is received.
+/// </summary>
+/// <param name="publisher">Stores the received blobs.</param>
+/// <param name="intake">Receives request bodies.</param>
+/// <param name="guard">Converts failures to error responses.</param>
+/// <param name="resumable">Handles resumable uploads.</param>
+/// <param name="batches">Combines small files from several clients into one quilt.</param>
+/// <param name="gate">Validates tokens, or null if no token is required.</param>
 internal sealed class PublisherEndpoints(
     Publisher publisher, UploadIntake intake, StoreGuard guard, ResumableEndpoints resumable, UploadBatches batches, TokenGate? gate = null)
 {
@@ -73,7 +75,7 @@ internal sealed class PublisherEndpoints(
             Arrival arrival = publisher.Now();
             await using Upload upload = await ReceiveAsync(http, body);
             Quilt? quilt = null;
-            // Packed when its turn comes: until then a quilt takes nothing but the room of its body.
+            // The quilt is packed only when the store starts, so a queued request uses no more space than its body.
             PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
             await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), PublishOutcomeJson.CodeOf(outcome));
 
@@ -94,7 +96,7 @@ internal sealed class PublisherEndpoints(
             json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
     }
 
-    /// <summary>With a <c>Content-Disposition</c>, the blob object gets the name and type of the file.</summary>
+    /// <summary>Returns the file's name and type as blob attributes, if the request has a <c>Content-Disposition</c> header.</summary>
     internal static BlobAttributes FileAttributes(HttpRequest request)
     {
         string name = request.Headers.ContentDisposition.ToString();

@@ -5,16 +5,13 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Answer to the store of a quilt: the outcome for its blob, and the position of each file (HTTP API 5.2).</summary>
+/// <summary>The response to storing a quilt: the outcome for its blob and the position of each file (HTTP API 5.2).</summary>
 internal static class QuiltAnswer
 {
     /// <summary>The attributes that mark a blob object as a quilt (data plane 13).</summary>
     public static BlobAttributes Attributes { get; } = BlobAttributes.Empty.With("_walrusBlobType", "quilt");
 
-    /// <summary>Writes the answer.</summary>
-    /// <param name="json">Where to.</param>
-    /// <param name="outcome">The outcome for the blob.</param>
-    /// <param name="files">Those that the client stored.</param>
+    /// <summary>Writes the response, listing only the files that this client stored.</summary>
     public static void Write(Utf8JsonWriter json, PublishOutcome outcome, IEnumerable<QuiltPatch> files) =>
         ApiJson.Write(json, new QuiltStoreResultBody(PublishOutcomeJson.ToBody(outcome), StoredPatchBody.Of(outcome.BlobId, files)));
 }

@@ -12,8 +12,8 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The multipart form that a quilt comes in: the name of a part is the file's identifier, and <c>_metadata</c> has the tags (HTTP API 5.2).
-/// The files stay where the body was spooled.
+/// Parses the multipart form of a quilt upload. Each part's name is the file's identifier, and the <c>_metadata</c> part contains the tags
+/// (HTTP API 5.2). The files are not copied out of the spooled body.
 /// </summary>
 internal sealed class QuiltForm(RedStuffParameters parameters)
 {
@@ -21,10 +21,10 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     private const string Usage = "the files of a quilt are sent as a form, as in: curl -X PUT -F name=@file";
     private const int MaxBoundaryLength = 200;
 
-    // Room for an identifier in which a client has escaped every character.
+    // This is large enough for an identifier in which every character is escaped.
     private const int MaxHeaderBytes = 1 << 18;
 
-    /// <summary>The boundary between the parts.</summary>
+    /// <summary>Returns the multipart boundary.</summary>
     /// <exception cref="RefusalException">The body is not a form.</exception>
     public static string BoundaryOf(HttpRequest request)
     {
@@ -37,9 +37,9 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
             : throw RefusalException.Malformed($"the Content-Type has no boundary; {Usage}");
     }
 
-    /// <summary>The files, in the order of the form.</summary>
-    /// <exception cref="RefusalException">The form is damaged, has no file, or more than a quilt can hold.</exception>
-    /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
+    /// <summary>Reads the files in the order in which they appear in the form.</summary>
+    /// <exception cref="RefusalException">The form is malformed, has no files, or has more files than a quilt can hold.</exception>
+    /// <exception cref="QuiltRefusedException">The tags are too long, or contain a duplicate key.</exception>
     public async Task<IReadOnlyList<QuiltInput>> ReadAsync(IBlobSource body, string boundary, CancellationToken cancellationToken)
     {
         List<(string Name, IBlobSource Contents)> files = [];
@@ -100,8 +100,8 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
 }
 
 /// <summary>
-/// The part <c>_metadata</c> of a form: <c>[{"identifier":"a.txt","tags":{"k":"v"}}]</c>.
-/// Entries without a file are ignored (HTTP API 5.2).
+/// Parses the <c>_metadata</c> part of a form: <c>[{"identifier":"a.txt","tags":{"k":"v"}}]</c>. Entries without a matching file are
+/// ignored (HTTP API 5.2).
 /// </summary>
 internal sealed class QuiltFormTags
 {
@@ -111,11 +111,11 @@ internal sealed class QuiltFormTags
 
     private QuiltFormTags() { }
 
-    /// <summary>No tags for any file.</summary>
+    /// <summary>An instance that has no tags for any file.</summary>
     public static QuiltFormTags None { get; } = new();
 
-    /// <exception cref="RefusalException">The part is not what is expected.</exception>
-    /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
+    /// <exception cref="RefusalException">The part is malformed or too large.</exception>
+    /// <exception cref="QuiltRefusedException">The tags are too long, or contain a duplicate key.</exception>
     public static QuiltFormTags Read(IBlobSource part)
     {
         if (part.Length > MaxBytes)
@@ -171,7 +171,7 @@ internal sealed class QuiltFormTags
         Refusals.Invalid("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
 }
 
-/// <summary>Neighbouring bytes of a body that was taken in.</summary>
+/// <summary>A contiguous range of a received body.</summary>
 internal sealed class SourceSlice(IBlobSource source, long start, long length) : IBlobSource
 {
     public long Length => length;
@@ -184,7 +184,7 @@ internal sealed class SourceSlice(IBlobSource source, long start, long length) :
     }
 }
 
-/// <summary>The bytes of a body that was taken in, as a stream, for readers that want one.</summary>
+/// <summary>Exposes a received body as a read-only stream.</summary>
 internal sealed class SourceStream(IBlobSource source) : Stream
 {
     public override bool CanRead => true;

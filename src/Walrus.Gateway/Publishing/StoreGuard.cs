@@ -11,13 +11,13 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Wraps every store and answers its failures (HTTP API 2, 5).</summary>
+/// <summary>Converts the exceptions of stores to error responses (HTTP API 2, 5).</summary>
 internal sealed partial class StoreGuard(ILogger logger)
 {
-    // Logged when it begins, not for each upload.
+    // A full disk is logged once, not for every upload.
     private bool _isDiskFull;
 
-    /// <summary>Runs a store and answers its failures.</summary>
+    /// <summary>Runs a store, and sends an error response if it fails.</summary>
     public async Task RunAsync(HttpContext http, Func<Task> store)
     {
         try
@@ -32,10 +32,10 @@ internal sealed partial class StoreGuard(ILogger logger)
         }
     }
 
-    /// <summary>A body has been taken in.</summary>
+    /// <summary>Records that a body was received, which means that the disk is no longer full.</summary>
     public void NoteRoom() => Volatile.Write(ref _isDiskFull, false);
 
-    /// <summary>The layers below the gateway know nothing of HTTP: this is what their failures mean to a writer.</summary>
+    /// <summary>Maps exceptions from the lower layers, which are independent of HTTP, to error responses.</summary>
     private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
         RefusalException refusal => refusal,
@@ -58,26 +58,27 @@ internal sealed partial class StoreGuard(ILogger logger)
 }
 
 /// <summary>
-/// The answer when the ledger refuses the publisher's transaction: its reason, in a class that tells the client what to do.
+/// Creates the error response for a publisher transaction that the ledger rejected. It contains the ledger's reason, with a status that
+/// tells the client what to do.
 /// </summary>
 internal static class LedgerRefusalEnvelope
 {
-    /// <summary>The answer to a refusal or an abort.</summary>
+    /// <summary>Creates the error envelope for a rejected or aborted transaction.</summary>
     public static ErrorEnvelope ToEnvelope(this LedgerRefusedException refused) =>
         new(StatusOf(refused.Reason), refused.Reason, ErrorDomains.Ledger, MessageOf(refused.Reason));
 
     private static ErrorStatus StatusOf(string reason) => reason switch
     {
-        // There is no room now: on the network, or among the transactions that wait.
+        // The network or the transaction pool is currently full.
         Reason.EStorageExceeded or SubmissionRefusals.ResourceExhausted => ErrorStatus.ResourceExhausted,
         Reason.EFeeTooLow or Reason.EBlockFull => ErrorStatus.ResourceExhausted,
         Reason.EInvalidEpochsAhead or Reason.ETooFarInFuture => ErrorStatus.InvalidArgument,
         Reason.ENotAuthorized or Reason.ENotOwner => ErrorStatus.PermissionDenied,
         Reason.EBlobDenied => ErrorStatus.UnavailableForLegalReasons,
-        // The ledger went on while the transaction was on its way: the same request may well succeed.
+        // The ledger changed while the transaction was in flight, so a retry is likely to succeed.
         Reason.EWrongNonce or Reason.EExpiredTransaction or Reason.EInvalidExpiry => ErrorStatus.Unavailable,
         Reason.EIncorrectEpoch or Reason.ENotEnoughStake or Reason.EInvalidBitmap => ErrorStatus.Unavailable,
-        // The gateway sent what no ledger takes.
+        // The gateway built an invalid transaction.
         Reason.EInvalidSignature or Reason.EUnknownCommand or Reason.EWrongNetwork or Reason.ETransactionTooLarge => ErrorStatus.Internal,
         SubmissionRefusals.JournalFull => ErrorStatus.Unavailable,
         _ => ErrorStatus.FailedPrecondition,

@@ -12,45 +12,47 @@ namespace Walrus.Gateway.Publishing;
 /// <summary>Finds space for a blob that is about to be registered.</summary>
 internal interface ISpaceSource
 {
-    /// <summary>Calls <paramref name="register"/> with commands that make a reservation of this size, until it succeeds.</summary>
+    /// <summary>
+    /// Calls <paramref name="register"/> with commands that create a reservation of the given size, and retries until it succeeds.
+    /// </summary>
     Task<T> UseAsync<T>(ulong size, Func<TransactionBuilder, ObjectArgument, Task<T>> register);
 }
 
 /// <summary>The parameters of a store (HTTP API 5.1).</summary>
 internal sealed record StoreRequest
 {
-    /// <summary>Names of the query's parameters.</summary>
+    /// <summary>The names of the query parameters.</summary>
     public static readonly string[] Parameters =
         ["epochs", "permanent", "deletable", "send_object_to", "share", "force", "reuse_resources", "encoding_type", "quilt_version"];
 
-    /// <summary>Lifetime in epochs from the current one.</summary>
+    /// <summary>The lifetime in epochs, counted from the current epoch.</summary>
     public required uint Epochs { get; init; }
 
-    /// <summary>Not deletable; deletable is the default.</summary>
+    /// <summary>Whether the blob is permanent. Blobs are deletable by default.</summary>
     public required bool Permanent { get; init; }
 
-    /// <summary>Account that receives the blob object.</summary>
+    /// <summary>The account that receives the blob object.</summary>
     public required Address? Receiver { get; init; }
 
-    /// <summary>Wrap the blob object so that any account can extend it.</summary>
+    /// <summary>Whether to share the blob object so that any account can extend it.</summary>
     public required bool Share { get; init; }
 
-    /// <summary>Store even when a sufficient permanent copy is certified.</summary>
+    /// <summary>Whether to store the blob even if a sufficient permanent copy is already certified.</summary>
     public required bool Force { get; init; }
 
-    /// <summary>Use storage and registered blobs that the publisher's account owns.</summary>
+    /// <summary>Whether to reuse storage and registered blobs that the publisher's account owns.</summary>
     public required bool ReuseResources { get; init; }
 
-    /// <summary>Provides the reservation for a new blob object; null buys one.</summary>
+    /// <summary>Provides the reservation for a new blob object. If it is null, a reservation is purchased.</summary>
     public ISpaceSource? Space { get; init; }
 
-    /// <summary>Attributes that the new blob object gets.</summary>
+    /// <summary>The attributes to set on the new blob object.</summary>
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
-    /// <summary>Tells a retry from another store of the same bytes. It is also one of the <see cref="Attributes"/>.</summary>
+    /// <summary>Distinguishes a retry from another store of the same content. It is also included in <see cref="Attributes"/>.</summary>
     public IdempotencyKey? Key { get; init; }
 
-    /// <summary>A hash that is equal, at every gateway, for stores of a blob that may share one result.</summary>
+    /// <summary>Returns a hash that is the same on every gateway for stores of a blob that may share one result.</summary>
     public string Fingerprint(Address account, Epoch epoch, bool burns)
     {
         BcsWriter writer = new(128);
@@ -64,13 +66,13 @@ internal sealed record StoreRequest
         return Convert.ToBase64String(SHA256.HashData(writer.Written.Span));
     }
 
-    /// <summary>Reads the strict query of <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c>.</summary>
+    /// <summary>Parses the query of <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c>, and rejects unknown parameters.</summary>
     /// <exception cref="RefusalException">
     /// A parameter is unknown, repeated or malformed, or both permanent and deletable are set.
     /// </exception>
     public static StoreRequest Parse(IQueryCollection query) => Parse(QueryReader.Strict(query, Parameters));
 
-    /// <summary>As the other overload, of a query that may have more.</summary>
+    /// <summary>Parses the store parameters from a query that may contain other parameters too.</summary>
     public static StoreRequest Parse(QueryReader read)
     {
         bool permanent = read.Flag("permanent") ?? false;

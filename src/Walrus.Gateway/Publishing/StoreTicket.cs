@@ -10,12 +10,17 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>The moment a request arrived, before its body. It shares the result of an equal store that finishes later.</summary>
-/// <param name="Timestamp">By this process's steady clock.</param>
-/// <param name="Height">By this process's copy of the ledger.</param>
+/// <summary>
+/// The time at which a request's headers arrived. A request shares the result of an identical store that finishes after this.
+/// </summary>
+/// <param name="Timestamp">A timestamp from this process's monotonic clock.</param>
+/// <param name="Height">The height of this process's ledger replica.</param>
 internal readonly record struct Arrival(long Timestamp, ulong Height);
 
-/// <summary>One store's place at the blob's grain: it joins, waits, and then either has the result of an equal store or leads.</summary>
+/// <summary>
+/// Coordinates a store with the blob's grain. The store joins and waits, and then either shares the result of an identical store or becomes
+/// the leader.
+/// </summary>
 internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica replica, TimeProvider time, ILogger logger)
 {
     private const string NoQuorum = "INSUFFICIENT_CONFIRMATIONS";
@@ -43,10 +48,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     /// <summary>Whether the object is burned once it is certified.</summary>
     public required bool Burns { get; init; }
 
-    /// <summary>Whether the store has the lead, which only <see cref="LeadAsync"/> gives up.</summary>
+    /// <summary>Whether this store is the leader. Only <see cref="LeadAsync"/> releases the leadership.</summary>
     public bool Leads { get; private set; }
 
-    /// <summary>Objects of other stores that have finished.</summary>
+    /// <summary>The objects that belong to other completed stores.</summary>
     public ObjectId[] Taken { get; private set; } = [];
 
     public BlobId Blob => Metadata.BlobId;
@@ -57,12 +62,12 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns),
         time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
 
-    /// <summary>Returns the result of an equal store; null if this one <see cref="Leads"/> or has to ask again.</summary>
-    /// <exception cref="RefusalException">An equal store has failed.</exception>
+    /// <summary>Returns the result of an identical store, or null if this store <see cref="Leads"/> or must call again.</summary>
+    /// <exception cref="RefusalException">An identical store has failed.</exception>
     public async Task<PublishOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        // Most stores lead at once, so the two round trips can overlap.
+        // Most stores become the leader immediately, so catch up with the ledger in parallel with the join.
         _catchingUp = wait ? null : replica.RequireKnownBlocksAsync(cancellationToken);
         _catchingUp?.Ignore();
         StoreTurn turn = await TakeTurnAsync(wait);
@@ -80,7 +85,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>
-    /// Catches up with the ledger before a plan. The catch-up that ran beside the join counts once, unless another store came first.
+    /// Catches up with the ledger before planning. The catch-up that ran during the join is reused once, unless another store finished
+    /// first.
     /// </summary>
     /// <exception cref="LedgerBehindException">The ledger's state is unknown.</exception>
     public Task RequireCaughtUpAsync(CancellationToken cancellationToken)
@@ -89,7 +95,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireKnownBlocksAsync(cancellationToken);
     }
 
-    /// <summary>Runs the store while it renews the lease, then reports to the grain.</summary>
+    /// <summary>Runs the store while renewing the lease, and then reports the result to the grain.</summary>
     public async Task<PublishOutcome> LeadAsync(Func<Task<PublishOutcome>> store)
     {
         PeriodicTimer timer = new(RenewalPeriod, time);
@@ -105,7 +111,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         }
         catch (Exception slow) when (slow is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
         {
-            // Otherwise each waiting store would run into the same timeout, one after the other.
+            // Share the failure. Otherwise each waiting store would hit the same timeout in turn.
             result =
                 new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
             throw;
@@ -119,8 +125,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>
-    /// A claim says how old the request was when it was sent. If it was slow to arrive, as a forwarded one is, the grain may take a result
-    /// for older than the request. A second claim goes there directly.
+    /// Joins the grain. A claim carries the request's age at the time of sending. If the claim is delayed, for example by forwarding, the
+    /// grain may wrongly treat a result as older than the request. A second claim is then sent, which reaches the grain directly.
     /// </summary>
     private async Task<StoreTurn> TakeTurnAsync(bool wait)
     {
@@ -133,7 +139,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             await NotifyAsync(() => grain.FinishAsync(Claim, null));
         return turn;
 
-        // An abandoned call could be given the lead and block the blob until the lease expires.
+        // Do not cancel this call. An abandoned call could become the leader and block the blob until its lease expires.
         Task<StoreTurn> AskAsync() => LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
     }
 

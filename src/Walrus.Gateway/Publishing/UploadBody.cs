@@ -9,8 +9,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The body of a request on its way into a spool. An answer that is given before all of it was read ends the connection: the rest of
-/// the body would otherwise have to be received, however long it is, before the next request.
+/// Copies a request body to a spool. If the response starts before the body has been read completely, the connection is closed. Otherwise
+/// the server would have to receive the rest of the body, however long, before the next request.
 /// </summary>
 internal sealed class UploadBody
 {
@@ -20,22 +20,22 @@ internal sealed class UploadBody
     public UploadBody(HttpContext http)
     {
         _http = http;
-        // The endpoint has a limit of its own, whose answer explains it.
+        // The endpoint enforces its own limit and returns a more helpful error.
         ServerBodyLimit.Lift(http);
         http.Response.OnStarting(static state => ((UploadBody)state).CloseUnlessRead(), this);
     }
 
-    /// <summary>Reads the body, however slowly it comes.</summary>
-    /// <exception cref="RefusalException">It exceeds the limit, or pauses for too long.</exception>
-    /// <exception cref="SpoolFullException">There is no room for it.</exception>
+    /// <summary>Reads the body without enforcing a minimum data rate.</summary>
+    /// <exception cref="RefusalException">The body exceeds the limit, or the client is idle for too long.</exception>
+    /// <exception cref="SpoolFullException">The spool has no room for the body.</exception>
     public Task CopyToAsync(BlobSpool spool, BodyLimit limit, TimeSpan silence, TimeProvider time) =>
         CopyToAsync(spool.WriteAsync, 0, limit, silence, time);
 
-    /// <summary>As the other overload, into anything that takes bytes.</summary>
-    /// <param name="write">Takes them.</param>
-    /// <param name="length">Bytes of the body that came before.</param>
-    /// <param name="limit">Most bytes of the whole body.</param>
-    /// <param name="silence">How long it may pause.</param>
+    /// <summary>Copies the body to a callback.</summary>
+    /// <param name="write">Receives the bytes.</param>
+    /// <param name="length">The number of bytes that were received in earlier parts.</param>
+    /// <param name="limit">The maximum size of the whole body.</param>
+    /// <param name="silence">How long the client may be idle.</param>
     /// <param name="time">The clock.</param>
     public async Task CopyToAsync(
         Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length, BodyLimit limit, TimeSpan silence, TimeProvider time)
@@ -57,7 +57,7 @@ internal sealed class UploadBody
             }
             finally
             {
-                // Also before a refusal: the server cannot continue with a reader that is in use.
+                // Advance even on failure, because the server cannot continue while a read is outstanding.
                 reader.AdvanceTo(read.Buffer.End);
             }
 
@@ -87,13 +87,13 @@ internal sealed class UploadBody
     }
 }
 
-/// <summary>Largest body of <c>PUT /v1/blobs</c>, and the message for a client that exceeds it (HTTP API 3).</summary>
+/// <summary>The maximum body size of <c>PUT /v1/blobs</c>, and the message for a client that exceeds it (HTTP API 3).</summary>
 internal sealed class BodyLimit(long bytes, RedStuffParameters parameters)
 {
     /// <summary>The limit in bytes.</summary>
     public long Bytes { get; } = Math.Min(bytes, parameters.MaxBlobSize);
 
-    /// <summary>One line that names the limit and the smallest usual network that would take the blob.</summary>
+    /// <summary>Returns a one-line message with the limit and the smallest common shard count that could store the blob.</summary>
     public string Explain(long? size)
     {
         string limit = Bytes < parameters.MaxBlobSize

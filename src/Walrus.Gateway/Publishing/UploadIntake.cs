@@ -5,21 +5,21 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// Takes in bodies: so many at a time, and as many bytes as the spool has room for. Nothing else is held while a client sends.
+/// Receives request bodies, limited by a concurrency limit and by the spool's capacity. No other resources are held while a client sends.
 /// </summary>
 internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, ConcurrencyLimiter limiter, TimeSpan silence, TimeProvider time)
 {
     private const int LargestInMemory = 32 << 20;
 
-    /// <summary>Most bytes of a body, or of the parts of one.</summary>
+    /// <summary>The maximum size of a body, or of all its parts together.</summary>
     public long MaxBytes => limit.Bytes;
 
-    /// <summary>The request's body, once all of it is here.</summary>
+    /// <summary>Receives the whole request body.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="body">Its body.</param>
-    /// <param name="admit">Refuses by throwing, when there is room and before anything is sent.</param>
-    /// <exception cref="RefusalException">It is too long, comes too slowly, or there are too many.</exception>
-    /// <exception cref="SpoolFullException">There is no room for it.</exception>
+    /// <param name="body">The request's body.</param>
+    /// <param name="admit">A check that can throw to reject the request. It runs after admission and before the body is read.</param>
+    /// <exception cref="RefusalException">The body is too large or too slow, or there are too many uploads.</exception>
+    /// <exception cref="SpoolFullException">The spool has no room for the body.</exception>
     public async Task<Upload> ReceiveAsync(HttpContext http, UploadBody body, Func<ValueTask>? admit = null)
     {
         long? announced = http.Request.ContentLength;
@@ -40,22 +40,22 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
         }
     }
 
-    /// <summary>Takes in a part of a body.</summary>
+    /// <summary>Receives one part of a body.</summary>
     /// <param name="body">The part.</param>
-    /// <param name="write">Keeps it.</param>
-    /// <param name="length">Bytes that came before.</param>
-    /// <exception cref="RefusalException">The whole is too long, comes too slowly, or there are too many.</exception>
-    /// <exception cref="SpoolFullException">There is no room for it.</exception>
+    /// <param name="write">Stores the bytes.</param>
+    /// <param name="length">The number of bytes that were received in earlier parts.</param>
+    /// <exception cref="RefusalException">The whole body is too large, the part is too slow, or there are too many uploads.</exception>
+    /// <exception cref="SpoolFullException">The spool has no room for the part.</exception>
     public async Task AppendAsync(UploadBody body, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length)
     {
         using IDisposable lease = Enter();
         await body.CopyToAsync(write, length, limit, silence, time);
     }
 
-    /// <summary>Refuses a body that has no chance before it is sent.</summary>
-    /// <param name="announced">Its length, if the client has said so.</param>
-    /// <exception cref="RefusalException">It is too long.</exception>
-    /// <exception cref="SpoolFullException">There is no room for it.</exception>
+    /// <summary>Rejects a body that cannot fit, before the client sends it.</summary>
+    /// <param name="announced">The body's length, if the client declared it.</param>
+    /// <exception cref="RefusalException">The body is too large.</exception>
+    /// <exception cref="SpoolFullException">The spool has no room for the body.</exception>
     public void RequireRoom(long? announced)
     {
         if (announced > limit.Bytes)
@@ -68,7 +68,7 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
             StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
 }
 
-/// <summary>A body that is here; disposing makes room for another.</summary>
+/// <summary>A fully received body. Disposing it frees its space and its upload slot.</summary>
 internal sealed class Upload(IDisposable lease, BlobSpool spool) : IAsyncDisposable
 {
     public BlobSpool Spool => spool;

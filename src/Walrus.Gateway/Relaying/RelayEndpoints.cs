@@ -16,7 +16,7 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
 {
     public void Map(IEndpointRouteBuilder routes, RequestTally stores)
     {
-        // This relay takes no tip.
+        // This relay does not require a tip.
         routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http =>
             http.JsonAsync(static json => json.WriteStringValue("no_tip")));
         routes.MapPost("/v1/blob-upload-relay", stores.Count(StoreAsync));

@@ -9,8 +9,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Relaying;
 
 /// <summary>A request to the relay (HTTP API 8).</summary>
-/// <param name="Blob">What the body must encode to.</param>
-/// <param name="Persistence">How the client registered it.</param>
+/// <param name="Blob">The blob id that the body must encode to.</param>
+/// <param name="Persistence">Whether the client registered the blob as permanent or deletable.</param>
 internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
 {
     private const int NonceBytes = 32;
@@ -25,7 +25,7 @@ internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
         if (read.Text("encoding_type") is { } encoding
             && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
-        // No tip is asked for, so that a proof of one is not needed; a malformed one shows a mistake all the same.
+        // No tip is required, so the proof of a tip is optional. It is still validated, because a malformed one indicates a mistake.
         if (read.Text("tx_id") is { } transaction && !TransactionDigest.TryParse(transaction, out _))
             throw RefusalException.Malformed($"query parameter 'tx_id' must be a transaction digest, not '{transaction}'");
         if (read.Text("nonce") is { } nonce && !IsNonce(nonce))
@@ -35,7 +35,7 @@ internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
             read.Text("deletable_blob_object") is { } text ? BlobPersistence.Deletable(ParseObject(text)) : BlobPersistence.Permanent);
     }
 
-    /// <summary>The refusal for a blob that is not registered as the request says. Clients of the relay expect 500.</summary>
+    /// <summary>Creates the error for a blob that is not registered as the request claims. Relay clients expect status 500.</summary>
     public RefusalException NotRegistered() => new(StatusCodes.Status500InternalServerError, Persistence.DeletableObject is { } deletable
         ? $"blob {Blob} is not registered as the deletable object {deletable}"
         : $"blob {Blob} is not registered as permanent; name the object of a deletable one in deletable_blob_object");

@@ -12,7 +12,8 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Gateway.Relaying;
 
 /// <summary>
-/// Encodes blobs that clients have registered, brings them to the nodes and returns the certificate; the client certifies (HTTP API 8).
+/// Encodes blobs that clients have registered, uploads them to the nodes and returns the certificate. The client then certifies the blob
+/// (HTTP API 8).
 /// </summary>
 internal sealed partial class UploadRelay(
     LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, ConcurrencyLimiter limiter, ILogger<UploadRelay> logger,
@@ -20,8 +21,8 @@ internal sealed partial class UploadRelay(
 {
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
-    /// <summary>Refuses what no node would confirm. It needs no body, so that none is sent for nothing.</summary>
-    /// <exception cref="RefusalException">The blob is not registered in this way, or is blocked.</exception>
+    /// <summary>Rejects a blob that no node would confirm. This runs before the body is received, to avoid a wasted upload.</summary>
+    /// <exception cref="RefusalException">The blob is not registered as requested, or is blocked.</exception>
     /// <exception cref="LedgerBehindException">The replica is too far behind to tell.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellationToken)
     {
@@ -34,8 +35,8 @@ internal sealed partial class UploadRelay(
             throw request.NotRegistered();
     }
 
-    /// <summary>The quorum's confirmations.</summary>
-    /// <exception cref="RefusalException">The body is another blob.</exception>
+    /// <summary>Uploads the blob and returns the confirmations of a quorum.</summary>
+    /// <exception cref="RefusalException">The body does not match the blob id.</exception>
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed.</exception>
     public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellationToken)
     {

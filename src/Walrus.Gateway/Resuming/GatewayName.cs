@@ -3,15 +3,15 @@ using System.Text;
 
 namespace Walrus.Gateway.Resuming;
 
-/// <summary>Finds a gateway of the cluster by its name; null if it is down.</summary>
+/// <summary>Returns the URL of the cluster's gateway with the given name, or null if that gateway is down.</summary>
 public delegate Uri? FindGateway(string name);
 
-/// <summary>The name of a gateway in its cluster. The uploads that it has begin with it, so that the others find them.</summary>
+/// <summary>A gateway's name within its cluster. Upload ids start with this name, so that other gateways can locate the upload.</summary>
 public static class GatewayName
 {
     internal const int Length = 8;
 
-    /// <summary>The name of the gateway of this machine whose uploads are kept in a folder. It is the same after a restart.</summary>
+    /// <summary>Derives the name from the machine name and the spool folder, so that it is stable across restarts.</summary>
     public static string Of(string spoolFolder) =>
         Convert.ToHexStringLower(
             SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.MachineName}:{Path.GetFullPath(spoolFolder)}")))[..Length];

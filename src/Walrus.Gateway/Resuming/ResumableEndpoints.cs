@@ -13,8 +13,9 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// Uploads that continue after a broken connection or a crash of either side. <c>PUT /v1/blobs</c> with <c>Upload-Complete: ?0</c> starts
-/// one, its <c>Location</c> takes the rest with <c>PATCH</c>, and the last part is answered like any other store.
+/// Implements uploads that can resume after a lost connection or a crash on either side. <c>PUT /v1/blobs</c> with <c>Upload-Complete:
+/// ?0</c> starts an upload, and the remaining parts are sent to its <c>Location</c> with <c>PATCH</c>. The last part gets the same response
+/// as any other store.
 /// </summary>
 internal sealed class ResumableEndpoints(
     Publisher publisher, UploadIntake intake, ResumableUploads uploads, StoreGuard guard, TokenGate? gate, UploadForwarder? others = null)
@@ -24,7 +25,7 @@ internal sealed class ResumableEndpoints(
     public void Map(IEndpointRouteBuilder routes, RequestTally stores)
     {
         routes.MapPatch(Route, stores.Count(AppendAsync));
-        // Some proxies make GET of HEAD.
+        // Some proxies convert HEAD to GET.
         routes.MapMethods(Route, [HttpMethods.Get, HttpMethods.Head], (RequestDelegate)DescribeAsync);
         routes.MapDelete(Route, (RequestDelegate)CancelAsync);
         routes.MapMethods("/v1/blobs", [HttpMethods.Options], http =>
@@ -34,10 +35,10 @@ internal sealed class ResumableEndpoints(
         });
     }
 
-    /// <summary>Whether a store is to be the beginning of a resumable upload.</summary>
+    /// <summary>Returns whether the request starts a resumable upload.</summary>
     public static bool IsFirstPart(HttpRequest request) => UploadHeaders.IsLast(request) == false;
 
-    /// <summary>Takes the first part, which may be empty, and answers with the place for the others.</summary>
+    /// <summary>Receives the first part, which may be empty, and responds with the location for the remaining parts.</summary>
     public Task BeginAsync(HttpContext http, UploadBody body) => ExplainAsync(http, async () =>
     {
         UploadHeaders.SetLimit(http.Response, intake.MaxBytes, ResumableUpload.EmptyRetention);
@@ -113,7 +114,7 @@ internal sealed class ResumableEndpoints(
         UploadHeaders.SetLimit(http.Response, intake.MaxBytes, upload.TimeLeft);
     }
 
-    /// <summary>Notes what the client says of the whole length, which has to agree with what it said before.</summary>
+    /// <summary>Records the total length that the client declares, which must match any earlier declaration.</summary>
     private static void NoteLength(HttpRequest request, ResumableUpload upload, long offset, bool isLast)
     {
         long?[] said =
@@ -129,7 +130,7 @@ internal sealed class ResumableEndpoints(
 
     private async Task ReceiveAsync(HttpContext http, UploadBody body, ResumableUpload upload, UploadTurn turn)
     {
-        // Also cancelled when the client comes again while this connection still seems alive.
+        // This token is also canceled if the client reconnects while this connection still appears to be open.
         http.RequestAborted = turn.Ended;
         try
         {
@@ -153,7 +154,7 @@ internal sealed class ResumableEndpoints(
         IdempotencyKey key = new(upload.Record.Key);
         StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
         request = request with { Key = key, Attributes = key.AddTo(BlobAttributes.From(upload.Record.Attributes)) };
-        // A refusal is the answer of the store. What may pass leaves the upload open: an empty last part tries again.
+        // A permanent error is the store's final response. A transient error leaves the upload open, and an empty last part retries it.
         http.Response.OnStarting(() =>
         {
             UploadHeaders.SetComplete(
@@ -163,7 +164,7 @@ internal sealed class ResumableEndpoints(
         upload.IsComplete = true;
         try
         {
-            // It continues without its client, which finds the answer when it returns.
+            // The store continues if the client disconnects. The client gets the result when it reconnects.
             PublishOutcome outcome = await publisher.StoreAsync(turn, request, publisher.Now(), CancellationToken.None);
             turn.End(
                 PublishOutcomeJson.CodeOf(outcome),
@@ -198,7 +199,7 @@ internal sealed class ResumableEndpoints(
         });
     }
 
-    /// <summary>Answers what does not fit with problem details (RFC 9457), as clients of the draft expect.</summary>
+    /// <summary>Reports an inconsistent request as problem details (RFC 9457), as clients of the IETF draft expect.</summary>
     private static async Task ExplainAsync(HttpContext http, Func<Task> work)
     {
         try

@@ -6,18 +6,18 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// A body that comes in several requests, one at a time. A later request takes the place of an earlier: a client that comes again has lost
-/// the connection that the server may still believe in.
+/// A body that is uploaded in several sequential requests. A new request cancels the current one, because a client that reconnects has lost
+/// a connection that the server may still consider open.
 /// </summary>
 [SuppressMessage(
     "Reliability", "CA1001",
     Justification = "Requests may still wait for a turn when the upload is given up; a semaphore without a wait handle holds nothing.")]
 internal sealed class ResumableUpload(string id, UploadRecord record, UploadFiles files, SpoolSpace space, TimeProvider time)
 {
-    /// <summary>How long an upload waits for its client.</summary>
+    /// <summary>How long an idle upload is retained.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
-    /// <summary>How long one waits that has no bytes yet.</summary>
+    /// <summary>How long an idle upload is retained if it has no data yet.</summary>
     public static readonly TimeSpan EmptyRetention = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
@@ -25,22 +25,22 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     private CancellationTokenSource? _present;
     private int _waiting;
 
-    /// <summary>The name in its URL: any client that knows it can continue the upload.</summary>
+    /// <summary>The id in the upload's URL. Any client that knows it can continue the upload.</summary>
     public string Id => id;
 
-    /// <summary>Its persistent state, apart from its bytes.</summary>
+    /// <summary>The upload's persistent state, excluding its content.</summary>
     public UploadRecord Record { get; private set; } = record;
 
     /// <summary>Whether the client has sent everything.</summary>
     public bool IsComplete { get; set; } = record.Status is not null;
 
-    /// <summary>How long it still waits for its client.</summary>
+    /// <summary>The time until the idle upload expires.</summary>
     public TimeSpan TimeLeft => Record.LastUsed + (Record.Received == 0 ? EmptyRetention : Retention) - time.GetUtcNow();
 
-    /// <summary>Whether no request works on it.</summary>
+    /// <summary>Whether no request is currently using the upload.</summary>
     public bool IsIdle => _free.CurrentCount > 0;
 
-    /// <summary>Ends the request that waits for bytes, if there is one, and takes over.</summary>
+    /// <summary>Acquires exclusive access to the upload, and cancels any request that is still receiving data.</summary>
     public async Task<UploadTurn> TakeAsync(CancellationToken client)
     {
         Announce(1);
@@ -56,14 +56,14 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
         lock (_lock)
         {
             _present = CancellationTokenSource.CreateLinkedTokenSource(client);
-            // Another came while this one was let in.
+            // Another request arrived while this one was acquiring the lock.
             if (_waiting > 0)
                 _present.Cancel();
             return new UploadTurn(this, files.OpenBody(id), space, _present.Token);
         }
     }
 
-    /// <summary>The turn has ended.</summary>
+    /// <summary>Releases exclusive access to the upload.</summary>
     public void Release()
     {
         lock (_lock)
@@ -75,14 +75,14 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
         _free.Release();
     }
 
-    /// <summary>Keeps another record.</summary>
+    /// <summary>Replaces the record and saves it.</summary>
     public void Save(UploadRecord changed)
     {
         Record = changed with { LastUsed = time.GetUtcNow() };
         files.Save(id, Record);
     }
 
-    /// <summary>Notes how long the whole body is; kept with the next bytes.</summary>
+    /// <summary>Records the total length. It is saved together with the next data.</summary>
     public void NoteLength(long length) => Record = Record with { Length = length };
 
     private void Announce(int change)
@@ -90,70 +90,70 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
         lock (_lock)
         {
             _waiting += change;
-            // Asynchronous, so that the cancelled request does not continue under the lock.
+            // Cancel asynchronously, so that the canceled request does not continue under the lock.
             if (change > 0)
                 _ = _present?.CancelAsync();
         }
     }
 }
 
-/// <summary>The persistent state of a resumable upload, apart from its bytes.</summary>
+/// <summary>The persistent state of a resumable upload, excluding its content.</summary>
 internal sealed record UploadRecord
 {
-    /// <summary>The format that this program writes and reads.</summary>
+    /// <summary>The format version that this program reads and writes.</summary>
     public const int CurrentVersion = 1;
 
     public int Version { get; init; } = CurrentVersion;
 
-    /// <summary>Query of the request that began it: how the blob is to be stored.</summary>
+    /// <summary>The query string of the first request, which contains the store parameters.</summary>
     public required string Query { get; init; }
 
     /// <summary>The file name and content type from that request, as attributes of the blob object.</summary>
     public KeyValuePair<string, string>[] Attributes { get; init; } = [];
 
-    /// <summary>Makes the store of this upload one store, however often it is tried.</summary>
+    /// <summary>The idempotency key, which makes all attempts to store this upload count as one store.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Bytes of the whole body, if the client has said so.</summary>
+    /// <summary>The total size of the body, if the client has declared it.</summary>
     public long? Length { get; init; }
 
-    /// <summary>Bytes that survive a loss of power.</summary>
+    /// <summary>The number of bytes that have been received and flushed to disk.</summary>
     public long Received { get; init; }
 
-    /// <summary>When the client was last here.</summary>
+    /// <summary>The time of the client's last activity.</summary>
     public DateTimeOffset LastUsed { get; init; }
 
-    /// <summary>Status of the store's answer; null until there is one.</summary>
+    /// <summary>The status code of the store's response, or null until the store has completed.</summary>
     public int? Status { get; init; }
 
-    /// <summary>Body of the store's answer.</summary>
+    /// <summary>The body of the store's response.</summary>
     public string? Answer { get; init; }
 }
 
 /// <summary>
-/// One request's access to an upload: it appends bytes, or reads all of them. Dispose it, so that the next gets its turn.
+/// One request's exclusive access to an upload, for appending or reading its content. Dispose it to let the next request proceed.
 /// </summary>
 /// <param name="upload">The upload.</param>
-/// <param name="body">Its bytes.</param>
-/// <param name="space">What they take room from.</param>
-/// <param name="ended">Cancelled when the client has gone, or comes again.</param>
+/// <param name="body">The file that contains the upload's content.</param>
+/// <param name="space">The disk quota that the content counts against.</param>
+/// <param name="ended">A token that is canceled when the client disconnects or reconnects.</param>
 internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, SpoolSpace space, CancellationToken ended)
     : IBlobSource, IDisposable
 {
-    // How much a crash of this process can make a client send again.
+    // The maximum number of bytes that a client must resend after this process crashes.
     private const long SyncStep = 16 << 20;
 
-    /// <summary>Cancelled when the client has gone, or comes again.</summary>
+    /// <summary>A token that is canceled when the client disconnects or reconnects.</summary>
     public CancellationToken Ended => ended;
 
-    /// <summary>Bytes that are here.</summary>
+    /// <summary>The number of bytes received so far.</summary>
     public long Length { get; private set; } = upload.Record.Received;
 
-    /// <summary>Whether more came than the client announced. Nothing of that is kept.</summary>
+    /// <summary>Whether the client sent more than it declared. The excess is discarded.</summary>
     public bool IsTooLong { get; private set; }
 
     /// <summary>Appends bytes.</summary>
-    /// <exception cref="SpoolFullException">There is no room for them.</exception>
+    /// <exception cref="SpoolFullException">The spool has no room for the bytes.</exception>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         IsTooLong |= Length + bytes.Length > upload.Record.Length;
@@ -175,14 +175,14 @@ internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, Sp
             Save();
     }
 
-    /// <summary>Makes durable what is here.</summary>
+    /// <summary>Flushes the received bytes to disk and saves the record.</summary>
     public void Save()
     {
         RandomAccess.FlushToDisk(body);
         upload.Save(upload.Record with { Received = Length });
     }
 
-    /// <summary>Keeps the answer instead of the bytes.</summary>
+    /// <summary>Saves the store's response and discards the content.</summary>
     public void End(int status, string answer)
     {
         upload.Save(upload.Record with { Received = Length, Status = status, Answer = answer });
@@ -203,7 +203,7 @@ internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, Sp
 
     public void Dispose()
     {
-        // What could not be kept.
+        // Release the space of any bytes that were not saved.
         space.GiveDisk(Length - upload.Record.Received);
         body.Dispose();
         upload.Release();

@@ -4,10 +4,10 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Resuming;
 
-/// <summary>The uploads that were started and not yet forgotten, those of an earlier process included.</summary>
+/// <summary>Tracks the resumable uploads that have not been removed yet, including those started by a previous process.</summary>
 internal sealed class ResumableUploads
 {
-    /// <summary>Digits of an upload's id after the name of its gateway.</summary>
+    /// <summary>The number of hex digits that follow the gateway's name in an upload id.</summary>
     public const int IdLength = 32;
 
     private readonly ConcurrentDictionary<string, ResumableUpload> _uploads = new(StringComparer.Ordinal);
@@ -16,10 +16,10 @@ internal sealed class ResumableUploads
     private readonly SpoolSpace _space;
     private readonly TimeProvider _time;
 
-    /// <summary>The uploads of a folder.</summary>
-    /// <param name="folder">Where they rest.</param>
-    /// <param name="gateway">The name of this gateway, which theirs begin with.</param>
-    /// <param name="space">What their bytes take room from.</param>
+    /// <summary>Loads the uploads from a folder.</summary>
+    /// <param name="folder">The folder in which uploads are stored.</param>
+    /// <param name="gateway">The name of this gateway, which is the prefix of upload ids.</param>
+    /// <param name="space">The disk quota that uploads count against.</param>
     /// <param name="time">The clock.</param>
     public ResumableUploads(string folder, string gateway, SpoolSpace space, TimeProvider time)
     {
@@ -31,7 +31,7 @@ internal sealed class ResumableUploads
         }
     }
 
-    /// <summary>Begins one.</summary>
+    /// <summary>Starts a new upload.</summary>
     public ResumableUpload Begin(UploadRecord record)
     {
         Forget();
@@ -43,7 +43,7 @@ internal sealed class ResumableUploads
 
     public ResumableUpload? Find(string? id) => id is not null && _uploads.TryGetValue(id, out ResumableUpload? upload) ? upload : null;
 
-    /// <summary>Gives one up.</summary>
+    /// <summary>Removes an upload and deletes its files.</summary>
     public void Remove(ResumableUpload upload)
     {
         if (!_uploads.TryRemove(upload.Id, out _))
@@ -52,7 +52,7 @@ internal sealed class ResumableUploads
         _space.GiveDisk(BytesOf(upload.Record));
     }
 
-    /// <summary>Gives up those whose client has not come for long.</summary>
+    /// <summary>Removes the idle uploads that have expired.</summary>
     private void Forget()
     {
         foreach (ResumableUpload upload in _uploads.Values)
@@ -62,6 +62,6 @@ internal sealed class ResumableUploads
         }
     }
 
-    /// <summary>Bytes on disk: once there is an answer, none.</summary>
+    /// <summary>Returns an upload's size on disk, which is zero once the store has completed.</summary>
     private static long BytesOf(UploadRecord record) => record.Status is null ? record.Received : 0;
 }

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// Where the other parts of an upload go. <c>Location</c> is a query on the address that took the first part: it holds below whatever path
-/// a proxy serves the gateway at, and also where a script appends it to the gateway's address.
+/// The address for the remaining parts of an upload. <c>Location</c> is only a query string, relative to the first request's URL. It
+/// therefore works under any path prefix that a proxy adds, and when a script appends it to the gateway's address.
 /// </summary>
 public static class UploadAddress
 {
@@ -14,7 +14,7 @@ public static class UploadAddress
 
     internal static string LocationOf(string upload) => $"?{Parameter}={upload}";
 
-    /// <summary>Leads requests with such a query to the upload. Call it before routing.</summary>
+    /// <summary>Rewrites requests that have an upload query to the upload's route. Call this before routing.</summary>
     public static IApplicationBuilder UseUploadAddresses(this IApplicationBuilder app)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -26,7 +26,9 @@ public static class UploadAddress
         });
     }
 
-    /// <summary>Nothing else takes <c>PATCH</c>, and <c>curl -T</c> appends the name of its file to an address without a path.</summary>
+    /// <summary>
+    /// Matches <c>PATCH</c> on any path, because no other route uses it and <c>curl -T</c> appends the file name to a URL without a path.
+    /// </summary>
     private static bool MayBeForUpload(HttpRequest request) => HttpMethods.IsPatch(request.Method)
         || (request.Path.Value is "/" or "/v1/blobs"
             && (HttpMethods.IsHead(request.Method) || HttpMethods.IsGet(request.Method) || HttpMethods.IsDelete(request.Method)));

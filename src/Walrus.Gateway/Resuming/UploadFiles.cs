@@ -4,15 +4,15 @@ using Walrus.Core.Files;
 
 namespace Walrus.Gateway.Resuming;
 
-/// <summary>The two files of every resumable upload: its record, replaced whole, and its bytes. Both survive a loss of power.</summary>
-/// <param name="folder">Made when it is needed.</param>
+/// <summary>Manages the two durable files of each resumable upload: its record, which is replaced atomically, and its content.</summary>
+/// <param name="folder">The folder, which is created on demand.</param>
 internal sealed class UploadFiles(string folder)
 {
     private const string RecordExtension = ".json";
     private const string BodyExtension = ".body";
     private const string NewExtension = ".new";
 
-    /// <summary>The uploads that an earlier process left. Those without a readable record are removed.</summary>
+    /// <summary>Loads the uploads that a previous process left. Uploads without a readable record are deleted.</summary>
     public IEnumerable<(string Id, UploadRecord Record)> Load()
     {
         if (!Directory.Exists(folder))
@@ -31,7 +31,7 @@ internal sealed class UploadFiles(string folder)
             File.Delete(path);
     }
 
-    /// <summary>Opens the bytes of an upload, which are none at first.</summary>
+    /// <summary>Opens an upload's content file, and creates it if necessary.</summary>
     public SafeFileHandle OpenBody(string id) =>
         File.OpenHandle(
             BodyOf(id), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, FileOptions.Asynchronous);
@@ -53,7 +53,7 @@ internal sealed class UploadFiles(string folder)
 
     public void Delete(string id)
     {
-        // Bytes without a record are removed at the next start.
+        // Delete the record first, because a content file without a record is cleaned up at the next start.
         File.Delete(RecordOf(id));
         File.Delete(BodyOf(id));
     }

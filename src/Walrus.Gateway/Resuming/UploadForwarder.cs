@@ -14,9 +14,9 @@ internal delegate void TrustGateways(SocketsHttpHandler handler);
 /// The bytes stay where the first part arrived, but a load balancer may send later parts anywhere.
 /// </summary>
 /// <param name="self">The name of this gateway.</param>
-/// <param name="find">Finds the others.</param>
-/// <param name="intake">Takes in the parts that pass through.</param>
-/// <param name="trust">Null to trust the system's authorities.</param>
+/// <param name="find">Finds the other gateways.</param>
+/// <param name="intake">Receives the parts that are forwarded.</param>
+/// <param name="trust">Configures certificate validation, or null to use the system's certificate authorities.</param>
 internal sealed class UploadForwarder(string self, FindGateway find, UploadIntake intake, TrustGateways? trust = null) : IDisposable
 {
     private const string Prefix = "Upload-";
@@ -25,7 +25,9 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
 
     private readonly HttpMessageInvoker _http = new(CreateHandler(trust));
 
-    /// <summary>Lets the gateway that holds the upload answer. Returns false if no other gateway can hold it.</summary>
+    /// <summary>
+    /// Forwards the request to the gateway that holds the upload. Returns false if the id cannot belong to another gateway.
+    /// </summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, string upload, UploadBody body)
     {
         if (upload.Length != GatewayName.Length + ResumableUploads.IdLength
@@ -42,7 +44,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted)
             && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
-            // That gateway has just stopped, or its connection broke in the middle of the part. The client will ask how much has arrived.
+            // The other gateway has just stopped, or the connection failed during the part. The client will query the offset and resume.
         }
 
         await http.ErrorAsync(
@@ -67,7 +69,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
         if (HttpMethods.IsPatch(http.Request.Method))
         {
             request.Content = new PartContent(http.Request, body, intake);
-            // What is refused is not sent.
+            // Avoid sending a body that the other gateway would reject.
             request.Headers.ExpectContinue = true;
         }
 
@@ -84,7 +86,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
         await answer.Content.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 
-    /// <summary>A part that is sent on as it comes.</summary>
+    /// <summary>Streams a part to the other gateway as it arrives.</summary>
     private sealed class PartContent : HttpContent
     {
         private readonly HttpRequest _request;

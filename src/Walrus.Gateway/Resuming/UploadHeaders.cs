@@ -11,15 +11,15 @@ internal static class UploadHeaders
     public const string TotalLength = "Upload-Length";
     public const string Limit = "Upload-Limit";
 
-    /// <summary>Content type of a part.</summary>
+    /// <summary>The content type of a part.</summary>
     public const string PartType = "application/partial-upload";
 
-    // Of an integer in a structured field (RFC 9651).
+    // The maximum length of an integer in a structured field (RFC 9651).
     private const int MaxDigits = 15;
     private const string Yes = "?1";
     private const string No = "?0";
 
-    /// <summary>Whether this is the last part of the body; null when the header is not there, or malformed and so to be ignored.</summary>
+    /// <summary>Returns whether this is the last part of the body, or null if the header is missing or malformed.</summary>
     public static bool? IsLast(HttpRequest request) => Item(request, Complete) switch
     {
         Yes => true,
@@ -27,24 +27,24 @@ internal static class UploadHeaders
         _ => null,
     };
 
-    /// <summary>A number of bytes; null when the header is not there, or malformed and so to be ignored.</summary>
+    /// <summary>Reads a byte count. Returns null if the header is missing or malformed.</summary>
     public static long? Number(HttpRequest request, string name) =>
         Item(request, name) is { Length: <= MaxDigits } text
         && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
             ? number
             : null;
 
-    /// <summary>Says how large an upload may be, and how long it waits for its client.</summary>
+    /// <summary>Sets the header that reports an upload's maximum size and the time until it expires.</summary>
     public static void SetLimit(HttpResponse answer, long maxSize, TimeSpan maxAge) =>
         answer.Headers[Limit] = string.Create(CultureInfo.InvariantCulture, $"max-size={maxSize}, max-age={(long)maxAge.TotalSeconds}");
 
-    /// <summary>Says whether an answer is that of the store, or only about the upload.</summary>
+    /// <summary>Sets the header that indicates whether this is the store's final response.</summary>
     public static void SetComplete(HttpResponse answer, bool isComplete) => answer.Headers[Complete] = isComplete ? Yes : No;
 
-    /// <summary>Says how many bytes are here.</summary>
+    /// <summary>Sets the header that reports the number of bytes received.</summary>
     public static void SetOffset(HttpResponse answer, long offset) => answer.Headers[Offset] = Text(offset);
 
-    /// <summary>Says how far the upload is.</summary>
+    /// <summary>Sets the headers that report an upload's progress.</summary>
     public static void Set(HttpResponse answer, ResumableUpload upload, long offset)
     {
         answer.Headers.CacheControl = "no-store";

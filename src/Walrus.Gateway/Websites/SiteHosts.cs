@@ -6,7 +6,7 @@ namespace Walrus.Gateway.Websites;
 
 /// <summary>The host names that are origins of collections and sites (collections 6).</summary>
 /// <param name="Domain">The wildcard domain, with the scheme and port that visitors use if they differ from the gateway's.</param>
-/// <param name="Names">Ids by a label, or by a whole host name.</param>
+/// <param name="Names">Maps labels and full host names to ids.</param>
 internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, Bytes32> Names)
 {
     public const string ExpectedNames = "a comma-separated list of NAME=ID, such as docs=0x12…,www.example.com=0x34…";
@@ -16,7 +16,7 @@ internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, By
 
     public static SiteHosts Default { get; } = new(null, FrozenDictionary<string, Bytes32>.Empty);
 
-    /// <summary>Where visitors reach the gateway; null if each request's <c>Host</c> tells.</summary>
+    /// <summary>The gateway's public URL, or null to use each request's <c>Host</c> header.</summary>
     public Uri? GatewayUrl { get; init; }
 
     /// <summary>Returns null if any entry is invalid or repeated.</summary>
@@ -33,7 +33,7 @@ internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, By
         return names.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>The bytes of a collection's or a site's id; null for other text.</summary>
+    /// <summary>Parses the id of a collection or site. Returns null if the string is neither.</summary>
     public static Bytes32? ParseId(string? text) =>
         BlobId.TryParse(text, out BlobId collection) ? collection.Bytes : ObjectId.TryParse(text, out ObjectId site) ? site.Bytes : null;
 
@@ -51,7 +51,8 @@ internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, By
     }
 
     /// <summary>
-    /// Whether a host is an origin, and not the gateway. Every name below the wildcard domain is; an unknown one has no id.
+    /// Returns whether a host is a site origin rather than the gateway. Every name under the wildcard domain is an origin, but the id is
+    /// null if the name is unknown.
     /// </summary>
     public bool IsOrigin(string host, out Bytes32? id)
     {
@@ -68,16 +69,20 @@ internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, By
         return isWildcard || id is not null;
     }
 
-    /// <summary>The origin for a client that reaches the gateway at this address; null if it cannot reach any.</summary>
+    /// <summary>
+    /// Returns the origin's URL for a client that uses the given gateway address, or null if that client cannot reach an origin.
+    /// </summary>
     public string? FindUrl(Uri gateway, Bytes32 id)
     {
         Uri reached = Domain?.Url ?? gateway;
-        // A certificate for localhost does not cover the names below it, and an origin has no path prefix.
+        // A certificate for localhost does not cover its subdomains, and an origin cannot have a path prefix.
         string? parent = Domain?.Host ?? (gateway is { IsLoopback: true, Scheme: "http", AbsolutePath: "/" } ? Local : null);
         return parent is null ? null : new UriBuilder(reached.Scheme, $"{LabelOf(id)}.{parent}", reached.Port).Uri.AbsoluteUri;
     }
 
-    /// <summary>The id that the first label of a host spells out; null for a name, which an operator can give to another id.</summary>
+    /// <summary>
+    /// Returns the id that is encoded in a host's first label. Returns null for a custom name, which an operator can reassign.
+    /// </summary>
     public static Bytes32? IdInHost(string host) => ParseLabel(host.Split('.')[0]);
 
     private static Bytes32? ParseLabel(string label)

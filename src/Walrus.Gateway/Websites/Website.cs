@@ -4,13 +4,13 @@ using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Websites;
 
-/// <summary>How a collection or a bucket answers requests for paths.</summary>
+/// <summary>The rules by which a collection or bucket resolves request paths.</summary>
 internal sealed record WebsiteRules
 {
-    /// <summary>Files as they are, with index pages and listings.</summary>
+    /// <summary>The rules that serve files unchanged, with index pages and folder listings.</summary>
     public static WebsiteRules Plain { get; } = new() { ListsFolders = true };
 
-    /// <summary>The file that stands for its folder.</summary>
+    /// <summary>The file that is served for a folder.</summary>
     public string Index { get; init; } = "index.html";
 
     /// <summary>The file that is sent with status 404, if it exists.</summary>
@@ -21,32 +21,34 @@ internal sealed record WebsiteRules
 
     public bool ListsFolders { get; init; }
 
-    /// <summary>Whether the top index answers for missing pages, as applications with their own routes need.</summary>
+    /// <summary>Whether the root index page is served for missing pages, as single-page applications require.</summary>
     public bool FallsBackToIndex { get; init; }
 
     /// <summary>A file that is not served, because it holds a password.</summary>
     public string? HiddenFile { get; init; }
 
-    /// <summary>Only the first rule that matches counts. Unless it is forced, a file at the path takes precedence.</summary>
+    /// <summary>
+    /// The redirect rules. Only the first match applies, and an existing file takes precedence unless the rule is forced.
+    /// </summary>
     public IReadOnlyList<RedirectRule> Redirects { get; init; } = [];
 
     public IReadOnlyList<HeaderRule> Headers { get; init; } = [];
 }
 
-/// <summary>The files of a website. Paths have no slash at their start.</summary>
+/// <summary>The files of a website. Paths have no leading slash.</summary>
 internal interface IWebsiteFiles<TFile> where TFile : class
 {
     ValueTask<TFile?> FindAsync(string path);
 
-    /// <summary>Whether there are files below a path that is empty or ends in a slash.</summary>
+    /// <summary>Returns whether a folder contains any files. The path is empty or ends with a slash.</summary>
     ValueTask<bool> HasFolderAsync(string folder) => default;
 }
 
-/// <summary>What a website answers. If nothing is set, the path does not exist.</summary>
+/// <summary>The result of resolving a path. If it has no file, location or listing, the path does not exist.</summary>
 internal readonly record struct WebsiteAnswer<TFile>(int Status, TFile? File = null, string? Location = null, bool IsListing = false)
     where TFile : class
 {
-    /// <summary>Whether a rule gave this result without looking for the file.</summary>
+    /// <summary>Whether a forced rule produced this result without checking for the file.</summary>
     public bool IsForced { get; init; }
 }
 
@@ -55,10 +57,10 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
 {
     private const int Ok = 200, Found = 302, NotFound = 404;
 
-    /// <summary>Resolves a path without its first slash.</summary>
+    /// <summary>Resolves a path that has no leading slash.</summary>
     /// <param name="path">The decoded path.</param>
-    /// <param name="spellings">The same in each form that the redirect rules match.</param>
-    /// <param name="acceptsHtml">Whether the request asks for a page.</param>
+    /// <param name="spellings">The path in each form that redirect rules are matched against.</param>
+    /// <param name="acceptsHtml">Whether the request accepts an HTML page.</param>
     public async ValueTask<WebsiteAnswer<TFile>> ResolveAsync(string path, string[] spellings, bool acceptsHtml)
     {
         foreach (RedirectRule rule in rules.Redirects)
@@ -134,7 +136,7 @@ internal static class Visitors
 
 internal static class Redirects
 {
-    /// <summary>Passes the request's query on, unless the target has its own.</summary>
+    /// <summary>Appends the request's query to the location, unless the location has its own.</summary>
     public static string WithQuery(string location, HttpRequest request)
     {
         string query = request.QueryString.ToUriComponent();

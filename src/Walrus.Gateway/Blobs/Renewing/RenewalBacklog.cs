@@ -5,16 +5,16 @@ namespace Walrus.Gateway.Blobs.Renewing;
 /// <summary>The renewals that one payer still has to make.</summary>
 /// <param name="Name">The payer's name.</param>
 /// <param name="Due">How many blobs are due.</param>
-/// <param name="EarliestEnd">The end of the most urgent one.</param>
-/// <param name="KeepsUp">False while renewals fail, or the earliest end keeps coming closer.</param>
-/// <param name="WaitsForPrice">Whether they are postponed on purpose, for a lower price or fee.</param>
-/// <param name="Failure">Why they fail. It names only what is on the ledger, so anybody may see it.</param>
+/// <param name="EarliestEnd">The end epoch of the most urgent blob.</param>
+/// <param name="KeepsUp">False if renewals are failing, or if the earliest end epoch keeps getting closer.</param>
+/// <param name="WaitsForPrice">Whether renewals are deliberately postponed until the price or fee drops.</param>
+/// <param name="Failure">The reason why renewals fail. It contains only ledger data, so it is safe to show publicly.</param>
 internal sealed record RenewalBacklog(string Name, long Due, Epoch? EarliestEnd, bool KeepsUp, bool WaitsForPrice, string? Failure);
 
-/// <summary>Judges whether one payer's renewals keep up. Thread-safe.</summary>
+/// <summary>Monitors whether one payer's renewals are keeping up. This class is thread-safe.</summary>
 internal sealed class BacklogWatch(string name)
 {
-    // A change of epoch alone brings the earliest end one epoch closer.
+    // Every epoch change brings the earliest end one epoch closer, so a lag of one epoch is normal.
     private const int ToleratedLag = 1;
 
     private readonly Lock _lock = new();
@@ -22,7 +22,7 @@ internal sealed class BacklogWatch(string name)
     private long _due;
     private Epoch? _earliestEnd;
 
-    // When the renewals last kept pace with time, and the earliest end then.
+    // The last epoch in which renewals were keeping up, and the earliest end epoch at that time.
     private (Epoch At, Epoch End)? _baseline;
 
     public void NoteResult(RenewalResult result)
@@ -57,7 +57,7 @@ internal sealed class BacklogWatch(string name)
 
     private bool IsWaiting(Epoch? latestEndToRenew) => _earliestEnd > latestEndToRenew || _lastResult is { Waiting: > 0, Failure: null };
 
-    /// <summary>By how many epochs time has advanced further than the earliest end.</summary>
+    /// <summary>Returns how many more epochs the clock has advanced than the earliest end epoch since the baseline.</summary>
     private long Lag(Epoch now)
     {
         if (_baseline is not { } baseline || _earliestEnd is not { } end)

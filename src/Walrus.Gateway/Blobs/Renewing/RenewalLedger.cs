@@ -7,10 +7,10 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Blobs.Renewing;
 
-/// <summary>All that renewals need from a process, so that a simulation can run them on a bare ledger.</summary>
+/// <summary>The ledger operations that renewals need. This interface lets a simulation run renewals against a bare ledger.</summary>
 internal interface IRenewalLedger
 {
-    /// <summary>The journal entries that have been applied.</summary>
+    /// <summary>The number of journal entries that have been applied.</summary>
     long Position { get; }
 
     bool IsBehind { get; }
@@ -19,15 +19,15 @@ internal interface IRenewalLedger
 
     Task CatchUpAsync(CancellationToken cancellationToken);
 
-    /// <summary>Completes at the next change after this call.</summary>
+    /// <summary>Returns a task that completes the next time the ledger changes.</summary>
     Task NextMove();
 
-    /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
-    /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
+    /// <exception cref="LedgerRefusedException">The transaction was rejected or aborted.</exception>
+    /// <exception cref="LedgerSilentException">It is unknown whether the transaction was applied.</exception>
     Task SubmitAsync(Ed25519Account sender, TransactionBuilder commands, PaymentFence? fence, CancellationToken cancellationToken);
 }
 
-/// <summary>The ledger as this process reaches it.</summary>
+/// <summary>Accesses the ledger through this process's replica and orderer.</summary>
 internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters submitters, ILedgerOrderer orderer, NetworkClock clock)
     : IRenewalLedger
 {
@@ -53,7 +53,7 @@ internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters sub
         }
         catch (LedgerRefusedException stale) when (stale.Reason == SubmissionRefusals.StalePlan)
         {
-            // The payment that came first may be in no block yet.
+            // The competing payment may not be in a block yet.
             await Task.Delay(PauseAfterStalePlan, clock.Underlying, cancellationToken);
             throw;
         }

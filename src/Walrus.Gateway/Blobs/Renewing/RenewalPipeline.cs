@@ -11,22 +11,23 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Blobs.Renewing;
 
-/// <summary>Keeps several batches on their way to the ledger.</summary>
+/// <summary>Submits several batches of renewals to the ledger concurrently.</summary>
 /// <remarks>
-/// Gateways race for the blobs that pay from their own funds. With fees, the loser's transaction is refused, which leaves a gap in its
-/// sender's nonces. So each such batch has a signer of its own: an account with 1 FROST, which is enough to send but not to pay a fee.
+/// Gateways race to renew blobs that pay from their own funds. When fees are charged, the loser's transaction is rejected, which leaves a
+/// gap in its sender's nonces. Each such batch therefore has its own signer: an account with 1 FROST, which is enough to send a transaction
+/// but not to pay a fee.
 /// </remarks>
 internal sealed class RenewalPipeline(IRenewalLedger ledger)
 {
-    /// <summary>The batches that are on their way at once.</summary>
+    /// <summary>The maximum number of batches in flight.</summary>
     public const int Depth = 16;
 
     private readonly ConcurrentDictionary<Address, Ed25519Account[]> _signers = new();
 
-    /// <summary>Sends the batches in their order. Returns the reason of a refusal; null if there was none.</summary>
+    /// <summary>Submits the batches in order. Returns the reason for a rejection, or null if none was rejected.</summary>
     public async Task<string?> SendAsync(RenewalPayer payer, RenewalBatch[] batches, long plannedAt, CancellationToken cancellationToken)
     {
-        // Outside the lane, the payer's account signs and pays the fee, even for blobs that have funds.
+        // Outside the renewal lane, the payer's account signs and pays the fee, even for blobs that have their own funds.
         bool usesLane = batches[0].LaneMaxFee is not null;
         Ed25519Account[] signers = usesLane ? await OpenSignersAsync(payer, needsOne: true, cancellationToken) : [];
         ConcurrentQueue<RenewalBatch> queue = new(batches);
@@ -57,7 +58,9 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
         }
     }
 
-    /// <summary>Gives the payer's signers their FROST, and returns those that have it; none if the payer signs for itself.</summary>
+    /// <summary>
+    /// Funds the payer's signers and returns the funded ones. The result is empty if the payer signs its own transactions.
+    /// </summary>
     public async Task<Ed25519Account[]> OpenSignersAsync(RenewalPayer payer, bool needsOne, CancellationToken cancellationToken)
     {
         FeeStatus fees = ledger.Read(static machine => machine.Fees);
@@ -66,7 +69,7 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
         Ed25519Account[] all = _signers.GetOrAdd(payer.Account.Address, static (_, account) => DeriveSigners(account), payer.Account);
         Ed25519Account[] open = Array.FindAll(all, signer => BalanceOf(signer) > 0);
 
-        // Opening is an ordinary transaction, which costs about as much as a store. Renewals must not wait for it.
+        // Funding the signers is an ordinary transaction that costs about as much as a store. Renewals must not wait for it.
         bool isHardToPay = fees.IsAboveFloor || BalanceOf(payer.Account) < 2 * fees.StoreFee + Depth;
         bool canWait = open.Length > 0 || !needsOne;
         if (open.Length == Depth || (canWait && isHardToPay))
@@ -92,8 +95,8 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
     private ulong BalanceOf(Ed25519Account account) => ledger.Read(machine => machine.FindAccount(account.Address)?.Balance ?? 0);
 
     /// <summary>
-    /// Waits only while the batch is still a renewal. The pool cannot promise that a lost one will never get into a block, so it would
-    /// not answer before its timeout.
+    /// Submits a batch, and waits only while it still qualifies as a renewal. The pool cannot guarantee that a batch that lost the race
+    /// will never be included in a block, so it would not respond until its timeout.
     /// </summary>
     private async Task RaceAsync(Ed25519Account signer, TransactionBuilder commands, CancellationToken cancellationToken)
     {

@@ -12,26 +12,29 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Blobs.Renewing;
 
-/// <summary>One transaction of renewals.</summary>
-/// <param name="Commands">Its commands.</param>
-/// <param name="LaneMaxFee">Its highest fee if it uses the renewal lane. Otherwise the payer's fee budget decides.</param>
-/// <param name="NeedsFence">Whether the commands could apply twice, so that the orderer must refuse a stale plan.</param>
+/// <summary>A transaction that renews a batch of blobs.</summary>
+/// <param name="Commands">The transaction's commands.</param>
+/// <param name="LaneMaxFee">The maximum fee if the transaction uses the renewal lane. Otherwise the payer's fee budget applies.</param>
+/// <param name="NeedsFence">Whether the commands could be applied twice, in which case the orderer must reject a stale plan.</param>
 internal sealed record RenewalBatch(Command[] Commands, ulong? LaneMaxFee, bool NeedsFence);
 
-/// <summary>What the storage for some renewals costs, in FROST.</summary>
+/// <summary>The storage cost of a set of renewals, in FROST.</summary>
 internal readonly record struct RenewalCost(int Blobs, UInt128 PerEpoch, UInt128 Total);
 
-/// <summary>What to send now, earliest end first, and why the rest is not sent.</summary>
+/// <summary>The renewals to submit now, ordered by end epoch, and the reasons why other renewals are held back.</summary>
 /// <param name="Batches">The transactions.</param>
-/// <param name="Due">The present ends of all blobs that need a renewal, sent or not, in ascending order.</param>
-/// <param name="Waiting">How many wait for a lower price or fee.</param>
-/// <param name="Obstacle">Why a blob cannot be renewed at all.</param>
+/// <param name="Due">The current end epochs of all blobs that need renewal, whether submitted or not, in ascending order.</param>
+/// <param name="Waiting">The number of blobs that are waiting for a lower price or fee.</param>
+/// <param name="Obstacle">The reason why a blob cannot be renewed at all.</param>
 internal sealed record RenewalPlan(RenewalBatch[] Batches, IReadOnlyList<Epoch> Due, int Waiting, string? Obstacle);
 
-/// <summary>Decides how far each blob is extended, and with which transactions. It only reads the ledger, and makes one plan.</summary>
+/// <summary>
+/// Decides how far to extend each blob, and with which transactions. An instance makes one plan and only reads the ledger.
+/// </summary>
 internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 {
-    // A batch that has lost a race leaves the lane. It may pay this many times the floor to use its nonce, and so unblock the account.
+    // A batch that loses a race no longer qualifies for the renewal lane. It may pay this multiple of the minimum fee to consume its nonce
+    // and unblock the account.
     private const ulong StaleFeeFactor = 100;
 
     private readonly LedgerState _state = machine.State;
@@ -60,7 +63,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         return sum;
     }
 
-    /// <summary>When the balance is short, all blobs get a few epochs instead of a few blobs getting all.</summary>
+    /// <summary>Returns the maximum extension per blob, in epochs. If the balance is low, it is spread across all blobs.</summary>
     public uint FindFairShare(RenewalCost cost)
     {
         ulong spendable = _balance - (ulong)UInt128.Min(_balance, (UInt128)_keeping.RenewalFee * (uint)cost.Blobs);
@@ -77,7 +80,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
                 (UsesLane(extension) ? inLane : outside).Add(extension);
         }
 
-        // A transaction that can be outbid would hold up the nonces behind it, so those come with the next plan.
+        // A transaction that can be outbid would block later nonces, so renewals outside the lane wait for the next plan.
         List<Extension> sent = inLane.Count > 0 ? inLane : outside;
 
         // An account's fence lets only one plan pass at a time.
@@ -90,7 +93,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
     private IEnumerable<Extension> FindTimely(Extension[] due) => due.Select(LimitByPrice).OfType<Extension>();
 
-    /// <summary>Returns null if the blob has ended, lasts long enough, or has spent its funds.</summary>
+    /// <summary>Returns the desired extension, or null if the blob has expired, lasts long enough, or has no funds left.</summary>
     private Extension? FindWanted(DueBlob due)
     {
         LedgerObject? target = machine.FindObject(due.Id);
@@ -109,11 +112,11 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         if (shared.Blob.End > machine.Epoch.Plus(_keeping.Window))
             return 0;
 
-        // Only in the lane do the funds pay the fee.
+        // The blob's funds can pay the fee only in the renewal lane.
         if (!_isAssured && _fees.IsCharged && !IsInLastQuarter(shared.Id, shared.Blob))
             return 0;
 
-        // The operator does not answer for a stranger's oversized reservation that finds no room.
+        // The operator is not responsible for another account's oversized reservation when the network has no room for it.
         var occupancy = Occupancy.Of(_state, shared.Blob);
         if (occupancy.EmptyBytes > 0 && SpaceMarket.EpochsForSale(_state, occupancy) == 0)
             return 0;
@@ -132,7 +135,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
             return null;
         }
 
-        // Without the feature, only extending to the limit keeps two gateways from both paying.
+        // Without AssuredRenewals, extending to the limit is the only way to prevent two gateways from both paying.
         return _isAssured ? wanted with { Epochs = Math.Min(wanted.Epochs, allowed) } : wanted;
     }
 
@@ -144,7 +147,9 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         return hasLaneNextEpoch || wanted.Blob.End > PriceSpikes.UrgentUntil(_state);
     }
 
-    /// <summary>Shortens an extension to what is for sale and affordable, and sets that aside. Returns null if nothing is.</summary>
+    /// <summary>
+    /// Limits an extension to the space that is available and affordable, and reserves it. Returns null if there is none.
+    /// </summary>
     private Extension? Buy(Extension wanted, uint fairShare)
     {
         uint forSale = SpaceMarket.EpochsForSale(_state, Occupancy.Of(_state, wanted.Blob), _plannedBytes);

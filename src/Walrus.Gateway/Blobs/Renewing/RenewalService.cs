@@ -10,12 +10,13 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Blobs.Renewing;
 
 /// <summary>
-/// Renews blobs for S3, the keeper and kept blobs, which only say what is due and who pays. It plans from the ledger, sends, and plans
-/// again for what is left. It stores nothing, so it may be stopped anywhere, and any number of gateways may run it.
+/// Renews blobs on behalf of S3, the keeper and kept blobs. Callers specify only which blobs are due and who pays. The service plans from
+/// the ledger, submits the plan, and repeats for the remaining blobs. It has no persistent state, so it can be stopped at any point and can
+/// run on any number of gateways.
 /// </summary>
 internal sealed class RenewalService(IRenewalLedger ledger)
 {
-    /// <summary>So many blobs fill the pipeline.</summary>
+    /// <summary>The number of blobs that fills the pipeline.</summary>
     public const int PageSize = RenewalPipeline.Depth * TransactionLimits.MaxCommands;
 
     private const int MaxFruitlessAttempts = 3;
@@ -26,11 +27,11 @@ internal sealed class RenewalService(IRenewalLedger ledger)
     private readonly RenewalPipeline _pipeline = new(ledger);
     private readonly ConcurrentDictionary<string, BacklogWatch> _watches = new(StringComparer.Ordinal);
 
-    /// <summary>During a price spike, blobs that end later than this wait. Null at other times.</summary>
+    /// <summary>During a price spike, the latest end epoch that is still renewed. Null at other times.</summary>
     public Epoch? LatestEndToRenew =>
         ledger.Read<Epoch?>(static machine => machine.IsPriceSpike ? PriceSpikes.UrgentUntil(machine.State) : null);
 
-    /// <summary>The payers of this process, by name.</summary>
+    /// <summary>The backlog of each payer in this process, ordered by name.</summary>
     public IReadOnlyList<RenewalBacklog> Backlogs =>
     [
         .. _watches.Values
@@ -40,23 +41,23 @@ internal sealed class RenewalService(IRenewalLedger ledger)
 
     private Epoch Now => ledger.Read(static machine => machine.Epoch);
 
-    /// <summary>Says what is still due after a payer's round.</summary>
+    /// <summary>Records the renewals that are still due after a payer's round.</summary>
     public void ReportBacklog(string payerName, long due, Epoch? earliestEnd) =>
         WatchOf(payerName).NoteBacklog(due, earliestEnd, Now, LatestEndToRenew);
 
-    /// <summary>Does ahead of time what could be outbid when the first blob is due.</summary>
+    /// <summary>Funds the payer's signers in advance, because that transaction could be outbid by the time the first blob is due.</summary>
     public Task PrepareAsync(RenewalPayer payer, CancellationToken cancellationToken) =>
         _pipeline.OpenSignersAsync(payer, needsOne: false, cancellationToken);
 
     /// <summary>Extends each blob at most once, and returns when this process's replica shows the result.</summary>
-    /// <exception cref="LedgerSilentException">The ledger does not answer.</exception>
+    /// <exception cref="LedgerSilentException">The ledger does not respond.</exception>
     public async Task<RenewalResult> RenewAsync(RenewalPayer payer, IReadOnlyCollection<DueBlob> due, CancellationToken cancellationToken)
     {
         RenewalResult result = RenewalResult.None;
         if (due.Count == 0)
             return result;
 
-        // An account must not pay, or be told that a blob is gone, on the word of an old replica.
+        // Catch up first. A stale replica must not cause an account to pay, or report that a blob no longer exists.
         if (!payer.UsesBlobFunds)
             await ledger.CatchUpAsync(cancellationToken);
         DueBlob[][] pages = [.. SortByEnd(due).Chunk(PageSize)];
