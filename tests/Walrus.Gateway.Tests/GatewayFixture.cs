@@ -9,7 +9,7 @@ public sealed class GatewayFixture : IAsyncLifetime
 
     public HttpClient Http => Socket.Http;
 
-    /// <summary>The same gateway behind a socket: there names in paths and headers are bytes.</summary>
+    /// <summary>The same gateway on a real socket, so that paths and headers are encoded as they are on the wire.</summary>
     internal SocketGateway Socket { get; private set; } = null!;
 
     public async ValueTask InitializeAsync()

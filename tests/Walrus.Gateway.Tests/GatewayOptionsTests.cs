@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests;
 
-/// <summary>What an operator can have otherwise.</summary>
+/// <summary>Tests the options that an operator can change.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class GatewayOptionsTests(GatewayFixture fixture)
 {

@@ -17,9 +17,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests;
 
-/// <summary>
-/// A gateway of a network in memory that listens on a free port of the loopback address: the web server is the product's own.
-/// </summary>
+/// <summary>A gateway for an in-memory network that runs the product's real web server on a free loopback port.</summary>
 internal sealed class SocketGateway : IAsyncDisposable
 {
     private static readonly ApiContract Contract = new(GatewayDocument.Create());
@@ -39,13 +37,13 @@ internal sealed class SocketGateway : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    /// <summary>Starts to listen.</summary>
+    /// <summary>Starts the gateway.</summary>
     /// <param name="network">The network.</param>
-    /// <param name="change">Options that differ from the network's own gateway.</param>
-    /// <param name="look">Sees every request for blobs to the storage nodes; what it returns is answered in the node's place.</param>
+    /// <param name="change">Modifies the options of the network's own gateway.</param>
+    /// <param name="look">Intercepts every blob request to the storage nodes. A response that it returns replaces the node's.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>
-    /// <param name="keeper">Answers the keeper's routes.</param>
-    /// <param name="readMemory">The memory budget of the reads that <paramref name="look"/> sees.</param>
+    /// <param name="keeper">Handles the keeper's routes.</param>
+    /// <param name="readMemory">The memory budget for the reads that <paramref name="look"/> intercepts.</param>
     public static async Task<SocketGateway> StartAsync(
         WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
         Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperDesk? keeper = null,
@@ -81,7 +79,7 @@ internal sealed class SocketGateway : IAsyncDisposable
             nodes, new MemoryBudget(memory, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
     }
 
-    /// <summary>The services of a network, one of which is another.</summary>
+    /// <summary>A service provider that replaces one of the network's services.</summary>
     private sealed class Instead(IServiceProvider services, object other) : IServiceProvider
     {
         public object? GetService(Type serviceType) => serviceType.IsInstanceOfType(other) ? other : services.GetService(serviceType);

@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests;
 
-/// <summary>What four of ten nodes have signed: one of them is correct.</summary>
+/// <summary>Creates a certificate that four of ten nodes have signed, which guarantees at least one honest signer.</summary>
 internal static class TestCertificate
 {
     private const ushort Signers = 4;

@@ -40,7 +40,7 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
         Assert.Equal(Nodes(await fixture.Network.Gateway.GetStringAsync(new Uri("/dev/v1/nodes", UriKind.Relative))), seen);
     }
 
-    /// <summary>Of 10 shards 3 may be away. Node 5 is in another process than the gateway.</summary>
+    /// <summary>Up to 3 of the 10 shards may be unavailable. Node 5 runs in a different process from the gateway.</summary>
     [Fact]
     public async Task Nodes_are_drained_as_long_as_uploads_have_a_quorum()
     {
@@ -86,7 +86,7 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
         return body;
     }
 
-    /// <summary>What does not change from one moment to the next.</summary>
+    /// <summary>Returns the fields of each node that do not change over time.</summary>
     private static string[] Nodes(string answer) => [.. JsonDocument.Parse(answer).RootElement.GetProperty("nodes").EnumerateArray()
         .Select(
             static node => $"{node.GetProperty("id")} {node.GetProperty("name")} {node.GetProperty("url")} {node.GetProperty("shards")}")];
@@ -112,7 +112,9 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
         return await fixture.Network.Gateway.SendAsync(request);
     }
 
-    /// <summary>A network of its own, because these tests stop its nodes. Half of them are in another process than the gateway.</summary>
+    /// <summary>
+    /// A separate network, because these tests stop its nodes. Half of the nodes run in a different process from the gateway.
+    /// </summary>
     public sealed class OwnNetwork : IAsyncLifetime
     {
         public WalrusNetwork Network { get; private set; } = null!;

@@ -138,7 +138,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", (header, value));
         Assert.Equal(expected, answer.Content.Headers.ContentType?.ToString());
-        // A cache between must not give it to somebody with another wish, whatever the first one wanted.
+        // A shared cache must not serve this response to a client that requests another content type.
         Assert.Contains("accept, content-type", answer.Headers.NonValidated["Vary"]);
     }
 
@@ -199,7 +199,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(code == answer.StatusCode, $"{answer.StatusCode}: {body}");
         Assert.Equal("application/json", answer.Content.Headers.ContentType?.MediaType);
-        // Clients take an envelope only when its status and code agree.
+        // Clients accept an envelope only if its status and code agree.
         Assert.True(ErrorEnvelope.TryParse(Encoding.UTF8.GetBytes(body), (int)code, out ErrorEnvelope? error), body);
         Assert.Equal(reason, error.Reason);
     }

@@ -8,7 +8,7 @@ using Walrus.Gateway.Websites;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>The operator's own list of blobs that are neither read nor stored.</summary>
+/// <summary>Tests the operator's blocklist, whose blobs are neither served nor stored.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
 {
@@ -142,7 +142,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
         Assert.Equal(HttpStatusCode.UnavailableForLegalReasons, byObject.StatusCode);
     }
 
-    /// <summary>Writes the file as if some seconds after the one before.</summary>
+    /// <summary>Writes the file and sets its timestamp to the given second.</summary>
     private void Write(string text, int second)
     {
         File.WriteAllText(_file, text);

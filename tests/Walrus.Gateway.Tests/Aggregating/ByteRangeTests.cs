@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>Parts of blobs by query, and streams (HTTP API 4.3, 4.7).</summary>
+/// <summary>Tests the byte-range and stream routes (HTTP API 4.3, 4.7).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ByteRangeTests(GatewayFixture fixture)
 {

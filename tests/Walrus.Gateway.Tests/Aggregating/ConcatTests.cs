@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>Several blobs in one answer (HTTP API 4.5).</summary>
+/// <summary>Tests concatenating several blobs in one response (HTTP API 4.5).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ConcatTests(GatewayFixture fixture)
 {

@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>A blob that one correct node denies is 451 for readers and writers (HTTP API 4.2, 5.1).</summary>
+/// <summary>A blob that at least one honest node denies returns 451 for both reads and writes (HTTP API 4.2, 5.1).</summary>
 public sealed class DeniedBlobTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

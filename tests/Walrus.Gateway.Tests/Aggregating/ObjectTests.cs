@@ -5,7 +5,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>Blobs by their objects on the ledger, whose attributes become headers (HTTP API 4.4).</summary>
+/// <summary>Tests reading blobs by object id, which returns the object's attributes as headers (HTTP API 4.4).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ObjectTests(GatewayFixture fixture)
 {

@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>Files in quilts (HTTP API 4.6).</summary>
+/// <summary>Tests reading files from quilts (HTTP API 4.6).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class QuiltReadTests(GatewayFixture fixture)
 {

@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>What readers are told when nodes are away (HTTP API 4).</summary>
+/// <summary>Tests the responses to reads while nodes are down (HTTP API 4).</summary>
 public sealed class UnavailableTests : IAsyncLifetime
 {
     private static readonly byte[] Contents = GatewayFixture.Bytes(80, 4_000);
@@ -52,7 +52,7 @@ public sealed class UnavailableTests : IAsyncLifetime
         foreach (int node in gone)
             await _network.Nodes[node].StopAsync();
 
-        // These lie in the first three slivers, and no three neighbours are left.
+        // These files are in the first three slivers, and no three adjacent nodes are still running.
         for (int index = 0; index < 6; index++)
             Assert.Equal(files[index], await ReadAsync($"/v1/collections/{collection.Id}/{index}"));
         await _network.Nodes[2].StopAsync();

@@ -6,7 +6,9 @@ using Walrus.Gateway.Tests.Publishing;
 
 namespace Walrus.Gateway.Tests.Authentication;
 
-/// <summary>A publisher that asks for tokens (HTTP API 6). Claims count the seconds from the start of the test.</summary>
+/// <summary>
+/// Tests a publisher that requires tokens (HTTP API 6). Times in the claims are seconds relative to the start of the test.
+/// </summary>
 [Collection(GatewayCollection.Name)]
 public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsyncLifetime
 {

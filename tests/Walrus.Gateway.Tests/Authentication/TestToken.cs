@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Walrus.Gateway.Tests.Authentication;
 
-/// <summary>Makes tokens of any kind, right or wrong.</summary>
+/// <summary>Creates valid and invalid tokens.</summary>
 internal static class TestToken
 {
-    /// <summary>A token with these claims.</summary>
-    /// <param name="claims">JSON.</param>
+    /// <summary>Creates a token with the given claims.</summary>
+    /// <param name="claims">The claims as JSON.</param>
     /// <param name="sign">Signs the bytes.</param>
-    /// <param name="algorithm">What the token says of its signature.</param>
+    /// <param name="algorithm">The algorithm that the token's header declares.</param>
     public static string Create(string claims, Func<byte[], byte[]> sign, string algorithm = "HS256")
     {
         string signed = $"{Part($$"""{"alg":"{{algorithm}}","typ":"JWT"}""")}.{Part(claims)}";

@@ -7,7 +7,7 @@ using Walrus.Http;
 
 namespace Walrus.Gateway.Tests.Authentication;
 
-/// <summary>Every algorithm, each with a key that a common tool makes.</summary>
+/// <summary>Tests every algorithm with a key in the format that common tools generate.</summary>
 public sealed class TokenKeyTests
 {
     private const string Claims = """{"jti":"1","exp":4000000000}""";

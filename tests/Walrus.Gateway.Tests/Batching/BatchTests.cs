@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Walrus.Gateway.Tests.Batching;
 
-/// <summary>Small files that are stored with <c>batch=true</c>.</summary>
+/// <summary>Tests storing small files with <c>batch=true</c>.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class BatchTests(GatewayFixture fixture)
 {

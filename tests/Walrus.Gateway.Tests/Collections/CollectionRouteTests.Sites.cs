@@ -7,7 +7,7 @@ using Walrus.Gateway.Websites;
 
 namespace Walrus.Gateway.Tests.Collections;
 
-/// <summary>What browsers, frameworks and data tools expect of a web server.</summary>
+/// <summary>Tests the web server behavior that browsers, frameworks and data tools rely on.</summary>
 public sealed partial class CollectionRouteTests
 {
     private const string Script = "Sec-Fetch-Dest: script";
@@ -223,7 +223,9 @@ public sealed partial class CollectionRouteTests
 
     private static string HostOf(Bytes32 id) => $"Host: {SiteHosts.LabelOf(id)}.localhost";
 
-    /// <summary>Stores sorted files without a client's checks, as an older release would. Returns the origin's header.</summary>
+    /// <summary>
+    /// Stores sorted files without the client's checks, as an older release would. Returns the origin's <c>Host</c> header.
+    /// </summary>
     private async Task<string> StoreUncheckedAsync(params CollectionFile[] files)
     {
         WalrusClient walrus = fixture.Network.Walrus;

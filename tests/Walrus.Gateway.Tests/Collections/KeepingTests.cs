@@ -26,7 +26,7 @@ public sealed class KeepingTests
         Assert.Equal((206u, false), (promise.EndEpoch.Value, promise.IsRunningLow));
         Assert.InRange(before - await walrus.Account.GetBalanceAsync(), promise.Funds, published.Cost);
 
-        // Funded, but without the attribute: its program expects it to expire.
+        // This blob has funds but is not marked as kept, so its owner expects it to expire.
         WalrusBlob plain = await walrus.StoreAsync(new byte[] { 2 }, new() { Epochs = 3, Permanent = true });
         await ShareAndFundAsync(network, plain.BlobId);
         await network.Clock.AdvanceEpochsAsync(200);
@@ -80,7 +80,7 @@ public sealed class KeepingTests
         ulong[] balances = BalancesOfGateways(network);
         await network.Clock.AdvanceEpochsAsync(200);
 
-        // A gateway pays for one transaction, which opens the accounts that sign its renewals.
+        // Each gateway pays for only one transaction, which funds the accounts that sign its renewals.
         Assert.All(balances.Zip(BalancesOfGateways(network)), static pair => Assert.InRange(pair.First - pair.Second, 0ul, 170ul));
         CollectionStatus status = await network.Walrus.Collections.GetStatusAsync(published.Id);
         Assert.InRange(status.EndEpoch.Value, published.Status.Kept!.EndEpoch.Value, published.Status.Kept.EndEpoch.Value + 20);

@@ -115,7 +115,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     /// <summary>
-    /// A network of its own, because these tests move its clock. Half of its nodes are in another process than the gateway.
+    /// A separate network, because these tests advance its clock. Half of the nodes run in a different process from the gateway.
     /// </summary>
     public sealed class OwnNetwork : IAsyncLifetime
     {

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Gateway.Tests.Development;
 
-/// <summary>The development controls behind nginx, which asks for what strangers want as if it were somebody on this machine.</summary>
+/// <summary>Tests the development controls behind nginx, which makes requests from remote clients appear to be local.</summary>
 [Collection(GatewayCollection.Name)]
 [Needs(Tool.Nginx)]
 public sealed class ProxyTests(GatewayFixture fixture)
@@ -21,7 +21,7 @@ public sealed class ProxyTests(GatewayFixture fixture)
             new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(GatewayFixture.Bytes(seed: more.Length, length: 100)));
         Assert.Equal(HttpStatusCode.OK, stored.StatusCode);
 
-        // A proxy that speaks like a local tool is known by its user alone.
+        // A proxy whose requests look like those of a local tool can be detected only by the user that it runs as.
         bool isKnown = NginxServer.IsAnotherUser || !more.Contains("1.1", StringComparison.Ordinal);
         using HttpResponseMessage nodes = await stranger.GetAsync(new Uri("/dev/v1/nodes", UriKind.Relative));
         Assert.Equal(isKnown ? HttpStatusCode.Forbidden : HttpStatusCode.OK, nodes.StatusCode);

@@ -11,12 +11,12 @@ using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Tests.Documents;
 
-/// <summary>Holds answers against the OpenAPI document of their interface, and knows which of those in it have been seen.</summary>
+/// <summary>Validates responses against an OpenAPI document, and tracks which of the documented responses have been seen.</summary>
 internal sealed class ApiContract(JsonNode document)
 {
     private const string Reference = "#/components/schemas/";
 
-    // Where those who evaluate a schema find the schemas of the document.
+    // The URI under which the schema evaluator finds the document's schemas.
     private const string Schemas = "https://document.test/schemas";
 
     private readonly EvaluationOptions _strict = Register(document["components"]!["schemas"]!);
@@ -28,35 +28,37 @@ internal sealed class ApiContract(JsonNode document)
     {
     }
 
-    /// <summary>What was not as the document says.</summary>
+    /// <summary>The mismatches between the responses and the document.</summary>
     public IReadOnlyList<string> Found => _faults;
 
-    /// <summary>Answers that the document promises and nobody has got yet, such as <c>readBlob 404</c>.</summary>
+    /// <summary>The documented responses that have not been seen yet, such as <c>readBlob 404</c>.</summary>
     public IEnumerable<string> Unseen => Operations
         .SelectMany(static operation => operation.Answers.Select(answer => $"{operation.Id} {answer.Key}"))
         .Where(answer => !_seen.Contains(answer));
 
-    /// <summary>Calls of the document, such as <c>GET /v1/health</c>, in order.</summary>
+    /// <summary>The document's operations, such as <c>GET /v1/health</c>, in sorted order.</summary>
     public IEnumerable<string> Calls => Operations.Select(
         static operation => $"{operation.Method.ToUpperInvariant()} {string.Join('/', operation.Path)}").Order(StringComparer.Ordinal);
 
-    /// <summary>Parameters whose example their own schema refuses.</summary>
+    /// <summary>The parameters whose example does not match their schema.</summary>
     public IEnumerable<string> WrongExamples => Operations.SelectMany(operation => operation.Parameters
         .Where(parameter => parameter["examples"] is { } examples && Faults(parameter["schema"]!, examples["example"]!["value"]).Any())
         .Select(parameter => $"{operation.Id} {parameter["name"]}"));
 
-    /// <summary>Calls that are mapped, but for those of every web server of the product and the parts of the document's own page.</summary>
+    /// <summary>
+    /// Returns the mapped operations, except for the routes common to all of the product's servers and the API page's assets.
+    /// </summary>
     public static IEnumerable<string> CallsOf(IEnumerable<Endpoint> routes) => routes.OfType<RouteEndpoint>()
         .Where(static route => route.RoutePattern.RawText is { } path
             && (path == "/status"
                 || (path.StartsWith("/v1", StringComparison.Ordinal) && !path.StartsWith("/v1/api/", StringComparison.Ordinal))))
-        // The name of a file takes the rest of its path, for which the document has no sign.
+        // A file name is a catch-all parameter, which OpenAPI cannot express.
         .SelectMany(static route => route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods.Select(method =>
             $"{method} {route.RoutePattern.RawText}".Replace("{**file}", "{quilt_id}/{identifier}", StringComparison.Ordinal)
                 .Replace("**", "", StringComparison.Ordinal)))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>Parameters that the page puts into the sample of a call.</summary>
+    /// <summary>Returns the parameters that the API page includes in an operation's sample request.</summary>
     public IEnumerable<string> SampleOf(string id) => Operations.Single(operation => operation.Id == id).Parameters
         .Where(static parameter => parameter["examples"]?["example"] is { } example && example["x-disabled"] is null)
         .Select(static parameter => (string)parameter["name"]!);
@@ -64,12 +66,10 @@ internal sealed class ApiContract(JsonNode document)
     private IEnumerable<Operation> Operations => document["paths"]!.AsObject()
         .SelectMany(static path => path.Value!.AsObject().Select(method => new Operation(method.Key, path.Key.Split('/'), method.Value!)));
 
-    /// <summary>Whether the document has this call.</summary>
+    /// <summary>Returns whether the document describes this operation.</summary>
     public bool Knows(HttpMethod method, string path) => Find(method, path) is not null;
 
-    /// <summary>
-    /// Notes whether the answer has this status, and the headers, content type and body that the document promises for it.
-    /// </summary>
+    /// <summary>Records a mismatch unless the response has the given status and the documented headers, content type and body.</summary>
     public async Task CheckAsync(int status, HttpResponseMessage answer)
     {
         HttpRequestMessage request = answer.RequestMessage!;
@@ -83,27 +83,25 @@ internal sealed class ApiContract(JsonNode document)
             _faults.Add(faults);
     }
 
-    /// <summary>
-    /// Fails the test unless an answer is as the document says. Calls that the document does not have may be answered anyhow.
-    /// </summary>
+    /// <summary>Fails the test unless the response matches the document. Responses to undocumented operations are not checked.</summary>
     public async Task RequireAsync(HttpResponseMessage answer)
     {
         if (!IsOfWebServer(answer) && await FindFaultsAsync(answer) is { } faults)
             Assert.Fail(faults);
     }
 
-    /// <summary>Refusals of what is no request: the web server gives them by itself, without a body.</summary>
+    /// <summary>Returns whether the web server itself rejected a malformed request. Such responses have no body.</summary>
     private static bool IsOfWebServer(HttpResponseMessage answer) =>
         answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestUriTooLong or HttpStatusCode.RequestHeaderFieldsTooLarge
         && answer.Content.Headers.ContentLength == 0;
 
-    /// <summary>What of an answer is not as the document says; null if there is nothing, or the document does not have the call.</summary>
+    /// <summary>Describes how a response differs from the document. Returns null if it matches or the operation is undocumented.</summary>
     private async Task<string?> FindFaultsAsync(HttpResponseMessage answer)
     {
         HttpRequestMessage request = answer.RequestMessage!;
         if (Find(request.Method, PathOf(request.RequestUri!)) is not { } operation)
             return null;
-        // Others may be long, or never end.
+        // Read only JSON bodies, because other bodies may be large or endless.
         byte[] json = IsJson(answer.Content.Headers.ContentType)
             ? await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken)
             : [];
@@ -143,7 +141,7 @@ internal sealed class ApiContract(JsonNode document)
 
     private static bool IsJson(MediaTypeHeaderValue? type) => type?.MediaType?.EndsWith("json", StringComparison.Ordinal) == true;
 
-    /// <summary>What of a value is not as a schema says, which may refer to those of the document.</summary>
+    /// <summary>Returns the errors from validating a value against a schema, which may reference the document's schemas.</summary>
     public IEnumerable<string> Faults(JsonNode schema, JsonNode? value)
     {
         JsonSchema compiled = _compiled.GetOrAdd(schema.ToJsonString(), _ => Compile(schema));
@@ -165,7 +163,9 @@ internal sealed class ApiContract(JsonNode document)
         .Where(static detail => detail.HasErrors)
         .SelectMany(static detail => detail.Errors!.Select(error => $"{detail.InstanceLocation} {error.Value}"));
 
-    /// <summary>Clients must bear new fields; here every field that the document does not name is a fault.</summary>
+    /// <summary>
+    /// Disallows additional properties. Clients must tolerate new fields, but these tests treat an undocumented field as an error.
+    /// </summary>
     private static JsonNode Close(JsonNode schema)
     {
         if (schema is JsonObject members)
@@ -184,13 +184,13 @@ internal sealed class ApiContract(JsonNode document)
         return schema;
     }
 
-    /// <summary>The path of a request; that of an upload may be a query.</summary>
+    /// <summary>Returns a request's path, and converts an upload's query address to its route.</summary>
     private static string PathOf(Uri request) =>
         request.Query.StartsWith("?upload=", StringComparison.Ordinal)
             ? $"/v1/uploads/{request.Query.Split('=')[1]}"
             : request.AbsolutePath;
 
-    /// <summary>The call whose path fits with the fewest variables.</summary>
+    /// <summary>Finds the matching operation that has the fewest path parameters.</summary>
     private Operation? Find(HttpMethod method, string path) => Operations
         .Where(operation => operation.Method.Equals(method.Method, StringComparison.OrdinalIgnoreCase) && operation.Fits(path.Split('/')))
         .MinBy(static operation => operation.Path.Count(IsVariable));

@@ -3,15 +3,15 @@ using System.Text;
 
 namespace Walrus.Gateway.Tests.Documents;
 
-/// <summary>Calls a gateway, and holds every answer against its document.</summary>
+/// <summary>Calls a gateway and validates every response against its OpenAPI document.</summary>
 internal sealed class ContractClient(HttpClient http, ApiContract contract)
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>Calls another gateway with the same document.</summary>
+    /// <summary>Returns a client for another gateway that uses the same document.</summary>
     public ContractClient Of(HttpClient other) => new(other, contract);
 
-    /// <summary>Asks with <c>GET</c>, and with <c>HEAD</c> where there is that.</summary>
+    /// <summary>Sends a <c>GET</c> request, and also a <c>HEAD</c> request if the operation supports it.</summary>
     public async Task ReadAsync(int status, string path, params (string Name, string Value)[] headers)
     {
         await SendAsync(status, HttpMethod.Get, path, null, headers);
@@ -19,7 +19,7 @@ internal sealed class ContractClient(HttpClient http, ApiContract contract)
             await SendAsync(status, HttpMethod.Head, path, null, headers);
     }
 
-    /// <summary>Asks for several at once, since each answer takes its time.</summary>
+    /// <summary>Sends several requests concurrently, because each response is slow.</summary>
     public async Task ReadTogetherAsync(int status, IEnumerable<string> paths)
     {
         foreach (HttpResponseMessage answer in await Task.WhenAll(
@@ -30,13 +30,13 @@ internal sealed class ContractClient(HttpClient http, ApiContract contract)
         }
     }
 
-    /// <summary>Sends a request that must be answered with this status.</summary>
-    /// <returns>Where the answer points to.</returns>
+    /// <summary>Sends a request and checks that the response has the given status.</summary>
+    /// <returns>The response's <c>Location</c> header.</returns>
     public async Task<string?> SendAsync(
         int status, HttpMethod method, string path, HttpContent? body, params (string Name, string Value)[] headers)
     {
         using HttpRequestMessage request = new(method, path) { Content = body };
-        // A body that is refused is not sent: the connection would end in the middle of it.
+        // Do not send a body that will be rejected, because the connection would be closed partway through it.
         request.Headers.ExpectContinue = body is not null;
         foreach ((string name, string value) in headers)
             Assert.True(request.Headers.TryAddWithoutValidation(name, value));
@@ -45,10 +45,10 @@ internal sealed class ContractClient(HttpClient http, ApiContract contract)
         return answer.Headers.Location?.ToString();
     }
 
-    /// <summary>A body of this content type.</summary>
+    /// <summary>Creates a body with the given content type.</summary>
     public static HttpContent Body(byte[] bytes, string type = "application/octet-stream") =>
         new ByteArrayContent(bytes) { Headers = { ContentType = MediaTypeHeaderValue.Parse(type) } };
 
-    /// <summary>A JSON body.</summary>
+    /// <summary>Creates a JSON body.</summary>
     public static HttpContent Json(string text) => Body(Encoding.UTF8.GetBytes(text), "application/json");
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Gateway.Tests.Documents;
 
-/// <summary>Requires of every answer that it is as the document of its interface says, whatever the test looks at.</summary>
+/// <summary>Validates every response against the OpenAPI document, in addition to the test's own assertions.</summary>
 internal sealed class ContractHandler(HttpMessageHandler inner, ApiContract contract) : DelegatingHandler(inner)
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -26,7 +26,7 @@ public sealed partial class DocumentedAnswersTests
         await keeper.SendAsync(413, HttpMethod.Put, "/v1/evm/orders/0x1/blobs", ContractClient.Body(new byte[SmallBody + 1]));
     }
 
-    /// <summary>A real one needs a chain.</summary>
+    /// <summary>A fake keeper, because a real one needs an Ethereum chain.</summary>
     private sealed class FixedKeeper : IKeeperDesk
     {
         public KeeperBody Describe() => new(1, "0x1", "0x2", "0x3", 4, [new KeeperTokenBody("0x0", "5", "6")]);

@@ -10,7 +10,9 @@ namespace Walrus.Gateway.Tests.Documents;
 
 public sealed partial class DocumentedAnswersTests
 {
-    /// <summary>The transcript of the storage challenge is there from its end on, two minutes before that of the epoch.</summary>
+    /// <summary>
+    /// Ends the epoch. The challenge transcript becomes available when the challenge ends, two minutes before the epoch does.
+    /// </summary>
     private async Task EndEpochAsync()
     {
         ClockDriver clock = fixture.Network.Clock;
@@ -64,7 +66,7 @@ public sealed partial class DocumentedAnswersTests
         }
     }
 
-    /// <summary>From here on reading has a price.</summary>
+    /// <summary>Sets a price for reads, which also applies to all later steps.</summary>
     private async Task PayAsync(string[] reads, string blob)
     {
         await PaidNetwork.VoteAsync(fixture.Network, PaidNetwork.Price);

@@ -7,14 +7,14 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Documents;
 
-/// <summary>Every call of the OpenAPI document, with every answer that a client can bring about, against a running network.</summary>
+/// <summary>Calls every documented operation on a running network, and triggers every response that a client can cause.</summary>
 public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : IClassFixture<GatewayFixture>
 {
     private const int SmallBody = 200;
     private static readonly string UnknownId = new('A', 43);
     private static readonly string UnknownObject = $"0x{new string('9', 64)}";
 
-    // What depends on the state of the network or the ledger, whatever a client sends.
+    // These responses depend on the state of the network or the ledger, not on the request.
     private static readonly string[] OfTheNetwork =
     [
         "getCheckpoint 404", "headCheckpoint 404", "getEvents 404", "headEvents 404",
@@ -70,7 +70,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         Assert.True(faults.Length == 0, string.Join("\n\n", faults));
     }
 
-    /// <summary>Connections that fall silent, too much load, blocked blobs, nodes that are away, and failures inside.</summary>
+    /// <summary>Matches the responses for timeouts, overload, blocked blobs, unavailable nodes and internal errors.</summary>
     private static bool IsOfTheService(string answer) => answer.Split(' ')[1] is "408" or "429" or "451" or "500" or "503" or "504";
 
     private static string[] Reads(string blob, string blobObject, string quilt, string patch) =>

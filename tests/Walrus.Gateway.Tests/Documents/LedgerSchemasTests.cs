@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Gateway.Tests.Documents;
 
-/// <summary>Random values of every record, as the ledger API writes them, are as the document says.</summary>
+/// <summary>Checks that the ledger API's JSON for random values of every record type matches the documented schema.</summary>
 public sealed class LedgerSchemasTests
 {
     private const int ValuesOfEachKind = 10;

@@ -157,7 +157,9 @@ public sealed class EvmProofTests
         Assert.Equal((before.Length, network.Now() + 9 * Hour), (after.Hex("proof").Length, network.Verify(after, blob.Leaf())));
     }
 
-    /// <summary>Equal stores at a gateway share one copy, so these go to the ledger. The network has one node.</summary>
+    /// <summary>
+    /// Adds copies directly on the ledger, because a gateway would merge identical stores. The network must have one node.
+    /// </summary>
     private static async Task AddDeletableCopiesAsync(WalrusNetwork network, byte[] bytes, int count)
     {
         RedStuffParameters parameters = new(network.Roster().Certifying.Shards);

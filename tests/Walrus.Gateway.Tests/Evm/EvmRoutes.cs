@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Evm;
 
-/// <summary>Asks a test network for proofs.</summary>
+/// <summary>Helpers for requesting proofs from a test network.</summary>
 internal static class EvmRoutes
 {
     public static async Task<JsonElement> GetEvmAsync(this WalrusNetwork network, string path, int status = 200) =>

@@ -7,7 +7,7 @@ namespace Walrus.Gateway.Tests.Evm;
 
 /// <summary>
 /// Records proofs of running networks in <c>artifacts/evm.json</c>, which the suite then runs on two EVMs.
-/// <c>tests/vectors/evm.json</c> is a copy, for the gate.
+/// <c>tests/vectors/evm.json</c> is a copy of that file, which the gate uses.
 /// </summary>
 [Suite(Suite.Contracts)]
 public sealed class EvmVectorCampaign

@@ -8,14 +8,14 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Evm;
 
-/// <summary>Records what a running network gives to contracts, in the form of <c>tests/vectors/evm.json</c>.</summary>
+/// <summary>Records a running network's inputs for contracts, in the format of <c>tests/vectors/evm.json</c>.</summary>
 internal sealed class EvmVectors(string name, WalrusNetwork network)
 {
     private readonly LedgerClient _ledger = new(network.Gateway);
     private readonly List<object> _handovers = [], _proofs = [], _reads = [];
     private (ulong Now, string Checkpoint, string Members) _start;
 
-    /// <summary>Notes the arguments for a light client that is deployed now.</summary>
+    /// <summary>Records the arguments for deploying a light client at the current time.</summary>
     public async Task DeployAsync()
     {
         await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(1));
@@ -24,7 +24,7 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(5));
     }
 
-    /// <summary>Triples a node's stake, and lets epochs pass until the committee has changed.</summary>
+    /// <summary>Triples a node's stake, and advances epochs until the committee has changed.</summary>
     public async Task ChangeCommitteeAsync()
     {
         CommitteeRoster outgoing = network.Roster();
@@ -46,7 +46,7 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
         });
     }
 
-    /// <summary>Adds a proof for all these blobs, or for one of them, which must hold.</summary>
+    /// <summary>Adds a proof for all the given blobs or for one of them, and asserts that it is valid.</summary>
     public async Task<byte[]> ProveAsync(string title, BlobId[] blobs, BlobId? one)
     {
         await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(10));
@@ -55,7 +55,7 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
         return answer.Hex("proof");
     }
 
-    /// <summary>Adds any bytes as a proof, with the C# verifier's verdict, which it returns.</summary>
+    /// <summary>Adds arbitrary bytes as a proof, and records and returns the C# verifier's result.</summary>
     public ulong? Add(string title, byte[] proof, Bytes32 root, BlobId? one, ulong now)
     {
         ulong? until = new ProofVerifier(network.Genesis, network.Roster()).Verify(proof, one?.Leaf() ?? root, now);

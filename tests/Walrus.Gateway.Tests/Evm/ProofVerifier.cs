@@ -9,14 +9,14 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Gateway.Tests.Evm;
 
-/// <summary>Judges a proof's bytes with the ledger's own certificate verifier. The contract must reach the same verdict.</summary>
+/// <summary>Verifies a proof with the ledger's own certificate verifier. The contract must produce the same result.</summary>
 internal sealed class ProofVerifier(Genesis genesis, CommitteeRoster roster)
 {
     public const ulong MaxAge = 3600, Tolerance = 60;
 
     private const int MessageLength = 83, Coordinate = 48, CountAt = MessageLength + 192 + 161, AbsentLength = 100;
 
-    /// <summary>The safe date that the proof gives for a root or leaf; null if it is refused.</summary>
+    /// <summary>Returns the safe date that the proof establishes for a root or leaf, or null if the proof is rejected.</summary>
     public ulong? Verify(byte[] bytes, Bytes32 node, ulong now)
     {
         if (TryRead(bytes) is not { } proof)
@@ -44,7 +44,7 @@ internal sealed class ProofVerifier(Genesis genesis, CommitteeRoster roster)
                 .Select(each => BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(CountAt + 2 + each * AbsentLength)));
             IEnumerable<ushort> signers = Enumerable.Range(0, roster.Members.Length).Select(static index => (ushort)index).Except(absent);
             byte[] message = bytes.AsSpan(0, MessageLength).ToArray(), bitmap = SignerBitmap.FromSigners(signers, roster.Members.Length);
-            // Only x is read. Either y may be the right one, and the comparison with the canonical bytes decides.
+            // Only the x coordinate is read. Both values of y are tried, and the comparison with the canonical bytes selects the right one.
             return ((byte[])[0x80, 0xa0]).Select(flags => TryVerify(new Certificate(Compress(bytes, flags), bitmap, message)))
                 .FirstOrDefault(static proof => proof is not null);
         }

@@ -8,7 +8,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Hostile;
 
-/// <summary>Every route that needs a credential, with every kind of bad one: refused, and nothing has changed.</summary>
+/// <summary>Sends every kind of invalid credential to every protected route, and checks that it is rejected and changes nothing.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class CredentialTests(GatewayFixture fixture)
 {
@@ -70,7 +70,7 @@ public sealed class CredentialTests(GatewayFixture fixture)
                 if (isResumable)
                     request.Headers.Add("Upload-Complete", "?0");
                 using HttpResponseMessage answer = await gateway.Http.SendAsync(request, TestContext.Current.CancellationToken);
-                // An expired token is a deadline exceeded (HTTP API 6).
+                // An expired token returns 504, deadline exceeded (HTTP API 6).
                 Assert.True((int)answer.StatusCode is >= 400 and < 500 or 504, $"{method} {path} with '{credential}': {answer.StatusCode}");
             }
         }

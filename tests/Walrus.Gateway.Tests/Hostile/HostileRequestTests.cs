@@ -9,7 +9,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Hostile;
 
-/// <summary>Requests that no honest client sends, by socket: each gets a status of its own, and nothing of them stays.</summary>
+/// <summary>Sends malicious requests over a socket, and checks that each gets the expected status and leaks no resources.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposable
 {
@@ -94,7 +94,9 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
 
     public async ValueTask DisposeAsync() => await AssertNothingStaysAsync();
 
-    /// <summary>The server may learn of a broken connection a moment after the client.</summary>
+    /// <summary>
+    /// Waits for buffers to be released, because the server may detect a closed connection slightly later than the client.
+    /// </summary>
     private Task AssertNothingStaysAsync() =>
         Until("no request stays in memory", () => _space.MemoryInUse == 0, () => $"{_space.MemoryInUse} bytes do.");
 
@@ -105,7 +107,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
         return client;
     }
 
-    /// <summary>Sends bytes as they are and returns the status of the answer.</summary>
+    /// <summary>Sends a raw request and returns the status code of the response.</summary>
     private async Task<int> SendAsync(string request)
     {
         using TcpClient client = await ConnectAsync();

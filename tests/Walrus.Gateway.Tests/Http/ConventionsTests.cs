@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Http;
 
-/// <summary>What all routes of a gateway have in common (HTTP API 2, 3).</summary>
+/// <summary>Tests the conventions that all gateway routes share (HTTP API 2, 3).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ConventionsTests(GatewayFixture fixture)
 {

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Gateway.Tests.Http;
 
-/// <summary>Requests that no route takes are answered with the right call.</summary>
+/// <summary>Tests that a request that matches no route gets a response that suggests the correct call.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ErrorAdviceTests(GatewayFixture fixture)
 {

@@ -104,7 +104,7 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
         return http;
     }
 
-    /// <summary>The exception of each log entry.</summary>
+    /// <summary>A logger that records the exception of each entry.</summary>
     private sealed class Entries : List<Exception?>, ILogger
     {
         public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;

@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.LedgerApi;
 
-/// <summary>A new account with some WAL on the shared network, and what tests ask the ledger API with.</summary>
+/// <summary>A new funded account on the shared network, with helpers for calling the ledger API.</summary>
 internal sealed class LedgerSession
 {
     private static int _accounts;
@@ -47,7 +47,7 @@ internal sealed class LedgerSession
     public Transaction Unsigned(ulong nonce, params IEnumerable<Command> commands) => Replica.Read(machine =>
         new Transaction(machine.Network, Account.Address, nonce, machine.Epoch.Plus(1), commands));
 
-    /// <summary>Blocks in which nothing happens.</summary>
+    /// <summary>Appends empty blocks.</summary>
     public async Task MakeBlocksAsync(int count)
     {
         ILedgerGrain orderer = _fixture.Network.Services(0).GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(0);

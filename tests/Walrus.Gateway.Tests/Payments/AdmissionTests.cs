@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>A gateway's books by themselves, on the shared network's ledger.</summary>
+/// <summary>Tests a gateway's payment accounting in isolation, on the shared network's ledger.</summary>
 [Collection(PaidCollection.Name)]
 public sealed class AdmissionTests(PaidFixture fixture)
 {
@@ -47,7 +47,7 @@ public sealed class AdmissionTests(PaidFixture fixture)
             _ = await payments.AdmitAsync(Request(reader.Sign(MiB)), MiB, TestContext.Current.CancellationToken);
         Assert.Equal(3ul * MiB, lost.Unpaid.Bytes);
 
-        // The process is gone with all that it knew.
+        // Simulate a restart that loses all in-memory state.
         using ReaderAccounts found = Accounts(store);
         await found.LoadAsync(TestContext.Current.CancellationToken);
         await found.AdoptAsync();

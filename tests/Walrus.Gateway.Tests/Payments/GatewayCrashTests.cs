@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>What a gateway was promised outlasts it.</summary>
+/// <summary>Tests that accepted vouchers are settled even if the gateway stops or crashes.</summary>
 public sealed class GatewayCrashTests
 {
     private const int MiB = PaidNetwork.MiB;
@@ -26,7 +26,7 @@ public sealed class GatewayCrashTests
         Assert.Equal(100_000 - PaidNetwork.Price, reader.Channel.Balance);
         Assert.Empty(network.Ledger.Read(LedgerInvariants.Check));
 
-        // The new process knows what was delivered: nothing is given twice for the same voucher.
+        // The new process knows what was delivered, so the voucher cannot be used again.
         await reader.RefusedAsync(Walrus.Ledger.Errors.Reason.EVoucherReplayed, blob, reader.Sign(MiB));
         Assert.Equal(bytes, (await reader.ReadAsync(blob, reader.Sign(2 * MiB))).Bytes);
     }

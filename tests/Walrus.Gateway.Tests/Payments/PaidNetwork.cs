@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>A network whose nodes have voted a price for reading.</summary>
+/// <summary>A network whose nodes have voted for a nonzero read price.</summary>
 internal static class PaidNetwork
 {
     public const ulong Price = 1000;
@@ -40,7 +40,7 @@ internal static class PaidNetwork
     public static ulong UnpaidBytes(WalrusNetwork network) => network.Services(0).GetRequiredService<ReaderAccounts>().Unpaid.Bytes;
 }
 
-/// <summary>The network that tests share which leave it as they found it.</summary>
+/// <summary>A network that is shared by tests that leave it unchanged.</summary>
 public sealed class PaidFixture : IAsyncLifetime
 {
     private static int _blobs;
@@ -51,7 +51,7 @@ public sealed class PaidFixture : IAsyncLifetime
 
     public async ValueTask DisposeAsync() => await Network.DisposeAsync();
 
-    /// <summary>A new blob of this length, and its bytes.</summary>
+    /// <summary>Stores a new blob of the given length, and returns its id and content.</summary>
     public async Task<(BlobId Blob, byte[] Bytes)> StoreAsync(int length)
     {
         byte[] bytes = GatewayFixture.Bytes(5000 + Interlocked.Increment(ref _blobs), length);

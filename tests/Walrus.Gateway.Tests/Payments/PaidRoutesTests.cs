@@ -6,7 +6,7 @@ using Walrus.Gateway.Tests.Publishing;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>Bytes cost the same by every way that leads to them, and headers nothing.</summary>
+/// <summary>Tests that bytes cost the same on every route, and that <c>HEAD</c> requests are free.</summary>
 [Collection(PaidCollection.Name)]
 public sealed class PaidRoutesTests(PaidFixture fixture)
 {

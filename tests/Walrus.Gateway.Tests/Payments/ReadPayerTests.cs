@@ -5,7 +5,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>The client that pays, against a gateway that wants it.</summary>
+/// <summary>Tests the paying client against a gateway that charges for reads.</summary>
 [Collection(PaidCollection.Name)]
 public sealed class ReadPayerTests(PaidFixture fixture)
 {

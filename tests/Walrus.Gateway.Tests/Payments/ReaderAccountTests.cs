@@ -32,7 +32,7 @@ public sealed class ReaderAccountTests
         Assert.Equal((0ul, 0), (total.Bytes, total.Readers));
         Assert.Null(account.FindUnsettled());
 
-        // To read on, the reader has to cover what it owes, and that is settled first.
+        // To keep reading, the reader must cover its debt, which is settled first.
         Assert.Equal(Batch + 1, account.TermsFor(1).RequiredBytes);
         Assert.True(Accept(account, Batch + MiB));
         Assert.False(account.TryReserve(MiB));
@@ -77,7 +77,7 @@ public sealed class ReaderAccountTests
         Assert.Null(after.FindUnsettled());
         Assert.Empty(after.ToStore()!.Served);
 
-        // Settled, and killed before that could be kept: what the nodes served is paid.
+        // The process was killed after settling but before saving. The nodes have already been paid.
         using ReaderAccount late = new(Network, Channel with { SettledBytes = 3 * MiB }, before.ToStore(), Options, fresh);
         Assert.Null(late.FindUnsettled());
         Assert.Empty(late.ToStore()!.Served);

@@ -32,7 +32,7 @@ public sealed class SettlementTests(PaidFixture fixture)
         ReadsPaid paid =
             Network.Ledger.Read(machine => machine.Events(position, 1000).Select(static item => item.Body).OfType<ReadsPaid>().Last());
         Assert.Equal(2 * PaidNetwork.Price, paid.Total);
-        // More than the blob, for slivers come with their headers and the last row with its padding; not twice as much.
+        // The nodes serve more than the blob's size because of sliver headers and padding, but less than twice as much.
         ulong served = owed.Served.Aggregate(0ul, static (sum, part) => sum + part.Bytes);
         Assert.InRange(served, (ulong)bytes.Length, 2 * (ulong)bytes.Length);
         Assert.True(owed.Served.Length >= 4, $"{owed.Served.Length} nodes served");
@@ -78,7 +78,7 @@ public sealed class SettlementTests(PaidFixture fixture)
     {
         (BlobId blob, _) = await fixture.StoreAsync(20_000);
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
-        // Vouchers may overtake each other: those that come late are refused, and cost nothing.
+        // Vouchers may arrive out of order. Late ones are rejected and cost nothing.
         (byte[]? Bytes, Walrus.Client.Http.ErrorEnvelope? Refusal)[] answers = await Task.WhenAll(Enumerable.Range(1, 12)
             .Select(turn => reader.ReadAsync(blob, reader.Sign(1000 * (ulong)turn), new RangeHeaderValue(0, 999))));
         int delivered = answers.Count(static answer => answer.Bytes is not null);
@@ -131,7 +131,7 @@ public sealed class SettlementTests(PaidFixture fixture)
         foreach (TestReader other in others)
             Assert.NotNull((await other.ReadAsync(blob, other.Sign(1000))).Bytes);
 
-        // The one that is settled already is as bad as any other that the ledger refuses.
+        // An already settled voucher stands in for any voucher that the ledger rejects.
         ReadSettlement settlement = Network.Services(0).GetRequiredService<ReadSettlement>();
         await settlement.RunAsync([lost, .. accounts.Unsettled()], TestContext.Current.CancellationToken);
         Assert.All(others, static other => Assert.Equal(1000ul, other.Channel.SettledBytes));

@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Payments;
 
-/// <summary>Somebody who reads and signs vouchers by hand.</summary>
+/// <summary>A reader that signs its vouchers manually.</summary>
 internal sealed class TestReader
 {
     private static int _readers;
@@ -34,7 +34,7 @@ internal sealed class TestReader
 
     public Epoch Epoch => _network.Ledger.Read(static machine => machine.Epoch);
 
-    /// <summary>A new reader with some WAL, and with a channel if it pays anything in.</summary>
+    /// <summary>Creates a funded reader, and opens a channel if the deposit is not zero.</summary>
     public static async Task<TestReader> StartAsync(WalrusNetwork network, ulong deposit, ulong balance = 1_000_000_000)
     {
         TestReader reader = new(network);
@@ -56,7 +56,7 @@ internal sealed class TestReader
 
     public async Task<ChannelTerms> TermsAsync() => (await Channels.GetTermsAsync()).Channel!;
 
-    /// <summary>Reads with a voucher; the answer's body, or its refusal.</summary>
+    /// <summary>Reads with a voucher, and returns either the response body or the error.</summary>
     public async Task<(byte[]? Bytes, ErrorEnvelope? Refusal)> ReadAsync(BlobId blob, string? voucher, RangeHeaderValue? range = null)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, string.Create(CultureInfo.InvariantCulture, $"/v1/blobs/{blob}"));
@@ -71,7 +71,7 @@ internal sealed class TestReader
         return (null, envelope);
     }
 
-    /// <summary>A read that must be refused, with nothing delivered and nothing promised by it.</summary>
+    /// <summary>Asserts that a read is rejected and leaves the delivered and covered byte counts unchanged.</summary>
     public async Task<PaymentTerms> RefusedAsync(string reason, BlobId blob, string? voucher, RangeHeaderValue? range = null)
     {
         ChannelTerms? before = (await Channels.GetTermsAsync()).Channel;

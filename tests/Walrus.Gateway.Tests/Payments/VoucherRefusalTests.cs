@@ -103,7 +103,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(3000);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 10_000);
-        // As many readers owe something as make a settlement due at the next read.
+        // Create enough readers with unpaid bytes that the next read triggers a settlement.
         foreach (TestReader other in await Task.WhenAll(
             Enumerable.Range(0, 7).Select(_ => TestReader.StartAsync(fixture.Network, deposit: 10_000))))
             Assert.Equal(bytes, (await other.ReadAsync(blob, other.Sign(3000))).Bytes);

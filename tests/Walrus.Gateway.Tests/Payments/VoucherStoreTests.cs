@@ -52,7 +52,7 @@ public sealed class VoucherStoreTests
 
             Assert.IsAssignableFrom<IOException>(failure);
             Assert.Contains(kept, (StoredVoucher[])[Voucher(100), Voucher(200)]);
-            // And the next one is written over whatever was left.
+            // The next save overwrites anything that the failure left behind.
             await new LocalVoucherStore(device).SaveAsync(Voucher(300));
             Assert.Equal(Voucher(300), Assert.Single(await new LocalVoucherStore(device).LoadAsync(default)));
         }

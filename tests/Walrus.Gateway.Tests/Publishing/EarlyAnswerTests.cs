@@ -5,7 +5,9 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>The gateway answers at the certificate. The answer must hold whatever becomes of the rest of the upload.</summary>
+/// <summary>
+/// The gateway responds as soon as the blob is certified. The blob must stay readable even if the rest of the upload fails.
+/// </summary>
 public sealed class EarlyAnswerTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -23,7 +25,7 @@ public sealed class EarlyAnswerTests
         byte[] bytes = GatewayFixture.Bytes(56, 30_000);
         BlobId blob = Assert.IsType<PublishOutcome.NewlyCreated>(await gateway.StoreAsync(bytes)).Blob.BlobId;
 
-        // From here on nothing leaves this gateway; the reads go through the network's own.
+        // From now on, this gateway's pending uploads fail. The reads use the network's own gateway.
         inFlight.SetException(new HttpRequestException(HttpRequestError.ConnectionError, "The gateway has ended."));
         await network.Nodes[0].StopAsync();
         Assert.Equal(bytes, await network.Client.ReadAsync(blob));

@@ -9,7 +9,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>A gateway whose disk fills up and is cleared again.</summary>
+/// <summary>Tests a gateway whose disk fills up and is then freed.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class FullDiskTests(GatewayFixture fixture)
 {

@@ -37,7 +37,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     [Fact]
     public async Task Nodes_that_fail_again_and_again_are_not_waited_for_until_the_deadline()
     {
-        // Metadata are always taken: each attempt begins well, and ends as the one before.
+        // The nodes always accept the metadata, so each attempt starts successfully and then fails in the same way.
         BlobUploaderOptions options = Endless with
         {
             RecoveryWait = TimeSpan.FromSeconds(1),

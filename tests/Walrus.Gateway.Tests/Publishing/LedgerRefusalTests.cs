@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>What the ledger does not take is answered with its reason, never as a failure that says nothing.</summary>
+/// <summary>Tests that a transaction that the ledger rejects is reported with its reason, never as a generic failure.</summary>
 public sealed class LedgerRefusalTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -53,7 +53,7 @@ public sealed class LedgerRefusalTests
     public async Task A_network_that_has_no_space_left_to_sell_says_so()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 220 });
-        // The votes of a quorum make the capacity of the next epoch.
+        // The votes of a quorum determine the next epoch's capacity.
         foreach (WalrusTestNode node in network.Nodes)
             await node.VoteAsync(new NodeVotes(100, 2000, 0, 1));
         await network.Clock.AdvanceEpochsAsync(1, Test);
@@ -64,7 +64,7 @@ public sealed class LedgerRefusalTests
     public async Task A_publisher_that_is_out_of_funds_says_so()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 221 });
-        // A price that nobody can pay.
+        // Vote for a price that no account can afford.
         foreach (WalrusTestNode node in network.Nodes)
             await node.VoteAsync(new NodeVotes(100, 4_000_000_000_000_000_000, 0, 1UL << 40));
         await network.Clock.AdvanceEpochsAsync(1, Test);

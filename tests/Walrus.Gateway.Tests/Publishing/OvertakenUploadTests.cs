@@ -8,24 +8,24 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Uploads that an epoch's end overtakes are certified in the next epoch, by its committee, and paid for once.</summary>
+/// <summary>Tests that an upload that spans an epoch change is certified by the next committee and paid for only once.</summary>
 public sealed class OvertakenUploadTests
 {
     private const int Newcomer = 10;
     private const int Length = 50_000;
 
-    // Somewhat more than two nodes of the genesis have.
+    // This is slightly more than the stake of two genesis nodes.
     private const ulong Share = 400_000_000_000_000_000;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>Where the upload is when the epoch ends.</summary>
+    /// <summary>The stage that the upload has reached when the epoch ends.</summary>
     internal enum Moment
     {
-        /// <summary>The blob is registered, and no node has anything of it.</summary>
+        /// <summary>The blob is registered, but no node has received any of it.</summary>
         Registered,
 
-        /// <summary>Some nodes have confirmed, too few for a quorum.</summary>
+        /// <summary>Some nodes have confirmed, but too few for a quorum.</summary>
         SomeConfirmed,
 
         /// <summary>A quorum has confirmed, and the certificate is on its way to the ledger.</summary>
@@ -111,7 +111,7 @@ public sealed class OvertakenUploadTests
         Assert.Equal((2U, 5U), (created.Blob.CertifiedEpoch?.Value, created.Blob.Storage.End.Value));
     }
 
-    /// <summary>A network whose next committee is another: the newcomer is in it, and others have fewer shards.</summary>
+    /// <summary>Starts a network whose next committee is different: a new node joins, and the others lose shards.</summary>
     private static async Task<WalrusNetwork> StartAsync(ulong seed)
     {
         WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 1, Shards = 31, Silos = 2, Seed = seed });
@@ -132,7 +132,7 @@ public sealed class OvertakenUploadTests
                 Moment.SomeConfirmed => IsConfirmation(request) && Interlocked.Increment(ref confirmations) >= 4,
                 _ => false,
             };
-            // All later requests wait as well, or they could make a quorum first.
+            // All later requests must wait too, or they could reach a quorum first.
             if (isReached)
                 await changing.Value;
             return null;

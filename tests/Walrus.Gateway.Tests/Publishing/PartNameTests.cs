@@ -3,11 +3,13 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Names of form parts as clients send them: recorded from the programs, or read in their source.</summary>
+/// <summary>
+/// Tests form part names as real clients send them. The samples were recorded from those clients or taken from their source.
+/// </summary>
 public sealed class PartNameTests
 {
     /// <summary>
-    /// Curl 7.81 and later, Chromium, Node's fetch, and requests with urllib3 2: a quotation mark is %22, and a backslash stays.
+    /// Curl 7.81 and later, Chromium, Node's fetch, and requests with urllib3 2 send a quote as %22 and do not escape backslashes.
     /// </summary>
     public static TheoryData<string, string> Browsers => new()
     {
@@ -24,7 +26,9 @@ public sealed class PartNameTests
         { @"name=""a\%22b""", "a\\\"b" },
     };
 
-    /// <summary>Go, aiohttp and curl --form-escape escape both with a backslash; httpx and urllib3 1 the backslash alone.</summary>
+    /// <summary>
+    /// Go, aiohttp and curl --form-escape escape quotes and backslashes with a backslash. httpx and urllib3 1 do so only for backslashes.
+    /// </summary>
     public static TheoryData<string, string> Escaping => new()
     {
         { @"name=""say \""hi\"".txt""", "say \"hi\".txt" },
@@ -38,7 +42,9 @@ public sealed class PartNameTests
         { @"name=""\\\ space""", @"\ space" },
     };
 
-    /// <summary>Rust's reqwest and aiohttp send what is not plain as name*; .NET quotes only where it must, and sends MIME words.</summary>
+    /// <summary>
+    /// Rust's reqwest and aiohttp send special characters in name*. .NET quotes only when necessary, and sends MIME encoded words.
+    /// </summary>
     public static TheoryData<string, string> Extended => new()
     {
         { @"name*=utf-8''css%2Fsite.css", "css/site.css" },

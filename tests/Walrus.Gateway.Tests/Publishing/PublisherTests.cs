@@ -173,7 +173,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
         return Math.Max(value.GetByteCount(isUnsigned: true) + base58.TakeWhile(static c => c == '1').Count(), 32);
     }
 
-    /// <summary>A body made while it is sent, with or without its length announced.</summary>
+    /// <summary>A body that is generated while it is sent, with or without a declared length.</summary>
     private sealed class PatternContent(long length, bool announced) : HttpContent
     {
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)

@@ -10,7 +10,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Storing quilts (HTTP API 5.2). A network of ten shards has seven columns: six for files.</summary>
+/// <summary>Tests storing quilts (HTTP API 5.2). With ten shards, a quilt has seven columns, of which six are for files.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class QuiltStoreTests(GatewayFixture fixture)
 {
@@ -76,7 +76,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     public async Task What_is_no_quilt_is_400_and_leaves_nothing_behind(string[] names, string? metadata)
     {
         SpoolSpace spool = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
-        // Uploads that other tests began wait there for their clients.
+        // The spool may already contain unfinished uploads from other tests.
         (long, long) before = (spool.MemoryInUse, spool.DiskInUse);
         using HttpContent form = StoredQuilt.Form([.. names.Select(static name => (name, new byte[100]))], metadata);
         using HttpResponseMessage answer = await PutAsync(form);

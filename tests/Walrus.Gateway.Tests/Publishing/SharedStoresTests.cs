@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Stores of the same blob at the same time, and after one that was not finished.</summary>
+/// <summary>Tests concurrent stores of the same blob, and stores that follow an unfinished one.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class SharedStoresTests(GatewayFixture fixture)
 {
@@ -121,7 +121,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
             index => new TestPublisher(
                 fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
         Task<PublishOutcome>[] stores = [.. gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size)))];
-        // If one fails, the other never leaves the rendezvous.
+        // If one store fails, the other never leaves the rendezvous.
         await await Task.WhenAny(stores);
         PublishOutcome[] outcomes = await Task.WhenAll(stores);
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);
@@ -152,7 +152,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
             await AddBlockAsync();
         Created(await store);
 
-        // A block that arrives while it plans costs one more plan.
+        // A block that arrives during planning causes one extra plan.
         Assert.InRange(waiting.Registrations, 2, 2 * Blocks + 1);
     }
 
@@ -240,10 +240,12 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
 
     private static PublishOutcome.NewlyCreated Created(PublishOutcome outcome) => Assert.IsType<PublishOutcome.NewlyCreated>(outcome);
 
-    /// <summary>Another account sends it. One of the publisher's would wait behind the nonce of a refused payment.</summary>
+    /// <summary>
+    /// Adds a block from another account. A transaction from the publisher would wait behind the nonce of its rejected payment.
+    /// </summary>
     private Task<TransactionEffects> AddBlockAsync() => fixture.Network.Holder.SubmitAsync(new BurnWal(1));
 
-    /// <summary>Counts the slivers on their way to the nodes, and can hold them up.</summary>
+    /// <summary>Counts the sliver uploads to the nodes, and can pause them.</summary>
     private sealed class SliverUploads(bool hold = false)
     {
         private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);

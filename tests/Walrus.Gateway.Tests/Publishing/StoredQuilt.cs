@@ -5,9 +5,9 @@ using System.Text.Json;
 namespace Walrus.Gateway.Tests.Publishing;
 
 /// <summary>A quilt that was stored through the gateway.</summary>
-/// <param name="Id">Its blob id.</param>
-/// <param name="Patches">Patch ids by name.</param>
-/// <param name="Answer">The whole answer.</param>
+/// <param name="Id">The quilt's blob id.</param>
+/// <param name="Patches">The patch ids by file name.</param>
+/// <param name="Answer">The complete response.</param>
 internal sealed record StoredQuilt(string Id, IReadOnlyDictionary<string, string> Patches, JsonElement Answer)
 {
     public static async Task<StoredQuilt> StoreAsync(
@@ -28,7 +28,7 @@ internal sealed record StoredQuilt(string Id, IReadOnlyDictionary<string, string
         return new StoredQuilt(id, patches, json);
     }
 
-    /// <summary>A form as browsers and curl make it: names are raw UTF-8, but for quotation marks.</summary>
+    /// <summary>Builds a form as browsers and curl do: names are raw UTF-8, except that quotes are escaped.</summary>
     public static HttpContent Form((string Name, byte[] Contents)[] files, string? metadata = null)
     {
         const string Boundary = "------quilt";

@@ -9,7 +9,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Bodies that come slowly, on a clock of their own.</summary>
+/// <summary>Tests slow request bodies, using a fake clock.</summary>
 public sealed class UploadBodyTests : IAsyncDisposable
 {
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(10);
@@ -24,7 +24,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
         Task receiving = ReceiveAsync();
         for (int piece = 1; piece <= 5; piece++)
         {
-            // Twice this is still short of the limit, should the clock be faster than the reader.
+            // Two such steps are still below the limit, in case the clock advances before the reader resets its timer.
             _time.Advance(0.4 * Silence);
             await _client.Writer.WriteAsync(new byte[10], TestContext.Current.CancellationToken);
             await Until("the bytes are spooled", () => _spool.Length == piece * 10);

@@ -4,13 +4,15 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>The way to the storage nodes, with a look at every request; what the look returns is answered in the node's place.</summary>
+/// <summary>
+/// A connector that intercepts every request to the storage nodes. If the callback returns a response, it replaces the node's.
+/// </summary>
 internal sealed class WatchedConnector(IStorageNodeConnector inner, Func<HttpRequestMessage, Task<HttpResponseMessage?>> look)
     : IStorageNodeConnector
 {
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => new Watch(inner.HandlerFor(nodeUrl), look);
 
-    /// <summary>What a node answers whose disk is full.</summary>
+    /// <summary>Returns the response of a node whose disk is full.</summary>
     public static HttpResponseMessage Unwritable() => new(HttpStatusCode.ServiceUnavailable)
     {
         Content =

@@ -10,16 +10,16 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Tests.Relaying;
 
 /// <summary>A blob that its owner has registered, and that no node has yet.</summary>
-/// <param name="Contents">Its bytes.</param>
-/// <param name="Id">What they encode to.</param>
+/// <param name="Contents">The blob's content.</param>
+/// <param name="Id">The blob id.</param>
 /// <param name="Registered">The object on the ledger.</param>
-/// <param name="IsDeletable">Whether the relay has to know the object.</param>
+/// <param name="IsDeletable">Whether the blob is deletable, in which case the relay needs its object id.</param>
 internal sealed record RegisteredBlob(byte[] Contents, BlobId Id, ObjectId Registered, bool IsDeletable)
 {
-    /// <summary>How the relay is told of it.</summary>
+    /// <summary>The query string that identifies the blob to the relay.</summary>
     public string Query => $"blob_id={Id}{(IsDeletable ? $"&deletable_blob_object={Registered}" : "")}";
 
-    /// <summary>Registers it in a network of ten shards.</summary>
+    /// <summary>Registers a blob on a network of ten shards.</summary>
     public static async Task<RegisteredBlob> RegisterAsync(TestPublisher owner, byte[] contents, bool isDeletable)
     {
         RedStuffParameters parameters = new(10);

@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Relaying;
 
-/// <summary>Blobs that clients register and certify themselves (HTTP API 8).</summary>
+/// <summary>Tests the relay, which uploads blobs that clients register and certify themselves (HTTP API 8).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class RelayTests(GatewayFixture fixture)
 {
@@ -161,7 +161,7 @@ public sealed class RelayTests(GatewayFixture fixture)
         await Task.WhenAll(stopped.Select(static node => node.StopAsync()));
         try
         {
-            // Shorter than any wait for a node.
+            // This timeout is shorter than any wait for a node.
             using HttpResponseMessage answer = await RelayAsync(blob.Contents, blob.Query).WaitAsync(TimeSpan.FromSeconds(9), Test);
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Gateway.Tests.Resuming;
 
-/// <summary>A body whose client falls silent after its first half.</summary>
+/// <summary>A request body that pauses after its first half.</summary>
 internal sealed class PausingContent(byte[] half) : HttpContent
 {
     private readonly TaskCompletionSource _pause = new(TaskCreationOptions.RunContinuationsAsynchronously);

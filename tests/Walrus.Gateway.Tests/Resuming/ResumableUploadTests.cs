@@ -7,7 +7,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Resuming;
 
-/// <summary>Uploads that go on after a broken connection, a crash of the client, or a restart of the gateway.</summary>
+/// <summary>Tests uploads that resume after a lost connection, a client crash or a gateway restart.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ResumableUploadTests(GatewayFixture fixture)
 {
@@ -26,7 +26,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
             (middle.StatusCode, Header(middle, "Upload-Offset"), Header(middle, "Upload-Complete")));
         string answer = await StoredAsync(await AppendAsync(upload, bytes[3_000..], 3_000, isLast: true));
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(BlobOf(answer)));
-        // A client that lost the answer gets the same one.
+        // A client that missed the response gets the same response again.
         Assert.Equal(answer, await StoredAsync(await AppendAsync(upload, [], bytes.Length, isLast: true)));
         using HttpResponseMessage state = await HeadAsync(upload);
         Assert.Equal(("5000", "?1"), (Header(state, "Upload-Offset"), Header(state, "Upload-Complete")));

@@ -10,7 +10,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Resuming;
 
-/// <summary>Two gateways behind a load balancer: an upload is found from either.</summary>
+/// <summary>Tests that an upload can be continued through either of two gateways behind a load balancer.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetime
 {
@@ -49,7 +49,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
         long before = space.DiskInUse;
         using PausingContent half = new(new byte[100_000]);
         Task<HttpResponseMessage> lost = _second.Http.SendAsync(Part(upload, half, 0, isLast: true), Test);
-        // The last bytes may be on their way between the gateways.
+        // The last bytes may still be in transit between the gateways.
         await Until("the bytes are spooled", () => space.DiskInUse > before + 90_000);
         Assert.InRange(int.Parse((await OffsetAsync(_second, upload))!, CultureInfo.InvariantCulture), 90_000, 100_000);
         half.GoOn();

@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Gateway.Tests.Resuming;
 
-/// <summary>What draft-ietf-httpbis-resumable-upload requires of a server, one test for each requirement that a client can see.</summary>
+/// <summary>Tests each server requirement of draft-ietf-httpbis-resumable-upload that a client can observe.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class UploadProtocolTests(GatewayFixture fixture)
 {
@@ -32,7 +32,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
         Assert.StartsWith("max-size=", Header(begun, "Upload-Limit"), StringComparison.Ordinal);
         Uri upload = new(new Uri(sentTo), begun.Headers.Location!);
         Assert.StartsWith(sentTo.Split('?')[0], upload.ToString(), StringComparison.Ordinal);
-        // A proxy takes its own path away.
+        // A proxy strips its own path prefix.
         using HttpResponseMessage state = await SendAsync(HttpMethod.Head, new Uri($"/v1/blobs{upload.Query}", UriKind.Relative));
         Assert.Equal((HttpStatusCode.NoContent, "0"), (state.StatusCode, Header(state, "Upload-Offset")));
     }
@@ -49,7 +49,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
             Assert.Equal("10", Header(state, "Upload-Offset"));
         }
 
-        // As `curl -T video.mp4` sends it.
+        // This is the URL that `curl -T video.mp4` sends.
         using HttpResponseMessage part =
             await AppendAsync(new Uri($"{gateway}/video.mp4{begun.Headers.Location}"), Bytes[10..30], 10, "?0");
         Assert.Equal("30", Header(part, "Upload-Offset"));

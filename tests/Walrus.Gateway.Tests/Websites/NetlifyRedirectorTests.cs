@@ -81,7 +81,7 @@ public sealed class NetlifyRedirectorTests
         return new WebsiteRules { Redirects = [rule] };
     }
 
-    /// <summary>The result with a file at the path, and without one.</summary>
+    /// <summary>Returns the results both with and without a file at the path.</summary>
     private static async Task<string> ResolveAsync(WebsiteRules rules, string path)
     {
         Website<string> website = new(rules, new Files());

@@ -16,7 +16,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Blobs.Renewing;
 
-/// <summary>Renewals among four operators whose committee orders the ledger and charges fees.</summary>
+/// <summary>Tests renewals on a network of four operators whose committee orders the ledger and charges fees.</summary>
 public sealed class CommitteeRenewalTests(ITestOutputHelper output)
 {
     private const ulong Funds = 100_000;

@@ -10,25 +10,25 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Gateway.Tests.Blobs.Renewing;
 
-/// <summary>A blob of one unit, and what has happened to it. Without a payer, it has funds of its own.</summary>
+/// <summary>A blob of one storage unit and its history. A blob without a payer has its own funds.</summary>
 internal sealed class WatchedBlob(ObjectId id, RenewalPayer? payer)
 {
     public ObjectId Id => id;
 
     public RenewalPayer? Payer => payer;
 
-    /// <summary>The latest end that its payer has asked for.</summary>
+    /// <summary>The latest end epoch that its payer has requested.</summary>
     public Epoch AskedUntil { get; set; }
 
     public ulong Funds { get; set; }
 
     public ulong SpentInSpike { get; set; }
 
-    /// <summary>Since when the outlook has warned without a break, and whether a jump of the price was the cause.</summary>
+    /// <summary>When the outlook's current warning started, and whether a price jump caused it.</summary>
     public (Epoch Since, bool IsSudden)? Warning { get; set; }
 }
 
-/// <summary>Checks the promises about renewals at the end of each simulated day, from the ledger's events and balances.</summary>
+/// <summary>Checks the renewal guarantees against the ledger's events and balances at the end of each simulated day.</summary>
 internal sealed class RenewalAudit(TestLedger ledger, List<WatchedBlob> blobs)
 {
     private const ulong DaysInFiveYears = 1826;
@@ -36,7 +36,7 @@ internal sealed class RenewalAudit(TestLedger ledger, List<WatchedBlob> blobs)
     private ulong _nextEvent = ledger.Machine.NextEventPosition;
     private ulong _yesterdaysPrice = ledger.Machine.Prices.Storage;
 
-    /// <summary>How often each situation came up, so that a run cannot pass by avoiding them.</summary>
+    /// <summary>How often each situation occurred, so that a run cannot pass by avoiding them.</summary>
     public SortedDictionary<string, int> Seen { get; } = new(StringComparer.Ordinal);
 
     private LedgerMachine Machine => ledger.Machine;

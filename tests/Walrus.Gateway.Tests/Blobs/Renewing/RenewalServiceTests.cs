@@ -202,7 +202,7 @@ public sealed class RenewalServiceTests
             List<ObjectId> shared = [];
             while (shared.Count < count)
             {
-                // Spread over time, so that the fees stay at the floor.
+                // Spread the transactions over time, so that fees stay at the minimum.
                 Ledger.NowMs += 10_000;
                 shared.Add(Ledger.Share((ulong)shared.Count + 1, epochs: 2, funds));
             }

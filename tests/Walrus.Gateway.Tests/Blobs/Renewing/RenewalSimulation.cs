@@ -9,8 +9,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Gateway.Tests.Blobs.Renewing;
 
 /// <summary>
-/// Ten years of daily epochs on the real ledger, with fees. Three gateways race to renew kept blobs, an account's own blobs as S3 has
-/// them, and shared blobs at an account's cost as the keeper has them. The seed decides everything.
+/// Simulates ten years of daily epochs on the real ledger, with fees. Three gateways race to renew kept blobs, an account's own blobs (as
+/// for S3), and shared blobs that an account pays for (as for the keeper). A run is fully determined by its seed.
 /// </summary>
 internal sealed class RenewalSimulation
 {
@@ -36,18 +36,18 @@ internal sealed class RenewalSimulation
         AddCustomer(new Customer(new RenewalPayer("S3", Fund(50, Plenty)), DueAt: 26, Ahead: 53), shares: false);
         AddCustomer(new Customer(new RenewalPayer("a poor S3", Fund(51, 500_000)), DueAt: 26, Ahead: 53), shares: false);
 
-        // Its steps are so short that the ledger would sell the same one twice.
+        // The keeper's extensions are short enough that the ledger would allow the same one to be bought twice.
         AddCustomer(new Customer(new RenewalPayer("the keeper", Fund(52, Plenty)), DueAt: 14, Ahead: 30), shares: true);
         _gateways = [Start(Fund(60, Plenty)), Start(Fund(61, Plenty)), Start(Fund(62, Plenty))];
         _audit = new RenewalAudit(_ledger, _blobs);
     }
 
-    /// <summary>An account whose blobs are due at so many epochs, and then extended to so many.</summary>
+    /// <summary>An account whose blobs are due when <c>DueAt</c> epochs remain, and are then extended to <c>Ahead</c> epochs.</summary>
     private sealed record Customer(RenewalPayer Payer, uint DueAt, uint Ahead);
 
     private sealed record GatewayProcess(Ed25519Account Account, RenewalService Service, KeptBlobRenewer Renewer);
 
-    /// <summary>Returns how often each situation came up.</summary>
+    /// <summary>Runs the simulation and returns how often each situation occurred.</summary>
     public IReadOnlyDictionary<string, int> Run()
     {
         for (_day = 0; _day < Days; _day++)
@@ -98,7 +98,7 @@ internal sealed class RenewalSimulation
         if (_day == DayOfLastingRise)
             _usualPrice *= 3;
 
-        // A spike is worst right after an outage, when blobs cannot wait. One of three days that begins at noon touches four epochs.
+        // A spike is worst right after an outage, when blobs cannot wait. A three-day spike that starts at noon spans four epochs.
         bool isCalm = _day > _spikeEnd + 30 && Math.Abs(_day - DayOfLastingRise) > 30;
         if (isCalm && OnceIn(_day == _outageEnd ? 2 : 300))
             _spikeEnd = _day + _random.Next(3, 5);
@@ -108,7 +108,7 @@ internal sealed class RenewalSimulation
         if (price == _usualPrice)
             return;
 
-        // The nodes would earn what a stranger makes the funds pay now.
+        // A third party tries to spend the blobs' funds at the spike price, which would benefit the nodes.
         foreach (WatchedBlob kept in _blobs.Where(static blob => blob.Payer is null))
             _ledger.Run(_ledger.Treasury, new ExtendSharedBlob(kept.Id, (uint)_random.Next(1, 12)));
     }
@@ -121,7 +121,7 @@ internal sealed class RenewalSimulation
         return true;
     }
 
-    /// <summary>A gateway dies while its transactions are on their way, and starts again without knowing of them.</summary>
+    /// <summary>Crashes a gateway while its transactions are in flight, and restarts it with no memory of them.</summary>
     private async Task CrashAsync(int index)
     {
         using CancellationTokenSource killing = new();

@@ -1,6 +1,8 @@
 namespace Walrus.Gateway.Tests.Blobs.Renewing;
 
-/// <summary>Nothing funded expires, nothing is paid twice, a spike costs little, and what runs out was announced.</summary>
+/// <summary>
+/// Checks that funded blobs never expire, nothing is paid for twice, price spikes cost little, and a warning precedes every expiry.
+/// </summary>
 public sealed class RenewalSimulationTests(ITestOutputHelper output)
 {
     public static TheoryData<int> MoreSeeds => [.. Enumerable.Range(4, 12)];

@@ -12,8 +12,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Gateway.Tests.Blobs.Renewing;
 
 /// <summary>
-/// A real ledger whose transactions arrive in random order, all on one thread. Each gets its nonce as it arrives, so no nonce prevents
-/// a second payment.
+/// A real ledger that receives transactions in random order on a single thread. Nonces are assigned on arrival, so they cannot prevent a
+/// duplicate payment.
 /// </summary>
 internal sealed class SimulatedLedger(TestLedger ledger, Random random) : SynchronizationContext, IRenewalLedger
 {
@@ -34,7 +34,7 @@ internal sealed class SimulatedLedger(TestLedger ledger, Random random) : Synchr
 
     public int LostRaces { get; private set; }
 
-    /// <summary>A gateway's renewer, which signs with accounts that it derives from this one.</summary>
+    /// <summary>Creates a gateway's renewer, which signs with accounts that it derives from the given account.</summary>
     public KeptBlobRenewer CreateRenewer(RenewalService service, Ed25519Account account) =>
         new(this, service, new GatewayOptions { Account = account, SpoolFolder = "", Development = null });
 
@@ -56,7 +56,9 @@ internal sealed class SimulatedLedger(TestLedger ledger, Random random) : Synchr
 
     public override void Post(SendOrPostCallback d, object? state) => _continuations.Enqueue(() => d(state));
 
-    /// <summary>Orders transactions until the work is done. Those that it has given up on stay pending, and arrive later.</summary>
+    /// <summary>
+    /// Executes transactions until the work completes. Transactions that the work has abandoned stay pending and arrive later.
+    /// </summary>
     public T Run<T>(Func<Task<T>> start)
     {
         SynchronizationContext? outer = Current;
@@ -97,7 +99,7 @@ internal sealed class SimulatedLedger(TestLedger ledger, Random random) : Synchr
         TransactionOutcome outcome = ledger.Outcome(signed);
         _fences.StartBlock(Position);
 
-        // As in a real pool, a signer whose renewal was overtaken gets no reply.
+        // As in a real pool, a signer whose renewal lost the race gets no reply.
         bool isSigner = sender.Balance == 1 && signed.Transaction.Commands[0] is RenewSharedBlob or ExtendSharedBlob;
         if (outcome.Effects is null && isSigner)
             LostRaces++;
