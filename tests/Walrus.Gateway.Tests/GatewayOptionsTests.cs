@@ -24,7 +24,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Other_tags_can_become_headers_but_never_those_that_frame_the_answer()
+    public async Task Extra_tags_can_become_headers_but_cannot_change_the_response_framing()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(
             fixture.Http, [("a", Contents)], """[{"identifier":"a","tags":{"X-Colour":"grün","content-type":"text/css","transfer-encoding":"chunked","content-length":"7"}}]""");
@@ -42,7 +42,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [Theory]
     [InlineData(null, true)]
     [InlineData("a key", false)]
-    public async Task An_object_that_nobody_needs_can_be_burned_and_the_blob_stays(string? key, bool isBurned)
+    public async Task Burn_after_store_burns_objects_without_a_key_and_keeps_the_blob(string? key, bool isBurned)
     {
         await using SocketGateway gateway =
             await SocketGateway.StartAsync(fixture.Network, static options => options with { BurnsAfterStore = true });
@@ -61,7 +61,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [Theory]
     [InlineData("/v1/blobs")]
     [InlineData("/v1/quilts")]
-    public async Task A_publisher_that_asks_for_tokens_stores_nothing_without(string path)
+    public async Task A_publisher_that_requires_tokens_rejects_stores_without_one(string path)
     {
         await using SocketGateway gateway = await SocketGateway.StartAsync(
             fixture.Network, static options => options with { Tokens = new TokenOptions { ExpiringSeconds = 1 } });

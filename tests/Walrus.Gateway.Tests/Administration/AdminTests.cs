@@ -15,7 +15,7 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     [InlineData("Bearer")]
     [InlineData("Bearer a-token-of-this-tesT")]
     [InlineData("Basic a-token-of-this-test")]
-    public async Task Without_the_token_nothing_is_shown_or_done(string? authorization)
+    public async Task Requests_without_a_valid_token_return_401_and_change_nothing(string? authorization)
     {
         foreach ((HttpMethod method, string path) in
             new[] { (HttpMethod.Get, "nodes"), (HttpMethod.Post, "nodes/1/drain"), (HttpMethod.Post, "gateway/drain") })
@@ -31,7 +31,7 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     }
 
     [Fact]
-    public async Task The_nodes_are_those_that_developers_see()
+    public async Task The_node_list_matches_the_development_node_list()
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "nodes");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -42,7 +42,7 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
 
     /// <summary>Up to 3 of the 10 shards may be unavailable. Node 5 runs in a different process from the gateway.</summary>
     [Fact]
-    public async Task Nodes_are_drained_as_long_as_uploads_have_a_quorum()
+    public async Task Nodes_can_be_drained_while_uploads_keep_a_quorum()
     {
         foreach (int node in new[] { 4, 5, 6 })
             await AssertAnswerAsync(HttpStatusCode.OK, $"nodes/{node}/drain");
@@ -64,11 +64,11 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     [InlineData("nodes/99/scrub", HttpStatusCode.NotFound)]
     [InlineData("nodes/1/drain?force=maybe", HttpStatusCode.BadRequest)]
     [InlineData("nodes/1/drain?forced=true", HttpStatusCode.BadRequest)]
-    public async Task What_does_not_exist_or_parse_is_refused(string path, HttpStatusCode expected) =>
+    public async Task Unknown_nodes_and_malformed_queries_are_rejected(string path, HttpStatusCode expected) =>
         await AssertAnswerAsync(expected, path);
 
     [Fact]
-    public async Task A_drained_gateway_is_unhealthy_and_still_answers()
+    public async Task A_drained_gateway_is_unhealthy_but_still_serves_requests()
     {
         await AssertAnswerAsync(HttpStatusCode.OK, "gateway/drain");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await HealthAsync());

@@ -9,10 +9,10 @@ public sealed class AdminTokenTests
     [InlineData("fifteen-letters")]
     [InlineData("two words are not a token")]
     [InlineData("sixteen-letters-ü")]
-    public void What_can_be_guessed_or_not_be_sent_is_no_token(string text) => Assert.False(AdminToken.TryCreate(text, out _));
+    public void Short_or_malformed_tokens_are_rejected(string text) => Assert.False(AdminToken.TryCreate(text, out _));
 
     [Fact]
-    public void Only_the_same_text_matches()
+    public void Only_an_identical_string_matches_the_token()
     {
         Assert.True(AdminToken.TryCreate("sixteen-letters!", out AdminToken? token));
         Assert.True(token.Matches("sixteen-letters!"));

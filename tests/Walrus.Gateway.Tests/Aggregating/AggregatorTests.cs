@@ -11,7 +11,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     private static readonly byte[] Blob = GatewayFixture.Bytes(1, 50_000);
 
     [Fact]
-    public async Task A_blob_comes_with_the_headers_of_the_interface()
+    public async Task A_blob_is_returned_with_the_documented_headers()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}");
@@ -25,7 +25,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Head_is_get_without_a_body()
+    public async Task Head_returns_the_headers_without_a_body()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Head, $"/v1/blobs/{stored.BlobId}");
@@ -39,7 +39,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData("bytes=100-30099", 100, 30_000)]
     [InlineData("bytes=49999-", 49_999, 1)]
     [InlineData("bytes=-7", 49_993, 7)]
-    public async Task One_range_is_partial_content(string range, int start, int length)
+    public async Task A_single_range_returns_partial_content(string range, int start, int length)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("Range", range));
@@ -53,7 +53,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [Theory]
     [InlineData("bytes=50000-")]
     [InlineData("bytes=-0")]
-    public async Task What_lies_behind_the_blob_is_416(string range)
+    public async Task An_unsatisfiable_range_returns_416(string range)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("Range", range));
@@ -66,7 +66,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData("bytes=5-2", null)]
     [InlineData("bytes=0-1,4-5", null)]
     [InlineData("bytes=0-1", "\"another\"")]
-    public async Task A_range_that_makes_no_sense_or_is_of_another_file_and_several_give_the_whole_blob(string range, string? ifRange)
+    public async Task Invalid_stale_or_multiple_ranges_return_the_whole_blob(string range, string? ifRange)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("Range", range), ("If-Range", ifRange));
@@ -75,7 +75,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Every_answer_that_caches_keep_has_what_they_need()
+    public async Task Every_cacheable_response_has_the_caching_headers()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         (HttpMethod Method, string Header, string? Value, HttpStatusCode Code)[] requests =
@@ -96,7 +96,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_unknown_blob_is_404_whatever_copy_the_client_has()
+    public async Task An_unknown_blob_returns_404_even_if_the_etag_matches()
     {
         string unknown = new('A', 43);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{unknown}", ("If-None-Match", unknown));
@@ -109,7 +109,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData(null, HttpStatusCode.OK)]
     [InlineData("*", HttpStatusCode.OK)]
     [InlineData("\"another\"", HttpStatusCode.PreconditionFailed)]
-    public async Task A_read_can_depend_on_the_tag(string? ifMatch, HttpStatusCode code)
+    public async Task A_read_honors_the_If_Match_header(string? ifMatch, HttpStatusCode code)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("If-Match", ifMatch ?? $"\"{stored.BlobId}\""));
@@ -117,7 +117,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_unchanged_blob_is_304_however_the_tag_is_quoted()
+    public async Task An_unchanged_blob_returns_304_however_the_etag_is_quoted()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         foreach (string tag in
@@ -133,7 +133,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData("Accept", "*/*", "application/octet-stream")]
     [InlineData("Accept", "text/plain; x=ü", "application/octet-stream")]
     [InlineData("X-Other", "1", "application/octet-stream")]
-    public async Task The_content_type_is_the_request_s_own_wish(string header, string value, string expected)
+    public async Task The_content_type_follows_a_valid_Accept_header(string header, string value, string expected)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", (header, value));
@@ -145,7 +145,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [Theory]
     [InlineData("GET", "image/gif")]
     [InlineData("HEAD", "application/octet-stream")]
-    public async Task The_content_type_of_a_get_comes_back(string method, string expected)
+    public async Task The_content_type_of_a_get_request_is_echoed(string method, string expected)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpRequestMessage request = new(new HttpMethod(method), $"/v1/blobs/{stored.BlobId}") { Content = new ByteArrayContent([]) };
@@ -155,7 +155,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_unknown_blob_is_404()
+    public async Task An_unknown_blob_returns_404()
     {
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{new string('A', 43)}");
         await AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
@@ -166,7 +166,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData("/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB")]
     [InlineData("/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA?strict_consistency_check=yes")]
     [InlineData("/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA?skip_consistency_check=true&skip_consistency_check=true")]
-    public async Task What_does_not_parse_is_400_in_plain_text(string path)
+    public async Task A_malformed_id_or_query_returns_400_in_plain_text(string path)
     {
         using HttpResponseMessage answer = await GetAsync(path);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
@@ -174,7 +174,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Contradictory_checks_are_400()
+    public async Task Conflicting_consistency_checks_return_400()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer =
@@ -187,7 +187,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     [InlineData("skip_consistency_check=true")]
     [InlineData("strict_consistency_check=false&skip_consistency_check=false")]
     [InlineData("v=2&v=3&fbclid=IwAR0")]
-    public async Task No_query_keeps_the_bytes_away(string query)
+    public async Task Consistency_flags_and_unknown_parameters_do_not_prevent_a_read(string query)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}?{query}");

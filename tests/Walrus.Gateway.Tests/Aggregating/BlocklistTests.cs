@@ -19,7 +19,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
-    public void It_has_an_id_a_line_and_may_be_a_yaml_list()
+    public void The_file_has_one_id_per_line_and_may_be_a_yaml_list()
     {
         File.WriteAllText(_file, $"# taken down\n\n{First}  # on request\n- {Second}\n");
         Blocklist list = new(_file, NullLogger.Instance);
@@ -28,7 +28,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void An_id_that_begins_with_a_dash_is_one()
+    public void An_id_that_begins_with_a_dash_is_accepted()
     {
         BlobId dashed = BlobId.Parse($"-{new string('A', 42)}");
         File.WriteAllText(_file, $"{dashed}\n");
@@ -36,7 +36,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_change_counts_at_once_and_a_damaged_file_frees_nothing()
+    public void Changes_apply_immediately_and_a_damaged_file_unblocks_nothing()
     {
         Write($"{First}", 1);
         Blocklist list = new(_file, NullLogger.Instance);
@@ -60,7 +60,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact, LinuxOnly]
-    public void A_change_behind_a_link_counts()
+    public void A_change_to_the_target_of_a_symbolic_link_is_detected()
     {
         using DataFolder folder = new();
         Blocklist list = new(File.CreateSymbolicLink(Path.Combine(folder.Path, "link"), _file).FullName, NullLogger.Instance);
@@ -69,7 +69,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void It_takes_sites_hosts_and_urls()
+    public void Entries_can_be_site_ids_hosts_or_urls()
     {
         string label = SiteHosts.LabelOf(First.Bytes), site = $"{new ObjectId(First.Bytes)}";
         SiteHosts hosts = new(SiteDomain.TryParse("sites.example"), SiteHosts.TryParseNames($"docs={site},www.example.org={site}")!);
@@ -88,7 +88,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_file_that_was_moved_away_is_warned_of_in_one_sentence()
+    public void A_deleted_file_logs_one_warning_and_stays_in_effect()
     {
         Write($"{First}", 1);
         Warnings warnings = new();
@@ -99,14 +99,14 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public void A_line_that_is_no_id_is_named()
+    public void The_error_for_an_invalid_line_includes_its_line_number()
     {
         File.WriteAllText(_file, $"{First}\nnonsense\n");
         Assert.Contains("line 2", Assert.Throws<FormatException>(() => Blocklist.Read(_file)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task What_is_on_it_is_451_for_readers_and_writers()
+    public async Task Blocked_blobs_return_451_for_reads_and_writes()
     {
         (string Name, byte[] Contents)[] files = [("a", GatewayFixture.Bytes(93, 500))];
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, files, query: "?epochs=5");

@@ -13,7 +13,7 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     [InlineData(0, 1)]
     [InlineData(12_345, 10_000)]
     [InlineData(0, 30_000)]
-    public async Task A_part_is_an_answer_of_its_own(int start, int length)
+    public async Task A_byte_range_returns_200_with_its_own_etag(int start, int length)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}/byte-range?start={start}&length={length}");
@@ -29,7 +29,7 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     [InlineData("start=1&length=30000")]
     [InlineData("start=30001&length=1")]
     [InlineData("start=18446744073709551615&length=18446744073709551615")]
-    public async Task What_is_no_part_is_400_with_a_reason(string query)
+    public async Task An_empty_or_out_of_bounds_range_returns_400(string query)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}/byte-range?{query}");
@@ -41,14 +41,14 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     [InlineData("length=1")]
     [InlineData("start=-1&length=1")]
     [InlineData("start=0&length=1&length=2")]
-    public async Task A_malformed_query_is_400_in_plain_text(string query)
+    public async Task A_malformed_query_returns_400_in_plain_text(string query)
     {
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{new string('A', 43)}/byte-range?{query}");
         Assert.Equal((HttpStatusCode.BadRequest, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
     }
 
     [Fact]
-    public async Task A_stream_has_a_length_and_says_what_it_is()
+    public async Task A_stream_has_a_content_length_and_the_streaming_header()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1alpha/blobs/{stored.BlobId}/stream");
@@ -61,7 +61,7 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     [Theory]
     [InlineData("/v1/blobs/{0}/byte-range?start=0&length=1")]
     [InlineData("/v1alpha/blobs/{0}/stream")]
-    public async Task An_unknown_blob_is_404(string path)
+    public async Task An_unknown_blob_returns_404(string path)
     {
         using HttpResponseMessage answer = await GetAsync(path.Replace("{0}", new string('A', 43), StringComparison.Ordinal));
         await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");

@@ -16,7 +16,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     private static readonly byte[] Second = GatewayFixture.Bytes(43, 300);
 
     [Fact]
-    public async Task Blobs_and_objects_come_in_the_order_of_the_query()
+    public async Task Blobs_and_objects_are_returned_in_query_order()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
         await new Publishing.TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
@@ -31,7 +31,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_answer_comes_in_chunks_and_breaks_off_when_a_later_blob_is_lost()
+    public async Task The_response_is_chunked_and_is_aborted_if_a_later_blob_is_unavailable()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
         Uri path = new($"/v1alpha/blobs/concat?ids={first.BlobId},{second.BlobId}", UriKind.Relative);
@@ -67,7 +67,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     [InlineData($"ids={Unknown}", HttpStatusCode.NotFound, "BLOB_NOT_FOUND")]
     [InlineData(
         $"ids={Unknown}&strict_consistency_check=true&skip_consistency_check=true", HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK")]
-    public async Task What_cannot_be_sent_is_refused_before_the_first_byte(string query, HttpStatusCode code, string reason)
+    public async Task Invalid_or_unknown_ids_are_rejected_before_the_first_byte(string query, HttpStatusCode code, string reason)
     {
         using HttpResponseMessage answer = await GetAsync(query);
         await AggregatorTests.AssertErrorAsync(answer, code, reason);
@@ -78,7 +78,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     [InlineData("ids=")]
     [InlineData("ids=,")]
     [InlineData("ids=a&ids=b")]
-    public async Task An_empty_or_malformed_list_is_400_in_plain_text(string query)
+    public async Task An_empty_or_malformed_list_returns_400_in_plain_text(string query)
     {
         using HttpResponseMessage answer = await GetAsync(query);
         Assert.Equal((HttpStatusCode.BadRequest, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
@@ -92,14 +92,14 @@ public sealed class ConcatTests(GatewayFixture fixture)
     [InlineData("""{"ids":["a"],"skip_consistency_check":1}""", "application/json", HttpStatusCode.UnprocessableEntity)]
     [InlineData("[]", "application/json", HttpStatusCode.UnprocessableEntity)]
     [InlineData("""{"ids":["a"]}""", "text/plain", HttpStatusCode.UnsupportedMediaType)]
-    public async Task A_body_that_is_not_the_list_is_refused_in_plain_text(string body, string type, HttpStatusCode code)
+    public async Task An_invalid_body_is_rejected_in_plain_text(string body, string type, HttpStatusCode code)
     {
         using HttpResponseMessage answer = await PostAsync(body, type);
         Assert.Equal((code, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
     }
 
     [Fact]
-    public async Task A_body_over_the_limit_is_413()
+    public async Task A_body_over_the_limit_returns_413()
     {
         using HttpResponseMessage answer = await PostAsync(new string(' ', (1 << 20) + 1));
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);

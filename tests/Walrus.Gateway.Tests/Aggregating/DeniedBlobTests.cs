@@ -15,7 +15,7 @@ public sealed class DeniedBlobTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_denied_blob_is_451()
+    public async Task A_denied_blob_returns_451()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 9 });
         WalrusTestNode proposer = network.Nodes[0];
@@ -38,7 +38,7 @@ public sealed class DeniedBlobTests
     }
 
     [Fact]
-    public async Task A_blob_that_the_nodes_block_is_451()
+    public async Task A_blob_that_the_nodes_block_returns_451()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 11 });
         StoredBlob blob = await network.Client.StoreAsync(GatewayFixture.Bytes(92, 500), epochs: 5);

@@ -30,7 +30,7 @@ public sealed class LostBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blob_that_nobody_certified_is_404()
+    public async Task An_uncertified_blob_returns_404()
     {
         TestPublisher failing = new(_network, static request => Task.FromResult<HttpResponseMessage?>(
             request.Method == HttpMethod.Put ? new HttpResponseMessage(HttpStatusCode.BadRequest) : null));
@@ -42,7 +42,7 @@ public sealed class LostBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_deleted_blob_is_404()
+    public async Task A_deleted_blob_returns_404()
     {
         StoredBlob blob = await _network.Client.StoreAsync(GatewayFixture.Bytes(111, 500), epochs: 5);
         await new TestPublisher(_network).SubmitAsync(new DeleteBlob(blob.Object!.Value));
@@ -50,7 +50,7 @@ public sealed class LostBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_expired_blob_is_404()
+    public async Task An_expired_blob_returns_404()
     {
         StoredBlob blob = await _network.Client.StoreAsync(GatewayFixture.Bytes(112, 500), epochs: 1);
         await _network.Clock.AdvanceEpochsAsync(1, Test);
@@ -58,7 +58,7 @@ public sealed class LostBlobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_invalid_blob_is_404_and_never_stored_again()
+    public async Task An_invalid_blob_returns_404_and_cannot_be_stored_again()
     {
         byte[] bytes = GatewayFixture.Bytes(113, 500);
         StoredBlob blob = await _network.Client.StoreAsync(bytes, epochs: 5);

@@ -30,7 +30,7 @@ public sealed class ObjectTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_rest_is_as_for_the_blob_id()
+    public async Task Ranges_and_conditional_requests_work_by_object_id()
     {
         ObjectId id = await StoreAsync(("content-type", "text/markdown"), ("content-disposition", "attachment"));
         string blob = fixture.Network.Ledger.Read(machine => machine.FindBlobObject(id)!.BlobId.ToString());
@@ -46,7 +46,7 @@ public sealed class ObjectTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_shared_blob_is_found_by_its_object()
+    public async Task A_shared_blob_can_be_read_by_its_object_id()
     {
         using HttpResponseMessage stored = await fixture.Http.PutAsync(
             new Uri("/v1/blobs?share=true", UriKind.Relative), new ByteArrayContent(Blob), TestContext.Current.CancellationToken);
@@ -58,7 +58,7 @@ public sealed class ObjectTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_unknown_object_is_404_and_a_malformed_one_400()
+    public async Task An_unknown_object_returns_404_and_a_malformed_id_returns_400()
     {
         using HttpResponseMessage unknown = await GetAsync("/v1/blobs/by-object-id/0x1234");
         await AggregatorTests.AssertErrorAsync(unknown, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");

@@ -18,7 +18,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     [InlineData("a+b&c?d#e")]
     [InlineData("100%")]
     [InlineData("say \"hi\".txt")]
-    public async Task A_file_is_read_by_any_name_and_by_its_patch_id(string name)
+    public async Task A_file_with_any_name_can_be_read_by_name_and_by_patch_id(string name)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(name, Contents), ("other", [1])]);
         foreach (string path in
@@ -50,7 +50,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     [InlineData("bytes=0-1", 0, 1)]
     [InlineData("bytes=700-1299", 700, 1299)]
     [InlineData("bytes=-10", 1990, 1999)]
-    public async Task A_range_is_sent_alone(string header, int first, int last)
+    public async Task A_range_of_a_file_returns_partial_content(string header, int first, int last)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("film.mp4", Contents), ("other", [1])]);
         foreach (string path in (string[])[$"by-quilt-id/{quilt.Id}/film.mp4", $"by-quilt-patch-id/{quilt.Patches["film.mp4"]}"])
@@ -64,7 +64,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_range_behind_the_end_is_416_and_several_are_everything()
+    public async Task A_range_past_the_end_returns_416_and_multiple_ranges_return_the_whole_file()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", Contents)]);
         using HttpResponseMessage behind = await GetAsync($"/v1/blobs/by-quilt-id/{quilt.Id}/a", ("Range", "bytes=2000-"));
@@ -76,7 +76,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_name_that_is_no_header_is_left_out()
+    public async Task A_name_that_is_not_a_valid_header_value_is_omitted()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(" a", Contents)]);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/by-quilt-id/{quilt.Id}/%20a");
@@ -93,7 +93,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     [InlineData(".", "%2E")]
     [InlineData("..", "%2E%2E")]
     [InlineData("a/../b", "a/%2E%2E/b")]
-    public async Task The_rest_of_the_path_is_the_name(string name, string path)
+    public async Task The_rest_of_the_path_is_used_as_the_file_name(string name, string path)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(name, Contents), ("other", [1])]);
         Uri uri = new(
@@ -118,7 +118,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_is_not_there_is_404_with_its_reason()
+    public async Task A_missing_file_or_quilt_returns_404_with_a_reason()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", Contents)]);
         string unknown = new('A', 43);
@@ -138,7 +138,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_blob_that_is_no_quilt_is_400()
+    public async Task Listing_a_blob_that_is_not_a_quilt_returns_400()
     {
         StoredBlob blob = await fixture.Network.Client.StoreAsync(Encoding.UTF8.GetBytes("no quilt"));
         using HttpResponseMessage answer = await GetAsync($"/v1/quilts/{blob.BlobId}/patches");
@@ -149,14 +149,14 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     [InlineData("/v1/blobs/by-quilt-patch-id/AAAA")]
     [InlineData("/v1/blobs/by-quilt-id/quilt/a")]
     [InlineData("/v1/quilts/quilt/patches")]
-    public async Task A_malformed_id_is_400_in_plain_text(string path)
+    public async Task A_malformed_id_returns_400_in_plain_text(string path)
     {
         using HttpResponseMessage answer = await GetAsync(path);
         Assert.Equal((HttpStatusCode.BadRequest, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
     }
 
     [Fact]
-    public async Task An_unchanged_file_is_304_and_a_missing_one_is_not()
+    public async Task An_unchanged_file_returns_304_and_a_missing_file_returns_404()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", Contents)]);
         foreach ((string name, HttpStatusCode code) in

@@ -19,7 +19,7 @@ public sealed class RangeHeaderTests
     [InlineData("Bytes=99-", 99, 99)]
     [InlineData("bytes= 1-2 , ", 1, 2)]
     [InlineData("bytes=1-2,100-200", 1, 2)]
-    public void One_range_within_the_blob_is_a_part(string header, long first, long last)
+    public void A_single_satisfiable_range_is_parsed(string header, long first, long last)
     {
         Assert.True(RangeHeader.TryParse(header, 100, out ByteRange? range));
         Assert.Equal(new ByteRange(first, last - first + 1), range);
@@ -31,7 +31,7 @@ public sealed class RangeHeaderTests
     [InlineData("bytes=99999999999999999999999-")]
     [InlineData("bytes=-0")]
     [InlineData("bytes=100-,200-300")]
-    public void What_is_not_there_is_refused(string header) => Assert.False(RangeHeader.TryParse(header, 100, out _));
+    public void Unsatisfiable_ranges_are_rejected(string header) => Assert.False(RangeHeader.TryParse(header, 100, out _));
 
     [Theory]
     [InlineData("bytes=5-4")]
@@ -44,7 +44,7 @@ public sealed class RangeHeaderTests
     [InlineData("bytes=0-1,3-4")]
     [InlineData("bytes=0-1,-1")]
     [InlineData("bytes=100-,a")]
-    public void What_makes_no_sense_or_needs_several_parts_is_ignored(string header)
+    public void Invalid_or_multiple_ranges_are_ignored(string header)
     {
         Assert.True(RangeHeader.TryParse(header, 100, out ByteRange? range));
         Assert.Null(range);
@@ -53,7 +53,7 @@ public sealed class RangeHeaderTests
     [Theory]
     [InlineData("bytes=0-")]
     [InlineData("bytes=-1")]
-    public void An_empty_blob_is_sent_whole(string header)
+    public void The_range_is_ignored_for_an_empty_blob(string header)
     {
         Assert.True(RangeHeader.TryParse(header, 0, out ByteRange? range));
         Assert.Null(range);
@@ -65,7 +65,7 @@ public sealed class RangeHeaderTests
     [InlineData("W/\"tag\"", false)]
     [InlineData("\"other\"", false)]
     [InlineData("Sat, 29 Oct 1994 19:43:31 GMT", false)]
-    public void A_range_of_another_file_is_not_sent(string ifRange, bool isPart)
+    public void The_range_applies_only_if_If_Range_matches(string ifRange, bool isPart)
     {
         DefaultHttpContext http = new();
         http.Request.Headers.Range = "bytes=1-2";

@@ -15,7 +15,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task A_third_of_the_nodes_is_not_missed_and_too_few_are_named()
+    public async Task Reads_survive_a_third_of_the_nodes_down_and_fail_with_a_reason_when_most_are()
     {
         StoredBlob blob = await _network.Client.StoreAsync(Contents, epochs: 5);
         StoredQuilt quilt = await StoredQuilt.StoreAsync(_network.Gateway, [("a", Contents)], query: "?epochs=5");
@@ -43,7 +43,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_collection_keeps_all_files_of_a_pack_that_it_had_to_decode()
+    public async Task A_pack_that_had_to_be_decoded_is_cached_whole()
     {
         byte[][] files = [.. Enumerable.Range(0, 8).Select(static seed => GatewayFixture.Bytes(seed, 100_000))];
         PublishedCollection collection = await _network.Walrus.Collections.PublishAsync(
@@ -60,7 +60,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_file_whose_start_is_cached_is_refused_before_its_first_byte()
+    public async Task A_partly_cached_file_that_is_unavailable_fails_before_its_first_byte()
     {
         PublishedCollection collection = await _network.Walrus.Collections.PublishAsync(
             [CollectionFile.FromBytes("a", GatewayFixture.Bytes(1, 10)), CollectionFile.FromBytes("b", GatewayFixture.Bytes(2, 900_000))]);
@@ -72,7 +72,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blob_that_is_too_large_to_decode_is_refused_with_the_cause()
+    public async Task A_blob_that_is_too_large_to_decode_is_rejected_with_the_reason()
     {
         StoredBlob blob = await _network.Client.StoreAsync(GatewayFixture.Bytes(3, 1_000_000), epochs: 5);
         await using SocketGateway gateway = await SocketGateway.StartAsync(_network, look: RefuseSlivers, readMemory: 1_500_000);

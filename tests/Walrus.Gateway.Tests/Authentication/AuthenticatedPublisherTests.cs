@@ -33,7 +33,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData($"{Claims},\"epochs\":2,\"size\":3,\"send_object_to\":\"0x77\"")]
     [InlineData($"{Claims},\"max_epochs\":2,\"max_size\":3")]
     [InlineData("\"iat\":{-130},\"exp\":{-30}")]
-    public async Task Who_has_a_token_for_it_stores(string claims) =>
+    public async Task A_store_with_a_matching_token_succeeds(string claims) =>
         await AssertAsync(HttpStatusCode.OK, null, _strict, Token(claims), Aim);
 
     [Theory]
@@ -50,11 +50,11 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData($"{Claims},\"max_size\":2", 400, "INVALID_SIZE")]
     [InlineData($"{Claims},\"epochs\":2,\"max_epochs\":2", 400, "INCONSISTENT_TOKEN")]
     [InlineData($"{Claims},\"size\":3,\"max_size\":3", 400, "INCONSISTENT_TOKEN")]
-    public async Task A_token_for_something_else_is_refused(string claims, int code, string reason) =>
+    public async Task A_token_with_invalid_or_mismatched_claims_is_rejected(string claims, int code, string reason) =>
         await AssertAsync((HttpStatusCode)code, reason, _strict, Token(claims), Aim);
 
     [Fact]
-    public async Task A_token_that_somebody_else_signed_is_refused()
+    public async Task A_token_signed_with_another_key_is_rejected()
     {
         await AssertAsync(HttpStatusCode.Unauthorized, "INVALID_SIGNATURE", _strict, Token(Claims, "another key"), Aim);
         await AssertAsync(HttpStatusCode.BadRequest, "INVALID_TOKEN", _strict, "Bearer nonsense", Aim);
@@ -64,7 +64,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData(null)]
     [InlineData("Basic YTpi")]
     [InlineData("Bearer")]
-    public async Task Who_has_no_token_is_refused_in_plain_text(string? authorization)
+    public async Task A_request_without_a_token_is_rejected_in_plain_text(string? authorization)
     {
         foreach (string path in new[] { "/v1/blobs", "/v1/quilts" })
         {
@@ -75,7 +75,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     }
 
     [Fact]
-    public async Task A_token_is_good_for_one_store_and_survives_a_refusal()
+    public async Task A_token_allows_one_store_and_is_not_spent_by_a_rejected_request()
     {
         string token = Token($"{Claims},\"max_epochs\":1");
         await AssertAsync(HttpStatusCode.BadRequest, "INVALID_EPOCHS", _strict, token, "?epochs=2");
@@ -86,7 +86,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     }
 
     [Fact]
-    public async Task Without_comparison_only_the_size_counts_and_without_a_key_anybody_signs()
+    public async Task Without_a_key_or_upload_verification_only_the_size_claim_is_enforced()
     {
         await using SocketGateway trusting = await StartAsync(new TokenOptions { ExpiringSeconds = 100 });
         await AssertAsync(
@@ -97,7 +97,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [Theory]
     [InlineData(10, HttpStatusCode.BadRequest)]
     [InlineData(100_000, HttpStatusCode.OK)]
-    public async Task Of_a_quilt_the_size_is_that_of_the_quilt(int most, HttpStatusCode code)
+    public async Task The_size_claim_applies_to_the_packed_quilt(int most, HttpStatusCode code)
     {
         using HttpRequestMessage request = new(HttpMethod.Put, "/v1/quilts") { Content = StoredQuilt.Form([("a", new byte[100])]) };
         request.Headers.TryAddWithoutValidation("Authorization", Token($"{Claims},\"max_size\":{most}"));

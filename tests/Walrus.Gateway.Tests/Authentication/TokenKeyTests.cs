@@ -16,7 +16,7 @@ public sealed class TokenKeyTests
 
     [Theory]
     [MemberData(nameof(Algorithms))]
-    public void A_token_is_accepted_as_it_was_signed_and_not_when_it_was_changed(TokenAlgorithm algorithm)
+    public void A_signed_token_is_accepted_and_a_modified_token_is_rejected(TokenAlgorithm algorithm)
     {
         (string secret, Func<byte[], byte[]> sign) = KeyFor(algorithm);
         TokenKey key = TokenKey.Parse(algorithm, secret);
@@ -30,7 +30,7 @@ public sealed class TokenKeyTests
     [Theory]
     [InlineData("none")]
     [InlineData("HS512")]
-    public void Only_the_chosen_algorithm_counts(string claimed)
+    public void Only_the_configured_algorithm_is_accepted(string claimed)
     {
         (string secret, Func<byte[], byte[]> sign) = KeyFor(TokenAlgorithm.HS256);
         Refused(
@@ -39,7 +39,7 @@ public sealed class TokenKeyTests
     }
 
     [Fact]
-    public void A_secret_is_text_or_hex()
+    public void A_secret_can_be_plain_text_or_hex()
     {
         string token = TestToken.Create(Claims, static bytes => HMACSHA256.HashData("key"u8, bytes));
         Assert.Equal("1", UploadToken.Parse(token, TokenKey.Parse(TokenAlgorithm.HS256, "key")).Id);
@@ -52,7 +52,7 @@ public sealed class TokenKeyTests
     [InlineData(TokenAlgorithm.RS256, "no hex")]
     [InlineData(TokenAlgorithm.ES256, "0x00")]
     [InlineData(TokenAlgorithm.EdDSA, "0x00")]
-    public void What_is_no_key_is_refused(TokenAlgorithm algorithm, string secret) =>
+    public void Invalid_keys_are_rejected(TokenAlgorithm algorithm, string secret) =>
         Assert.Throws<FormatException>(() => TokenKey.Parse(algorithm, secret));
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class TokenKeyTests
     [InlineData("""{"jti":"1","exp":4000000000,"size":1,"max_size":2}""", "INCONSISTENT_TOKEN")]
     [InlineData("[]", "INVALID_TOKEN")]
     [InlineData("{", "INVALID_TOKEN")]
-    public void Claims_that_are_missing_or_malformed_are_refused(string claims, string reason) =>
+    public void Missing_or_malformed_claims_are_rejected(string claims, string reason) =>
         Refused(reason, ErrorStatus.FailedPrecondition, TestToken.Create(claims, static _ => []), key: null);
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class TokenKeyTests
     [InlineData("a.b")]
     [InlineData("e30.e30.ä")]
     [InlineData("!.!.!")]
-    public void What_is_no_token_is_refused(string text) => Refused("INVALID_TOKEN", ErrorStatus.FailedPrecondition, text, key: null);
+    public void Malformed_tokens_are_rejected(string text) => Refused("INVALID_TOKEN", ErrorStatus.FailedPrecondition, text, key: null);
 
     private static void Refused(string reason, ErrorStatus status, string token, TokenKey? key)
     {

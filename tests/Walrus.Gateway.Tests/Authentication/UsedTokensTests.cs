@@ -9,7 +9,7 @@ public sealed class UsedTokensTests
     private const int Most = 10_000;
 
     [Fact]
-    public void They_are_remembered_until_they_expire_and_no_more_than_there_is_room_for()
+    public void Used_tokens_are_remembered_until_they_expire_up_to_a_limit()
     {
         UsedTokens used = new();
         for (int token = 0; token < Most; token++)

@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Tests.Batching;
 public sealed class BatchTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task Files_that_come_together_share_quilts_and_each_is_read_by_its_patch_id()
+    public async Task Concurrent_files_share_quilts_and_can_be_read_by_patch_id()
     {
         byte[][] files = [.. Enumerable.Range(0, 24).Select(static seed => GatewayFixture.Bytes(9_000 + seed, 100 + seed))];
         BatchedFile[] stored = await Task.WhenAll(files.Select(file => StoreAsync(file)));
@@ -32,7 +32,7 @@ public sealed class BatchTests(GatewayFixture fixture)
     [Theory]
     [InlineData("batch=true&epochs=99", "INVALID_EPOCHS")]
     [InlineData("batch=perhaps", "'batch' must be true or false")]
-    public async Task What_is_malformed_is_refused(string query, string reason)
+    public async Task Malformed_queries_are_rejected(string query, string reason)
     {
         using ByteArrayContent body = new([1]);
         using HttpResponseMessage answer =

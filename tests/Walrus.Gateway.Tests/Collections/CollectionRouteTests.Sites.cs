@@ -47,7 +47,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task A_site_sends_neither_its_password_nor_orders_to_a_proxy()
+    public async Task A_site_never_sends_its_password_or_proxy_control_headers()
     {
         string[] names = ["Basic-Auth", "X-Accel-Redirect", "x-accel-expires", "X-Sendfile", "Surrogate-Control", "CDN-Cache-Control"];
         string headers = $"/*\n X-Fine: 1\n{string.Concat(names.Select(static name => $" {name}: guest:word\n"))}";
@@ -60,7 +60,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task Rules_apply_in_any_encoding_and_with_any_line_ends()
+    public async Task Rule_files_work_in_any_encoding_and_with_any_line_endings()
     {
         var files = Encodings("/a /b\r/é /new\r\n").Zip(Encodings("# é\r/*\r X-Fine: 1\r"));
         foreach ((byte[] redirects, byte[] headers) in files)
@@ -75,7 +75,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task The_first_matching_rule_decides_and_a_missing_target_is_missing()
+    public async Task The_first_matching_rule_applies_and_a_missing_target_returns_404()
     {
         BlobId id = await PublishAsync(
             ("open/a", "file"), ("@closed/a", "file"), ("other", "file"),
@@ -91,7 +91,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task Links_escape_only_what_they_must()
+    public async Task Listing_links_escape_only_unsafe_characters()
     {
         BlobId id = await PublishAsync(("année=1,2+3/a", "1"), ("it's&a b", "2"), ("javascript:x", "3"), ("year=2024/a", "4"));
 
@@ -102,7 +102,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task Missing_data_is_not_the_start_page()
+    public async Task A_missing_file_falls_back_to_the_index_page_only_for_html_requests()
     {
         string host = HostOf((await PublishAsync(("index.html", "app"), ("c/0", "chunk"))).Bytes);
         Assert.Equal(404, (await GetAsync("/c/1", host, "Accept: */*")).Status);
@@ -110,7 +110,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task Sloppy_slashes_find_the_file()
+    public async Task Extra_slashes_in_a_path_are_tolerated()
     {
         BlobId id = await PublishAsync(("index.html", "app"), ("blog.html", "blog"), ("blog/[id]/a.js", "code"));
         string host = HostOf(id.Bytes);
@@ -122,7 +122,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task An_origin_has_the_cors_of_the_gateway_unless_it_sets_its_own()
+    public async Task An_origin_uses_the_default_cors_headers_unless_it_sets_its_own()
     {
         const string Origin = "Access-Control-Allow-Origin", Exposed = "Access-Control-Expose-Headers";
         BlobId id = await PublishAsync(("d/a", "data"), ("own", "own"), ("_headers", $"/own\n {Origin}: https://a.example"));
@@ -141,7 +141,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task A_compressed_file_beside_its_plain_one_is_sent_as_stored()
+    public async Task A_compressed_file_is_sent_as_stored_if_the_uncompressed_file_also_exists()
     {
         BlobId id = await PublishAsync(("App.wasm", "plain"), ("App.wasm.gz", "packed"));
         Answer packed = await GetAsync("/App.wasm.gz", HostOf(id.Bytes), "Accept-Encoding: gzip");
@@ -149,7 +149,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task Types_and_character_sets_are_decided_when_serving()
+    public async Task Content_types_and_character_sets_are_corrected_when_serving()
     {
         const string Unknown = "application/octet-stream", Utf8Page = "text/html; charset=utf-8";
         (CollectionFile File, string Type)[] expected =
@@ -194,7 +194,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task A_client_learns_the_size_limits_before_it_pays()
+    public async Task The_holdings_response_reports_the_size_limits()
     {
         await using SocketGateway gateway = await SocketGateway.StartAsync(
             fixture.Network, static options => options with { MaxBodySize = 5000, Reading = options.Reading with { MaxBlobSize = 4000 } });
@@ -206,7 +206,7 @@ public sealed partial class CollectionRouteTests
     }
 
     [Fact]
-    public async Task A_visitor_of_a_missing_or_ended_site_gets_a_page()
+    public async Task A_missing_or_deleted_site_returns_an_error_page_to_browsers()
     {
         using WalrusAccount account = await fixture.Network.CreateAccountAsync();
         using WalrusClient walrus = fixture.Network.CreateClient(new() { Account = account });

@@ -15,7 +15,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     private const string Html = "Accept: text/html";
 
     [Fact]
-    public async Task A_file_comes_with_its_type_hash_and_ranges_across_blobs()
+    public async Task A_file_is_served_with_its_type_and_hash_and_supports_ranges_across_blobs()
     {
         byte[] large = GatewayFixture.Bytes(1, 4_000_000);
         BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync([Text("7", "{}"), CollectionFile.FromBytes("v.mp4", large)])).Id;
@@ -36,7 +36,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task A_read_joins_a_cached_piece_with_those_that_it_loads(int cached)
+    public async Task A_read_combines_cached_and_newly_loaded_pieces(int cached)
     {
         byte[] file = GatewayFixture.Bytes(100 + cached, 1_000_000);
         BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", file)])).Id;
@@ -48,7 +48,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_file_of_scattered_bytes_is_refused_before_it_is_read()
+    public async Task A_highly_fragmented_file_is_rejected_before_it_is_read()
     {
         WalrusClient walrus = fixture.Network.Walrus;
         BlobId blob = (await walrus.StoreAsync(new byte[1000])).BlobId;
@@ -62,7 +62,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Awkward_names_are_found_and_stay_text_in_listings()
+    public async Task Names_with_special_characters_are_served_and_are_escaped_in_listings()
     {
         string[] names =
             ["a b", "100%", "%2F", "#?", "a+b", "<b>\"", "日本語", "caf\u00e9", "cafe\u0301", "back\\slash", "only-e\u0301"];
@@ -128,7 +128,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_origin_has_no_route_of_the_gateway()
+    public async Task Gateway_routes_are_not_reachable_at_an_origin()
     {
         BlobId id = await PublishAsync(("404.html", "lost"), ("index.html", "home"));
         string host = $"Host: {SiteHosts.LabelOf(id.Bytes)}.localhost";
@@ -139,7 +139,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Compressed_builds_are_sent_for_the_browser_to_decode_and_archives_as_they_are()
+    public async Task Compressed_builds_get_a_content_encoding_and_archives_are_sent_unchanged()
     {
         BlobId id = await PublishAsync(
             ("a.js", "plain"), ("a.js.br", "brotli"), ("a.js.gz", "gzip"), ("game.wasm.br", "wasm"), ("rows.csv.gz", "rows"));
@@ -158,7 +158,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_operator_names_a_wildcard_domain_and_sites()
+    public async Task Sites_are_served_under_the_configured_wildcard_domain_and_names()
     {
         BlobId id = await PublishAsync(("index.html", "named"));
         FrozenDictionary<string, Bytes32> names = SiteHosts.TryParseNames($"docs={id},www.example.org={id}")!;
@@ -184,7 +184,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task During_and_after_a_move_no_visitor_misses_a_file_and_the_old_ones_go_after_a_day()
+    public async Task A_site_update_causes_no_404s_and_the_old_files_expire_after_a_day()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7, Epoch = TimeSpan.FromDays(2) });
         using WalrusAccount account = await network.CreateAccountAsync();

@@ -13,7 +13,7 @@ public sealed class KeepingTests
         [CollectionFile.FromBytes("index.html", [1]), CollectionFile.FromBytes("b", new byte[700_000])];
 
     [Fact]
-    public async Task A_kept_collection_lasts_exactly_as_long_as_promised_and_says_so_before_it_ends()
+    public async Task A_kept_collection_lasts_as_long_as_promised_and_warns_before_it_expires()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount publisher = await network.CreateAccountAsync(), owner = await network.CreateAccountAsync();
@@ -47,7 +47,7 @@ public sealed class KeepingTests
     }
 
     [Fact]
-    public async Task Keeping_again_adds_only_what_is_missing_and_anyone_may_do_it()
+    public async Task Any_account_can_keep_a_collection_again_and_pays_only_the_difference()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount stranger = await network.CreateAccountAsync(), poor = await network.CreateAccountAsync(balance: 10);
@@ -67,7 +67,7 @@ public sealed class KeepingTests
     }
 
     [Fact, Suite(Suite.Publishing)]
-    public async Task With_fees_the_other_gateways_renew_once_and_for_free_after_the_first_is_gone()
+    public async Task With_fees_other_gateways_renew_at_no_cost_after_the_first_gateway_stops()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Operators = 4, OpenNetwork = true });

@@ -23,7 +23,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     [Fact]
-    public async Task The_clock_moves_by_epochs_and_by_seconds()
+    public async Task The_clock_can_be_advanced_by_epochs_and_by_seconds()
     {
         JsonElement before = await InfoAsync();
         using HttpResponseMessage epochs = await PostAsync("/dev/v1/clock/advance", new { epochs = 2 });
@@ -36,7 +36,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     [Fact]
-    public async Task The_faucet_pays()
+    public async Task The_faucet_funds_an_address()
     {
         Address someone = Address.Parse("0xabc");
         using HttpResponseMessage paid = await PostAsync("/dev/v1/faucet", new { address = someone.ToString(), amount = 123 });
@@ -45,7 +45,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     [Fact]
-    public async Task The_faucet_says_why_it_does_not_pay()
+    public async Task The_faucet_reports_why_a_transfer_failed()
     {
         using HttpResponseMessage refused = await PostAsync("/dev/v1/faucet", new { address = "0xabc", amount = ulong.MaxValue });
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
@@ -82,7 +82,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     [InlineData("/dev/v1/clock/advance", "nonsense")]
     [InlineData("/dev/v1/faucet", "{\"address\":\"me\",\"amount\":1}")]
     [InlineData("/dev/v1/faucet", "{\"address\":\"0x1\",\"amount\":-1}")]
-    public async Task A_malformed_body_is_400(string path, string body)
+    public async Task A_malformed_body_returns_400(string path, string body)
     {
         using HttpResponseMessage answer =
             await _http.PostAsync(new Uri(path, UriKind.Relative), new StringContent(body), TestContext.Current.CancellationToken);
@@ -92,7 +92,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     [Theory]
     [InlineData("Origin", "http://127.0.0.1")]
     [InlineData("Host", "walrus.example")]
-    public async Task A_browser_page_and_a_foreign_name_are_turned_away(string header, string value)
+    public async Task Requests_from_web_pages_or_with_a_foreign_host_are_rejected(string header, string value)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, "/dev/v1/nodes");
         request.Headers.TryAddWithoutValidation(header, value);

@@ -13,7 +13,7 @@ public sealed class ProxyTests(GatewayFixture fixture)
     [InlineData("proxy_set_header X-Real-IP $remote_addr;")]
     [InlineData("proxy_http_version 1.1;")]
     [InlineData("proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;")]
-    public async Task Strangers_read_and_store_and_reach_no_development_control(string more)
+    public async Task Proxied_clients_can_store_but_cannot_reach_the_development_controls(string more)
     {
         await using NginxServer nginx = await NginxServer.StartAsync(fixture.Http.BaseAddress!, more);
         using HttpClient stranger = new() { BaseAddress = nginx.Url };

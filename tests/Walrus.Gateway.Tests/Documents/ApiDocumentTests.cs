@@ -13,7 +13,7 @@ namespace Walrus.Gateway.Tests.Documents;
 public sealed class ApiDocumentTests(GatewayFixture fixture)
 {
     [Fact]
-    public void The_document_and_the_routes_agree()
+    public void The_document_matches_the_mapped_routes()
     {
         WebApplication application = fixture.Network.Services(0).GetRequiredService<GatewayHost>().Application;
         Assert.Equal(
@@ -29,11 +29,11 @@ public sealed class ApiDocumentTests(GatewayFixture fixture)
     [InlineData("storeBlob", "epochs")]
     [InlineData("storeQuilt", "epochs")]
     [InlineData("relayBlob", "blob_id")]
-    public void Sample_calls_have_only_what_every_such_call_needs(string operation, string parameter) =>
+    public void Sample_requests_include_only_the_essential_parameters(string operation, string parameter) =>
         Assert.Equal([parameter], new ApiContract(GatewayDocument.Create()).SampleOf(operation));
 
     [Fact]
-    public async Task The_page_shows_every_operation_and_loads_nothing_from_elsewhere()
+    public async Task The_page_lists_every_operation_and_loads_no_external_resources()
     {
         string page = await TextAsync("/v1/api", "text/html");
         using JsonDocument document = await DocumentAsync();
@@ -49,7 +49,7 @@ public sealed class ApiDocumentTests(GatewayFixture fixture)
     [Theory]
     [InlineData("/v1/api")]
     [InlineData("/openapi/v1.json")]
-    public async Task Page_and_document_have_headers_alone_for_those_who_check_links(string path)
+    public async Task The_page_and_the_document_support_head_requests(string path)
     {
         using HttpRequestMessage request = new(HttpMethod.Head, new Uri(path, UriKind.Relative));
         using HttpResponseMessage answer = await fixture.Http.SendAsync(request, TestContext.Current.CancellationToken);

@@ -28,7 +28,7 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_answer_is_as_the_document_says()
+    public async Task Every_response_matches_the_OpenAPI_document()
     {
         await using GatewayHost gateway =
             new(fixture.Network.Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));

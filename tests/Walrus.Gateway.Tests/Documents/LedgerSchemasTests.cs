@@ -17,7 +17,7 @@ public sealed class LedgerSchemasTests
     private readonly ApiContract _contract = new(GatewayDocument.Create());
 
     [Fact]
-    public void Commands() => Check<Command>(static (json, command) => ApiJson.Write(json, LedgerJson.Of(command)));
+    public void Commands_match_their_schemas() => Check<Command>(static (json, command) => ApiJson.Write(json, LedgerJson.Of(command)));
 
     [Fact]
     public void Events() => Check<EventBody>(static (json, body) => ApiJson.Write(json, LedgerJson.Of(new LedgerEvent(1, 2, 3, 4, body))));
@@ -26,7 +26,7 @@ public sealed class LedgerSchemasTests
     [InlineData("""{"pair":1}""")]
     [InlineData("""{"command":"DeleteBlob","blob":"0x1"}""")]
     [InlineData("""{"kind":"DeleteBlob","blob":"0x1","more":1}""")]
-    public void Another_value_is_refused(string value) =>
+    public void An_invalid_command_fails_schema_validation(string value) =>
         Assert.NotEmpty(_contract.Faults(new JsonObject { ["$ref"] = "#/components/schemas/Command" }, JsonNode.Parse(value)));
 
     private void Check<T>(Action<Utf8JsonWriter, T> write)

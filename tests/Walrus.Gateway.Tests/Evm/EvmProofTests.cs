@@ -25,7 +25,7 @@ public sealed class EvmProofTests
     private const ulong Hour = 3600;
 
     [Fact]
-    public async Task A_proof_lasts_until_the_first_blob_ends_and_serves_each_of_them()
+    public async Task A_proof_covers_each_blob_and_lasts_until_the_first_one_expires()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7 });
         BlobId[] blobs =
@@ -66,7 +66,7 @@ public sealed class EvmProofTests
     }
 
     [Fact]
-    public async Task A_third_may_be_absent_or_lie_but_no_more()
+    public async Task A_proof_tolerates_at_most_a_third_of_the_nodes_being_down_or_dishonest()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         (BlobId first, BlobId second) = (await network.StorePermanentAsync(1), await network.StorePermanentAsync(2));
@@ -87,7 +87,7 @@ public sealed class EvmProofTests
     }
 
     [Fact]
-    public async Task A_node_signs_only_what_its_own_ledger_and_clock_say()
+    public async Task A_node_signs_only_statements_that_match_its_ledger_and_clock()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         BlobId blob = await network.StorePermanentAsync(1), deletable = (await network.Client.StoreAsync(new byte[1], epochs: 20)).BlobId;

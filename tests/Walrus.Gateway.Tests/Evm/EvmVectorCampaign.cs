@@ -17,7 +17,7 @@ public sealed class EvmVectorCampaign
     private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     [Fact]
-    public async Task Networks_of_4_10_and_100_nodes_give_proofs_that_verify()
+    public async Task Networks_of_4_10_and_100_nodes_produce_valid_proofs()
     {
         (object four, byte[] foreign) = await RecordFourAsync();
         object[] networks = [four, await RecordTenAsync(foreign), await RecordHundredAsync()];

@@ -49,7 +49,7 @@ public sealed class CredentialTests(GatewayFixture fixture)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task None_opens_anything(bool isResumable)
+    public async Task Invalid_credentials_are_rejected_on_every_protected_route(bool isResumable)
     {
         Assert.True(AdminToken.TryCreate("the-operator's-token", out AdminToken? admin));
         await using SocketGateway gateway = await SocketGateway.StartAsync(

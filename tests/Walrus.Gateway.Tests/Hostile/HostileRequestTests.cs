@@ -35,7 +35,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
     [InlineData("PUT /v1/blobs?epochs=-1", 400)]
     [InlineData("PUT /v1/blobs?epochs=99999999999999999999", 400)]
     [InlineData("GET /v1alpha/blobs/concat?ids=,,,,", 400)]
-    public async Task Tricks_with_paths_and_queries_lead_nowhere(string call, int code) =>
+    public async Task Malicious_paths_and_queries_are_rejected(string call, int code) =>
         Assert.Equal(code, await SendAsync($"{call} HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"));
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
     [InlineData("Content-Length: 5\r\nContent-Length: 6", 400)]
     [InlineData("Transfer-Encoding: chunked\r\nContent-Type: multipart/form-data; boundary=x\r\n\r\nzz\r\n", 400)]
     [InlineData("Upload-Complete: ?0\r\nUpload-Length: 99999999999999\r\nContent-Length: 0", 413)]
-    public async Task Bodies_of_a_wrong_length_are_refused_before_they_come(string headers, int code)
+    public async Task Bodies_with_an_invalid_length_are_rejected_before_they_are_received(string headers, int code)
     {
         Assert.Equal(code, await SendAsync($"PUT /v1/blobs HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{headers}\r\n\r\n"));
         await AssertNothingStaysAsync();
@@ -53,7 +53,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
     [Theory]
     [InlineData(2_000, 200)]
     [InlineData(10_000, 431)]
-    public async Task Thousands_of_ranges_cost_no_more_than_everything(int count, int code)
+    public async Task Thousands_of_ranges_are_ignored_or_rejected(int count, int code)
     {
         BlobId blob = (await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(90, 50), epochs: 5)).BlobId;
         string ranges = string.Join(
@@ -66,7 +66,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
     [InlineData("/v1/blobs?epochs=5", "application/octet-stream")]
     [InlineData("/v1/quilts?epochs=5", "multipart/form-data; boundary=x")]
     [InlineData("/v1/blobs?epochs=5&batch=true", "application/octet-stream")]
-    public async Task Uploads_that_break_off_leave_nothing_behind(string path, string type)
+    public async Task Aborted_uploads_leak_no_memory_and_cost_nothing(string path, string type)
     {
         ulong balance = _publisher.Balance;
         for (int i = 0; i < 20; i++)
@@ -83,7 +83,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposab
     }
 
     [Fact]
-    public async Task A_form_with_ten_thousand_parts_is_refused_and_leaves_nothing_behind()
+    public async Task A_form_with_ten_thousand_parts_is_rejected_and_leaks_no_memory()
     {
         using HttpContent form =
             StoredQuilt.Form([.. Enumerable.Range(0, 10_000).Select(static number => ($"{number}", Array.Empty<byte>()))]);

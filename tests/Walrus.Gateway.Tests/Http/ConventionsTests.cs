@@ -15,7 +15,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_gateway_that_lives_says_ok()
+    public async Task The_status_route_returns_OK()
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "/status");
         Assert.Equal((HttpStatusCode.OK, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
@@ -27,7 +27,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     [InlineData(UnknownBlob, 404)]
     [InlineData("/v1/blobs/x", 400)]
     [InlineData("/v2", 404)]
-    public async Task Scripts_of_every_origin_may_read_every_answer(string path, int code)
+    public async Task Every_response_allows_cross_origin_reads(string path, int code)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path, ("Origin", "https://example.org"));
         Assert.Equal(code, (int)answer.StatusCode);
@@ -53,7 +53,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Head_is_get_without_a_body_on_every_route_that_reads()
+    public async Task Head_matches_get_without_a_body_on_every_read_route()
     {
         StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(100, 3_000), epochs: 5);
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", [1, 2, 3])], query: "?epochs=5");
@@ -79,7 +79,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Load_beyond_the_limits_is_429_with_a_time_to_come_again()
+    public async Task Requests_over_the_concurrency_limit_return_429_with_Retry_After()
     {
         await using SocketGateway full = await SocketGateway.StartAsync(
             fixture.Network,
@@ -99,7 +99,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     [InlineData("/v1/blobs/x", "MALFORMED_REQUEST")]
     [InlineData($"{UnknownBlob}?skip_consistency_check=blue", "MALFORMED_REQUEST")]
     [InlineData("/v2", "NOT_FOUND")]
-    public async Task Programs_that_ask_for_json_get_every_reason_as_json(string path, string reason)
+    public async Task Errors_are_returned_as_json_if_the_client_accepts_json(string path, string reason)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path, ("Accept", "application/json, text/plain, */*"));
         Assert.True(
@@ -110,7 +110,7 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     [Theory]
     [InlineData($"{UnknownBlob}?skip_consistency_check=%1b%5b2J", @"\u001b[2J")]
     [InlineData($"{UnknownBlob}?skip_consistency_check=%0aroot%0d%e2%80%ae", @"\nroot\r\u202e")]
-    public async Task Text_of_a_request_does_nothing_in_a_terminal(string path, string shown)
+    public async Task Control_characters_from_the_request_are_escaped_in_error_messages(string path, string shown)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path);
         string said = await answer.Content.ReadAsStringAsync(Test);

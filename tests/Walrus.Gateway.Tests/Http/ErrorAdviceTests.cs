@@ -14,7 +14,7 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     [InlineData("POST", "/v1/quilts", HttpStatusCode.MethodNotAllowed, "curl -X PUT -F NAME=@FILE {0}v1/quilts")]
     [InlineData("PUT", "/v1/ledger/info", HttpStatusCode.MethodNotAllowed, "GET")]
     [InlineData("GET", "/v2/%1b%5b2J", HttpStatusCode.NotFound, "There is nothing at /v2/%1B%5B2J. All calls: {0}v1/api")]
-    public async Task The_answer_is_one_line_with_the_right_call(string method, string path, HttpStatusCode code, string expected)
+    public async Task Unmatched_requests_get_a_one_line_usage_hint(string method, string path, HttpStatusCode code, string expected)
     {
         using HttpRequestMessage request = new(new HttpMethod(method), path);
         using HttpResponseMessage answer = await fixture.Http.SendAsync(request, TestContext.Current.CancellationToken);
@@ -28,7 +28,7 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_form_that_is_posted_is_shown_the_way_to_quilts()
+    public async Task Posting_a_form_suggests_the_quilt_route()
     {
         using MultipartFormDataContent form = new() { { new StringContent("hello"), "file" } };
         using HttpResponseMessage answer =
@@ -41,7 +41,7 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     [InlineData("POST", "/v1/blobs", HttpStatusCode.MethodNotAllowed)]
     [InlineData("PUT", "/v2", HttpStatusCode.NotFound)]
     [InlineData("POST", "/v1alpha/blobs/concat", HttpStatusCode.RequestEntityTooLarge)]
-    public async Task Who_is_still_sending_a_body_learns_the_reason_too(string method, string path, HttpStatusCode code)
+    public async Task A_client_that_is_still_sending_a_body_receives_the_error(string method, string path, HttpStatusCode code)
     {
         using HttpRequestMessage request = new(new HttpMethod(method), path) { Content = new ByteArrayContent(new byte[30_000_000]) };
         request.Content.Headers.ContentType = new("application/json");
@@ -51,7 +51,7 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_person_is_led_to_the_page_with_all_calls()
+    public async Task A_browser_is_redirected_from_the_root_to_the_API_page()
     {
         using HttpRequestMessage request = new(HttpMethod.Get, "/") { Headers = { { "Accept", "text/html" } } };
         using HttpResponseMessage answer = await fixture.Http.SendAsync(request, TestContext.Current.CancellationToken);
@@ -59,7 +59,7 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_path_that_ends_in_a_slash_is_the_same_path()
+    public async Task A_trailing_slash_is_ignored()
     {
         using HttpResponseMessage answer = await fixture.Http.PutAsync(
             new Uri("/v1/blobs/", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);

@@ -12,11 +12,11 @@ public sealed class HeaderTextTests
     [InlineData("a\u0085b", false)]
     [InlineData(" a", false)]
     [InlineData("a ", false)]
-    public void Text_is_a_value_only_when_nothing_of_it_gets_lost(string text, bool isValue) =>
+    public void Only_strings_that_can_be_sent_unchanged_are_valid_header_values(string text, bool isValue) =>
         Assert.Equal(isValue, HeaderText.IsValue(text));
 
     [Fact]
-    public void Half_a_character_is_no_value()
+    public void An_unpaired_surrogate_is_not_a_valid_header_value()
     {
         const string Smile = "😀";
         Assert.False(HeaderText.IsValue(Smile[..1]));
@@ -29,5 +29,5 @@ public sealed class HeaderTextTests
     [InlineData("a b", false)]
     [InlineData("a:", false)]
     [InlineData("ä", false)]
-    public void Names_are_tokens(string text, bool isName) => Assert.Equal(isName, HeaderText.IsName(text));
+    public void Header_names_must_be_http_tokens(string text, bool isName) => Assert.Equal(isName, HeaderText.IsName(text));
 }

@@ -30,27 +30,27 @@ public sealed class RequestTallyTests : IDisposable
     }
 
     [Fact]
-    public void Every_result_is_there_before_the_first_request() =>
+    public void Every_result_is_reported_as_zero_before_the_first_request() =>
         Assert.Equal(new Dictionary<string, long> { ["done"] = 0, ["refused"] = 0, ["failed"] = 0, ["abandoned"] = 0 }, _counts);
 
     [Theory]
     [InlineData(200, "done"), InlineData(304, "done"), InlineData(404, "refused"),
         InlineData(429, "refused"), InlineData(500, "failed"), InlineData(504, "failed")]
-    public async Task An_answer_counts_by_its_status(int code, string result)
+    public async Task A_response_is_counted_by_its_status_code(int code, string result)
     {
         await AnswerAsync(http => http.Response.StatusCode = code);
         RequireOnly(result);
     }
 
     [Fact]
-    public async Task A_handler_that_throws_has_failed()
+    public async Task A_handler_that_throws_counts_as_failed()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(() => AnswerAsync(static _ => throw new InvalidOperationException()));
         RequireOnly("failed");
     }
 
     [Fact]
-    public async Task A_client_that_goes_away_is_no_failure()
+    public async Task A_client_disconnect_counts_as_abandoned()
     {
         await Assert.ThrowsAsync<OperationCanceledException>(() => AnswerAsync(static http =>
         {
@@ -61,7 +61,7 @@ public sealed class RequestTallyTests : IDisposable
     }
 
     [Fact]
-    public async Task An_answer_that_the_gateway_breaks_off_has_failed()
+    public async Task A_response_that_the_gateway_aborts_counts_as_failed()
     {
         await AnswerAsync(static http =>
         {

@@ -14,7 +14,7 @@ namespace Walrus.Gateway.Tests.Http;
 public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task A_gateway_with_a_fault_says_where_the_log_tells_more()
+    public async Task An_internal_error_returns_a_trace_id()
     {
         string blob = $"{(await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(120, 100), epochs: 5)).BlobId}";
         await using SocketGateway faulty =
@@ -27,7 +27,7 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_nobody_foresaw_is_answered_with_nothing_of_the_inside()
+    public async Task An_unhandled_exception_returns_500_without_internal_details()
     {
         (int code, byte[] body) = await AnswerAsync(static _ => throw new InvalidOperationException("the key is 12345"));
         Assert.Equal(500, code);
@@ -38,7 +38,7 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_ends_with_a_process_of_the_cluster_may_be_tried_again()
+    public async Task A_lost_cluster_process_returns_503()
     {
         foreach (Exception lost in new Exception[]
         {
@@ -54,7 +54,7 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_is_unknown_yet_may_be_asked_again()
+    public async Task A_lagging_replica_returns_503_with_Retry_After()
     {
         DefaultHttpContext http = await GuardAsync(static _ => throw new LedgerBehindException());
         Assert.Equal((503, "1"), (http.Response.StatusCode, http.Response.Headers.RetryAfter.ToString()));
@@ -63,14 +63,14 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_request_that_the_server_refuses_keeps_its_code()
+    public async Task A_bad_request_exception_keeps_its_status_code()
     {
         (int code, byte[] body) = await AnswerAsync(static _ => throw new BadHttpRequestException("the body ends early", 400));
         Assert.Equal((400, "the body ends early"), (code, Encoding.UTF8.GetString(body)));
     }
 
     [Fact]
-    public async Task An_outage_is_logged_once_a_minute_and_without_a_stack()
+    public async Task An_outage_is_logged_once_a_minute_without_a_stack_trace()
     {
         FakeTimeProvider time = new();
         (LogThrottle throttle, Entries log) = (new(time), []);
@@ -85,7 +85,7 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_works_is_left_alone()
+    public async Task A_successful_response_is_unchanged()
     {
         (int code, byte[] body) = await AnswerAsync(static http => http.Response.WriteAsync("good"));
         Assert.Equal((200, "good"), (code, Encoding.UTF8.GetString(body)));

@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Tests.LedgerApi;
 public sealed class EventStreamTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task Events_are_followed_live_from_any_position()
+    public async Task Events_are_streamed_live_from_a_given_position()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         ulong from = session.Replica.Read(static machine => machine.NextEventPosition);
@@ -32,7 +32,7 @@ public sealed class EventStreamTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_stream_goes_on_after_the_last_event_id()
+    public async Task A_stream_resumes_after_the_last_event_id()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri("/v1/ledger/events?from=0", UriKind.Relative));
@@ -50,7 +50,7 @@ public sealed class EventStreamTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_wrong_last_event_id_is_refused()
+    public async Task A_malformed_last_event_id_is_rejected()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri("/v1/ledger/events", UriKind.Relative));

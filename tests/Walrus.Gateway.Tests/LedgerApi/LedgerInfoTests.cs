@@ -6,7 +6,7 @@ namespace Walrus.Gateway.Tests.LedgerApi;
 public sealed class LedgerInfoTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task Info_says_where_the_network_stands()
+    public async Task Info_returns_the_current_network_state()
     {
         string body =
             await fixture.Http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken);

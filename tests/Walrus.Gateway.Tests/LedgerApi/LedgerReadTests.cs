@@ -14,7 +14,7 @@ namespace Walrus.Gateway.Tests.LedgerApi;
 public sealed class LedgerReadTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task Accounts_show_balance_nonce_and_objects_page_by_page()
+    public async Task An_account_returns_its_balance_nonce_and_paged_objects()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         await session.Ledger.SubmitAsync(session.Sign(0, Enumerable.Range(1, 5).Select(size => new ReserveSpace((ulong)size << 20, 2))));
@@ -65,7 +65,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Events_come_in_order_page_by_page_and_by_kind()
+    public async Task Events_are_returned_in_order_and_can_be_paged_and_filtered_by_kind()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(72, 500));
@@ -114,7 +114,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Events_and_blocks_of_long_ago_are_there()
+    public async Task Old_events_and_blocks_remain_available()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         TransactionEffects effects = await session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(77)));
@@ -132,7 +132,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Reads_wait_for_the_height_they_ask_for_but_not_for_ever()
+    public async Task Reads_wait_for_the_minimum_height_until_a_timeout()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         ulong next = session.Height + 1;
@@ -144,7 +144,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_genesis_is_the_networks()
+    public async Task The_returned_genesis_matches_the_network()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         Assert.Equal(BcsFormat.ToBytes(fixture.Network.Genesis), BcsFormat.ToBytes(await session.Ledger.GetGenesisAsync()));

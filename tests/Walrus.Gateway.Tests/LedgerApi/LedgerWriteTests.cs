@@ -15,7 +15,7 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
     private const string Simulate = "/v1/ledger/simulate";
 
     [Fact]
-    public async Task The_same_transaction_twice_is_applied_once_and_answered_the_same()
+    public async Task A_duplicate_transaction_is_applied_once_and_gets_the_same_response()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture, balance: 1000);
         SignedTransaction burn = session.Sign(0, new BurnWal(100));
@@ -29,7 +29,7 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_aborts_is_in_a_block_and_says_why()
+    public async Task An_aborted_transaction_uses_its_nonce_and_reports_the_reason()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture, balance: 10);
         TransactionEffects effects = await session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(11)));
@@ -38,7 +38,7 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_is_refused_is_in_no_block()
+    public async Task Invalid_transactions_are_rejected_without_using_a_nonce()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture, balance: 1000);
         byte[] forged = session.Sign(0, new BurnWal(1)).ToBytes();
@@ -62,7 +62,7 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Simulation_tells_the_cost_and_changes_nothing()
+    public async Task Simulation_returns_the_cost_and_changes_nothing()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture, balance: 1_000_000);
         Transaction reserve = session.Unsigned(0, new ReserveSpace(1 << 20, 3));

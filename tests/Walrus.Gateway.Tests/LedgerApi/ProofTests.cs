@@ -17,7 +17,7 @@ namespace Walrus.Gateway.Tests.LedgerApi;
 public sealed class ProofTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task A_light_client_follows_the_life_of_a_blob()
+    public async Task A_light_client_verifies_that_a_blob_is_certified_and_then_deleted()
     {
         LedgerClient ledger = new(fixture.Http);
         LightClient light = LightClient.FromGenesis(fixture.Network.Genesis);
@@ -37,7 +37,7 @@ public sealed class ProofTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_answer_says_what_the_proof_shows()
+    public async Task The_json_response_matches_the_proof()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(82, 700), epochs: 2, permanent: true);
         LedgerSession session = await LedgerSession.StartAsync(fixture);

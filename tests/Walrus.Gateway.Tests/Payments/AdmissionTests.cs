@@ -19,7 +19,7 @@ public sealed class AdmissionTests(PaidFixture fixture)
     private WalrusNetwork Network => fixture.Network;
 
     [Fact]
-    public async Task What_cannot_be_kept_is_not_let_in()
+    public async Task A_read_is_not_admitted_if_its_voucher_cannot_be_saved()
     {
         FailingStore store = new() { IsFull = true };
         using ReaderAccounts accounts = Accounts(store);
@@ -36,7 +36,7 @@ public sealed class AdmissionTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task Everything_delivered_is_kept_before_and_a_successor_settles_it()
+    public async Task Vouchers_are_saved_before_delivery_and_settled_after_a_restart()
     {
         MemoryVoucherStore store = new();
         TestReader[] readers = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => TestReader.StartAsync(Network, deposit: 100_000)));
@@ -59,7 +59,7 @@ public sealed class AdmissionTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_reader_whose_channel_is_gone_is_forgotten()
+    public async Task A_reader_is_removed_when_its_channel_is_closed()
     {
         MemoryVoucherStore store = new();
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);

@@ -10,7 +10,7 @@ public sealed class GatewayCrashTests
     private const int MiB = PaidNetwork.MiB;
 
     [Fact]
-    public async Task A_gateway_that_is_killed_between_delivery_and_settlement_settles_when_it_is_back()
+    public async Task A_gateway_that_is_killed_before_settlement_settles_after_it_restarts()
     {
         await using WalrusNetwork network = await PaidNetwork.StartAsync(seed: 92, silos: 4);
         byte[] bytes = GatewayFixture.Bytes(1, MiB);
@@ -32,7 +32,7 @@ public sealed class GatewayCrashTests
     }
 
     [Fact]
-    public async Task A_gateway_that_stops_in_order_settles_first()
+    public async Task A_gateway_settles_during_a_graceful_shutdown()
     {
         await using WalrusNetwork network = await PaidNetwork.StartAsync(seed: 93, silos: 4);
         byte[] bytes = GatewayFixture.Bytes(2, 1000);

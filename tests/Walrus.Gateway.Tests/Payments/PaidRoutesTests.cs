@@ -20,7 +20,7 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
     [InlineData("/v1alpha/blobs/concat?ids={blob},{blob}", 6_000)]
     [InlineData("/v1/blobs/by-quilt-patch-id/{patch}", 500)]
     [InlineData("/v1/blobs/by-quilt-id/{quilt}/a", 500)]
-    public async Task Every_read_is_paid_for(string route, int bytes)
+    public async Task Every_read_route_requires_payment(string route, int bytes)
     {
         string path = await PathAsync(route);
         using HttpRequestMessage head = new(HttpMethod.Head, path);
@@ -41,7 +41,7 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_site_cannot_open_its_paid_files_to_shared_caches()
+    public async Task A_site_cannot_make_paid_files_cacheable_by_shared_caches()
     {
         CollectionFile rules = CollectionFile.FromBytes("_headers", [.. "/*\n Cache-Control: Public, s-maxage=9, max-age=5"u8]);
         Uri url = (await fixture.Network.Walrus.Collections.PublishAsync([rules, CollectionFile.FromBytes("a", [1])])).Url;
@@ -53,7 +53,7 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_collection_is_paid_for_and_each_of_its_blobs_once()
+    public async Task Reading_a_collection_pays_for_each_blob_once()
     {
         CollectionFile[] files =
             [.. Enumerable.Range(0, 3).Select(static i => CollectionFile.FromBytes($"{i}", GatewayFixture.Bytes(i, 9000)))];

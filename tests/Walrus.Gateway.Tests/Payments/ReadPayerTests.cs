@@ -12,7 +12,7 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     private const int MiB = PaidNetwork.MiB;
 
     [Fact]
-    public async Task A_blob_is_read_in_paid_steps_through_a_channel_that_is_opened_for_it()
+    public async Task The_payer_opens_a_channel_and_reads_a_blob_in_paid_steps()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(5 * MiB / 2);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);
@@ -26,7 +26,7 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_payer_goes_on_where_another_of_the_same_account_stopped()
+    public async Task Payers_of_the_same_account_continue_from_the_shared_channel_state()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(MiB);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);
@@ -44,7 +44,7 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task Beyond_the_limit_nothing_is_promised_nor_paid_in()
+    public async Task A_read_over_the_cost_limit_fails_without_making_a_deposit()
     {
         (BlobId blob, _) = await fixture.StoreAsync(3 * MiB);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);
@@ -55,7 +55,7 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task What_the_account_does_not_have_is_not_paid_in()
+    public async Task A_deposit_fails_if_the_account_balance_is_too_low()
     {
         (BlobId blob, _) = await fixture.StoreAsync(MiB);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0, balance: PaidNetwork.Price - 1);

@@ -21,7 +21,7 @@ public sealed class ReaderAccountTests
     private static readonly SettlementOptions Options = new() { BatchBytes = Batch };
 
     [Fact]
-    public void What_is_lost_makes_room_for_others_and_stays_with_the_reader()
+    public void Written_off_bytes_free_the_batch_but_are_still_owed_by_the_reader()
     {
         UnpaidTotal total = new(Batch);
         using ReaderAccount account = new(Network, Channel, null, Options, total);
@@ -43,7 +43,7 @@ public sealed class ReaderAccountTests
     }
 
     [Fact]
-    public void A_read_that_goes_on_is_settled_when_it_has_delivered_something()
+    public void A_read_is_settled_only_after_it_has_finished_and_delivered_data()
     {
         using ReaderAccount account = new(Network, Channel, null, Options, new UnpaidTotal(Batch));
         Assert.True(Accept(account, MiB));
@@ -58,7 +58,7 @@ public sealed class ReaderAccountTests
     }
 
     [Fact]
-    public void An_account_goes_on_where_the_process_before_stopped()
+    public void An_account_is_restored_from_its_saved_state()
     {
         UnpaidTotal total = new(Batch);
         using ReaderAccount before = new(Network, Channel, null, Options, total);
@@ -84,7 +84,7 @@ public sealed class ReaderAccountTests
     }
 
     [Fact]
-    public void What_was_seen_late_does_not_undo_what_is_known()
+    public void A_stale_channel_state_does_not_replace_a_newer_one()
     {
         UnpaidTotal total = new(Batch);
         using ReaderAccount account = new(Network, Channel, null, Options, total);
@@ -96,7 +96,7 @@ public sealed class ReaderAccountTests
     }
 
     [Fact]
-    public void Whatever_readers_do_together_they_owe_one_batch_at_most() =>
+    public void The_unpaid_total_never_exceeds_one_batch_for_any_sequence_of_operations() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 4], Gen.ULong[1, 6 * MiB]).Array[1, 60].ForAll(steps =>
         {
             UnpaidTotal total = new(Batch);

@@ -55,7 +55,7 @@ public sealed class SettlementTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task Readers_together_owe_one_batch_at_most()
+    public async Task Concurrent_readers_never_owe_more_than_one_batch()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(3 * MiB / 2);
         TestReader[] readers = await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => TestReader.StartAsync(Network, deposit: 100_000)));
@@ -89,7 +89,7 @@ public sealed class SettlementTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task Time_settles()
+    public async Task Vouchers_are_settled_after_the_interval()
     {
         (BlobId blob, _) = await fixture.StoreAsync(1000);
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
@@ -99,7 +99,7 @@ public sealed class SettlementTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_closing_channel_is_settled_and_serves_no_more()
+    public async Task A_closing_channel_is_settled_and_rejects_further_reads()
     {
         (BlobId blob, _) = await fixture.StoreAsync(1000);
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
@@ -118,7 +118,7 @@ public sealed class SettlementTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_voucher_that_cannot_be_settled_does_not_keep_the_others()
+    public async Task An_invalid_voucher_does_not_block_the_settlement_of_others()
     {
         await PaidNetwork.SettleAsync(Network);
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(1000);

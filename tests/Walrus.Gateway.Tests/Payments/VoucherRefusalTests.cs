@@ -15,7 +15,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     private const int MiB = PaidNetwork.MiB;
 
     [Fact]
-    public async Task Without_a_voucher_the_answer_is_402_with_the_terms()
+    public async Task A_read_without_a_voucher_returns_402_with_the_terms()
     {
         (BlobId blob, _) = await fixture.StoreAsync(3000);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);
@@ -25,7 +25,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task Headers_and_unchanged_blobs_are_free()
+    public async Task Head_requests_and_unchanged_or_empty_blobs_are_free()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(3000);
         using HttpRequestMessage head = new(HttpMethod.Head, $"/v1/blobs/{blob}");
@@ -41,7 +41,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_voucher_serves_once_and_a_smaller_one_never()
+    public async Task Replayed_or_smaller_vouchers_are_rejected()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(3000);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 10_000);
@@ -86,7 +86,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task What_the_channel_does_not_hold_and_what_expires_too_soon_is_refused()
+    public async Task Vouchers_that_overdraw_the_channel_or_expire_too_soon_are_rejected()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(2 * MiB + 1);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 2 * PaidNetwork.Price);

@@ -13,7 +13,7 @@ public sealed class VoucherStoreTests
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed([.. Enumerable.Range(1, 32).Select(static i => (byte)i)]);
 
     [Fact]
-    public async Task The_latest_of_each_reader_comes_back()
+    public async Task The_latest_voucher_of_each_reader_is_loaded()
     {
         MemoryDevice device = new();
         LocalVoucherStore store = new(device);
@@ -30,7 +30,7 @@ public sealed class VoucherStoreTests
     }
 
     [Fact]
-    public async Task Whatever_step_fails_there_is_the_old_voucher_or_the_new_one()
+    public async Task A_failed_save_leaves_either_the_old_or_the_new_voucher()
     {
         for (int failing = 0; ; failing++)
         {
@@ -59,7 +59,7 @@ public sealed class VoucherStoreTests
     }
 
     [Fact]
-    public async Task A_damaged_file_counts_as_none_and_another_version_is_refused()
+    public async Task A_damaged_file_is_ignored_and_an_unknown_version_throws()
     {
         MemoryDevice device = new();
         await new LocalVoucherStore(device).SaveAsync(Voucher(100));

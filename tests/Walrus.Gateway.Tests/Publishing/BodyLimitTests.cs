@@ -10,7 +10,7 @@ public sealed class BodyLimitTests
     [InlineData(10, 500_000_000, "301 shards would hold")]
     [InlineData(301, 2_000_000_000, "1000 shards would hold")]
     [InlineData(1000, 20_000_000_000, "no number of shards")]
-    public void It_names_the_smallest_network_that_would_hold_the_blob(int shards, long size, string said)
+    public void The_message_suggests_the_smallest_network_that_would_hold_the_blob(int shards, long size, string said)
     {
         RedStuffParameters parameters = new(shards);
         BodyLimit limit = new(parameters.MaxBlobSize, parameters);
@@ -19,7 +19,7 @@ public sealed class BodyLimitTests
     }
 
     [Fact]
-    public void It_never_exceeds_what_the_shard_count_allows()
+    public void The_limit_never_exceeds_the_maximum_for_the_shard_count()
     {
         RedStuffParameters parameters = new(10);
         Assert.Equal(parameters.MaxBlobSize, new BodyLimit(long.MaxValue, parameters).Bytes);

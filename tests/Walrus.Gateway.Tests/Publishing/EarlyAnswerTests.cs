@@ -13,7 +13,7 @@ public sealed class EarlyAnswerTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_blob_survives_the_end_of_the_gateway_and_of_f_signers_right_after_the_answer()
+    public async Task A_blob_survives_losing_the_gateway_and_f_signers_right_after_the_response()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 16, Silos = 1, Seed = 560 });
         WalrusTestNode late = network.Nodes[3];

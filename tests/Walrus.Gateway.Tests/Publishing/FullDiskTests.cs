@@ -17,7 +17,7 @@ public sealed class FullDiskTests(GatewayFixture fixture)
     private long _free;
 
     [Fact]
-    public async Task An_upload_is_refused_at_once_with_the_cause_and_logged_once()
+    public async Task A_full_disk_rejects_uploads_immediately_and_is_logged_once()
     {
         UploadIntake intake = new(
             new BodyLimit(100_000, new RedStuffParameters(10)), new SpoolSpace("nowhere", freeBytes: _ => _free),

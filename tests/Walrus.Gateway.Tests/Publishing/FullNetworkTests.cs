@@ -12,7 +12,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     private static readonly BlobUploaderOptions Endless = new() { RecoveryWait = TimeSpan.FromDays(1), Deadline = TimeSpan.FromDays(1) };
 
     [Fact]
-    public async Task Full_disks_of_too_many_nodes_end_an_upload_at_once()
+    public async Task An_upload_fails_immediately_if_too_many_nodes_are_full()
     {
         TestPublisher publisher = new(
             fixture.Network,
@@ -24,7 +24,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Full_disks_of_a_few_nodes_do_no_harm()
+    public async Task An_upload_succeeds_if_only_a_few_nodes_are_full()
     {
         TestPublisher publisher =
             new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
@@ -35,7 +35,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Nodes_that_fail_again_and_again_are_not_waited_for_until_the_deadline()
+    public async Task An_upload_fails_before_the_deadline_if_nodes_keep_failing()
     {
         // The nodes always accept the metadata, so each attempt starts successfully and then fails in the same way.
         BlobUploaderOptions options = Endless with

@@ -24,7 +24,7 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
     [Theory]
     [InlineData("")]
     [InlineData("&share=true")]
-    public async Task A_gateway_that_was_restarted_knows_the_object_by_its_key(string query)
+    public async Task A_restarted_gateway_finds_the_object_by_its_key(string query)
     {
         byte[] bytes = GatewayFixture.Bytes(71, 700);
         using JsonDocument stored = JsonDocument.Parse(await PutAsync(bytes, "restart" + query, query));
@@ -42,7 +42,7 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
     [Theory]
     [InlineData("")]
     [InlineData(null)]
-    public async Task A_key_that_is_none_is_400(string? key)
+    public async Task An_empty_or_oversized_key_returns_400(string? key)
     {
         using HttpRequestMessage request = new(HttpMethod.Put, "/v1/blobs") { Content = new ByteArrayContent([1]) };
         request.Headers.TryAddWithoutValidation("Idempotency-Key", key ?? new string('k', 256));

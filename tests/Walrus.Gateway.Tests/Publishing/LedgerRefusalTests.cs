@@ -16,7 +16,7 @@ public sealed class LedgerRefusalTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void Every_reason_of_the_ledger_is_named_and_none_is_an_internal_error_without_a_name()
+    public void Every_ledger_reason_is_included_in_the_error_envelope()
     {
         string[] reasons =
             [.. typeof(Reason).GetFields(BindingFlags.Public | BindingFlags.Static).Select(static field => (string)field.GetValue(null)!)];
@@ -43,14 +43,14 @@ public sealed class LedgerRefusalTests
     [InlineData(Reason.EWrongNonce, 503, "UNAVAILABLE")]
     [InlineData(Reason.EIncorrectEpoch, 503, "UNAVAILABLE")]
     [InlineData(Reason.EInvalidSignature, 500, "INTERNAL")]
-    public void A_refusal_has_the_class_that_tells_what_to_do(string reason, int code, string status)
+    public void Each_ledger_reason_maps_to_the_expected_status(string reason, int code, string status)
     {
         ErrorEnvelope envelope = new LedgerRefusedException(reason).ToEnvelope();
         Assert.Equal((code, status), (envelope.HttpCode, envelope.Status.WireName()));
     }
 
     [Fact]
-    public async Task A_network_that_has_no_space_left_to_sell_says_so()
+    public async Task A_store_on_a_sold_out_network_returns_429()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 220 });
         // The votes of a quorum determine the next epoch's capacity.
@@ -61,7 +61,7 @@ public sealed class LedgerRefusalTests
     }
 
     [Fact]
-    public async Task A_publisher_that_is_out_of_funds_says_so()
+    public async Task A_store_by_a_publisher_without_funds_returns_400()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 221 });
         // Vote for a price that no account can afford.

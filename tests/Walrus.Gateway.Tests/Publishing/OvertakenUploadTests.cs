@@ -36,7 +36,7 @@ public sealed class OvertakenUploadTests
     [InlineData((int)Moment.Registered)]
     [InlineData((int)Moment.SomeConfirmed)]
     [InlineData((int)Moment.Certificate)]
-    public async Task An_upload_is_certified_by_the_committee_after(int moment)
+    public async Task An_upload_that_spans_an_epoch_change_is_certified_by_the_next_committee(int moment)
     {
         await using WalrusNetwork network = await StartAsync(seed: 210 + (ulong)moment);
         TestPublisher publisher =
@@ -64,7 +64,7 @@ public sealed class OvertakenUploadTests
     }
 
     [Fact]
-    public async Task Epochs_that_end_one_after_the_other_are_all_followed()
+    public async Task An_upload_survives_several_consecutive_epoch_changes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 214);
         Lazy<Task> first = new(() => network.Clock.AdvanceEpochsAsync(1, Test));
@@ -84,7 +84,7 @@ public sealed class OvertakenUploadTests
     }
 
     [Fact]
-    public async Task A_lifetime_that_ends_meanwhile_is_told_and_not_waited_for()
+    public async Task A_store_fails_if_its_lifetime_ends_during_the_upload()
     {
         await using WalrusNetwork network = await StartAsync(seed: 215);
         TestPublisher publisher =
@@ -96,7 +96,7 @@ public sealed class OvertakenUploadTests
     }
 
     [Fact]
-    public async Task A_reused_registration_that_ends_meanwhile_is_replaced()
+    public async Task A_reused_registration_that_expires_during_the_upload_is_replaced()
     {
         await using WalrusNetwork network = await StartAsync(seed: 216);
         byte[] bytes = GatewayFixture.Bytes(22, Length);

@@ -60,7 +60,7 @@ public sealed class PartNameTests
     [MemberData(nameof(Browsers))]
     [MemberData(nameof(Escaping))]
     [MemberData(nameof(Extended))]
-    public void A_name_arrives_as_it_was_typed(string sent, string typed)
+    public void Escaped_names_are_decoded_to_the_original_name(string sent, string typed)
     {
         Assert.Equal(typed, PartName.Read($"form-data; {sent}"));
         Assert.Equal(typed, PartName.Read($"form-data; {sent}; filename=\"a; name=x\""));
@@ -77,10 +77,10 @@ public sealed class PartNameTests
     [InlineData("form-data; name=\"")]
     [InlineData("form-data; name*=utf-8''")]
     [InlineData("form-data; filename=\"name=x\"")]
-    public void A_part_may_have_no_name(string? disposition) => Assert.Null(PartName.Read(disposition));
+    public void A_missing_or_empty_name_returns_null(string? disposition) => Assert.Null(PartName.Read(disposition));
 
     [Fact]
-    public void Names_that_dotnet_sends_arrive()
+    public void Names_sent_by_dotnet_are_decoded()
     {
         foreach (string name in new[] { "plain.txt", "css/site.css", "ä€ 😀.txt", "a;b.txt", @"back\slash.txt", "it's" })
         {

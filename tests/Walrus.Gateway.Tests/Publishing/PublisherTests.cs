@@ -12,7 +12,7 @@ namespace Walrus.Gateway.Tests.Publishing;
 public sealed class PublisherTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task A_new_blob_is_answered_as_the_interface_says()
+    public async Task Storing_a_new_blob_returns_the_documented_response()
     {
         byte[] bytes = GatewayFixture.Bytes(10, 20_000);
         BlobId expected = new BlobEncoder(new RedStuffParameters(10)).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
@@ -37,7 +37,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_permanent_copy_that_lasts_is_already_certified_unless_forced()
+    public async Task A_sufficient_permanent_copy_is_reported_as_already_certified_unless_forced()
     {
         byte[] bytes = GatewayFixture.Bytes(11, 3_000);
         await PutAsync("/v1/blobs?epochs=5&permanent=true", bytes);
@@ -49,7 +49,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_shared_blob_names_the_shared_object()
+    public async Task Storing_a_shared_blob_returns_the_shared_object_id()
     {
         JsonElement created = (await PutAsync("/v1/blobs?share=true", GatewayFixture.Bytes(12, 500))).GetProperty("newlyCreated");
         Assert.Matches("^0x[0-9a-f]{64}$", created.GetProperty("sharedBlobObject").GetString());
@@ -69,7 +69,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("application/x-www-form-urlencoded")]
     [InlineData("multipart/form-data; boundary=x")]
     [InlineData(null)]
-    public async Task The_body_is_taken_as_it_is_whatever_its_type(string? type)
+    public async Task The_body_is_stored_unchanged_regardless_of_its_content_type(string? type)
     {
         byte[] bytes = Encoding.UTF8.GetBytes("a=1&b=%20+");
         using ByteArrayContent body = new(bytes);
@@ -86,7 +86,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [Theory]
     [InlineData("")]
     [InlineData("?deletable=true&permanent=false&share=false&send_object_to=0x1&encoding_type=RS2&quilt_version=V9&force=false&reuse_resources=false")]
-    public async Task An_empty_body_is_a_blob_and_every_parameter_may_be_given(string query)
+    public async Task An_empty_body_can_be_stored_with_or_without_parameters(string query)
     {
         JsonElement blob = (await PutAsync($"/v1/blobs{query}", [])).GetProperty("newlyCreated").GetProperty("blobObject");
         Assert.Equal((0, true), (blob.GetProperty("size").GetInt32(), blob.GetProperty("deletable").GetBoolean()));
@@ -94,7 +94,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_token_that_nobody_asks_for_is_ignored()
+    public async Task A_token_is_ignored_if_none_is_required()
     {
         using HttpRequestMessage request =
             new(HttpMethod.Put, "/v1/blobs") { Content = new ByteArrayContent([1]), Headers = { { "Authorization", "Bearer nonsense" } } };
@@ -106,7 +106,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("epochs=0", "INVALID_EPOCHS")]
     [InlineData("epochs=54", "INVALID_EPOCHS")]
     [InlineData("permanent=true&deletable=true", "INVALID_BLOB_PERSISTENCE")]
-    public async Task What_cannot_be_sold_is_400_with_a_reason(string query, string reason)
+    public async Task Invalid_epochs_or_persistence_return_400_with_a_reason(string query, string reason)
     {
         using HttpResponseMessage answer = await fixture.Http.PutAsync(
             new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
@@ -121,7 +121,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("encoding_type=RedStuff")]
     [InlineData("send_object_to=me")]
     [InlineData("share=true&send_object_to=0x1")]
-    public async Task A_malformed_query_is_400_in_plain_text(string query)
+    public async Task A_malformed_query_returns_400_in_plain_text(string query)
     {
         using HttpResponseMessage answer = await fixture.Http.PutAsync(
             new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
@@ -132,7 +132,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_body_over_the_limit_is_413(bool announced)
+    public async Task A_body_over_the_limit_returns_413(bool announced)
     {
         using PatternContent body = new(new RedStuffParameters(10).MaxBlobSize + 1, announced);
         using HttpResponseMessage answer =
@@ -145,7 +145,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Other_methods_are_405_and_options_succeed_everywhere()
+    public async Task Unsupported_methods_return_405_and_options_succeeds_on_any_path()
     {
         using HttpResponseMessage deleted =
             await fixture.Http.DeleteAsync(new Uri("/v1/blobs", UriKind.Relative), TestContext.Current.CancellationToken);

@@ -15,7 +15,7 @@ namespace Walrus.Gateway.Tests.Publishing;
 public sealed class QuiltStoreTests(GatewayFixture fixture)
 {
     [Fact]
-    public async Task The_answer_has_the_blob_and_every_file_in_order()
+    public async Task The_response_lists_the_blob_and_every_file_in_order()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(
             fixture.Http, [("b", [1, 2]), ("a", []), ("c", [3])], query: "?epochs=2&permanent=true&quilt_version=V1");
@@ -33,7 +33,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_part_without_a_file_name_is_a_file_too()
+    public async Task A_part_without_a_file_name_is_stored_as_a_file()
     {
         using MultipartFormDataContent form = new() { { new StringContent("hello"), "a.txt" } };
         using HttpResponseMessage answer = await PutAsync(form, "?epochs=5");
@@ -46,7 +46,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Entries_without_a_file_are_ignored()
+    public async Task Metadata_entries_without_a_file_are_ignored()
     {
         StoredQuilt quilt =
             await StoredQuilt.StoreAsync(fixture.Http, [("a", [9])], """[{"identifier":"gone","tags":{"k":"v"}},{"identifier":"a"}]""");
@@ -73,7 +73,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
 
     [Theory]
     [MemberData(nameof(Malformed))]
-    public async Task What_is_no_quilt_is_400_and_leaves_nothing_behind(string[] names, string? metadata)
+    public async Task An_invalid_form_returns_400_and_frees_its_spool_space(string[] names, string? metadata)
     {
         SpoolSpace spool = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
         // The spool may already contain unfinished uploads from other tests.
@@ -85,7 +85,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Files_that_fit_the_limit_and_no_quilt_are_400()
+    public async Task Files_within_the_body_limit_but_too_large_for_a_quilt_return_400()
     {
         using HttpContent form = StoredQuilt.Form([("a", new byte[new RedStuffParameters(10).MaxBlobSize - 1000])]);
         using HttpResponseMessage answer = await PutAsync(form);
@@ -97,7 +97,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     [InlineData("text/plain", HttpStatusCode.BadRequest, "text/plain")]
     [InlineData("multipart/form-data", HttpStatusCode.BadRequest, "text/plain")]
     [InlineData("multipart/form-data; boundary=x", HttpStatusCode.BadRequest, "application/json")]
-    public async Task A_body_that_is_no_form_is_400(string type, HttpStatusCode code, string answerType)
+    public async Task A_body_that_is_not_a_valid_form_returns_400(string type, HttpStatusCode code, string answerType)
     {
         using ByteArrayContent body = new(Encoding.UTF8.GetBytes("--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\ncut off"));
         if (type.Length > 0)
@@ -109,7 +109,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     [Theory]
     [InlineData("?permanent=true&deletable=true", "INVALID_BLOB_PERSISTENCE")]
     [InlineData("?epochs=99", "INVALID_EPOCHS")]
-    public async Task What_needs_no_body_is_refused_as_for_blobs(string query, string reason)
+    public async Task Invalid_store_parameters_return_the_same_errors_as_for_blobs(string query, string reason)
     {
         using HttpContent form = StoredQuilt.Form([("a", [1])]);
         using HttpResponseMessage answer = await PutAsync(form, query);

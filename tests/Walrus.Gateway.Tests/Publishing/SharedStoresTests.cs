@@ -19,7 +19,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     private const int Size = 40_000;
 
     [Fact]
-    public async Task The_same_store_made_at_once_is_paid_for_once_and_answers_all()
+    public async Task Identical_concurrent_stores_pay_once_and_share_the_result()
     {
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
@@ -33,7 +33,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_client_that_sent_the_same_more_slowly_gets_the_same()
+    public async Task A_slower_identical_store_gets_the_same_result()
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(66, Size);
@@ -47,7 +47,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Different_stores_of_a_blob_register_each_and_send_the_slivers_once()
+    public async Task Different_stores_of_a_blob_register_separately_and_upload_the_slivers_once()
     {
         SliverUploads uploads = new();
         TestPublisher publisher = new(fixture.Network, uploads.Look);
@@ -62,7 +62,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_a_client_gave_up_is_taken_up_by_the_next_store_and_not_paid_for_again()
+    public async Task A_canceled_store_is_resumed_by_the_next_store_without_paying_again()
     {
         SliverUploads uploads = new(hold: true);
         TestPublisher publisher = new(fixture.Network, uploads.Look);
@@ -81,7 +81,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_a_gateway_left_unfinished_is_taken_up_when_it_is_back()
+    public async Task An_unfinished_store_is_resumed_after_a_gateway_restart()
     {
         byte[] bytes = GatewayFixture.Bytes(65, Size);
         TestPublisher before = new(fixture.Network, static request => Task.FromResult<HttpResponseMessage?>(
@@ -96,7 +96,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_leader_whose_client_leaves_hands_its_registration_to_another_gateway()
+    public async Task Another_gateway_takes_over_the_registration_of_a_canceled_leader()
     {
         SliverUploads uploads = new(hold: true);
         TestPublisher first = new(fixture.Network, uploads.Look), second = new(fixture.Network);
@@ -141,7 +141,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_meets_another_payment_plans_again_after_each_block()
+    public async Task A_store_blocked_by_another_payment_replans_after_each_block()
     {
         const int Blocks = 12;
         long clearsAt = fixture.Network.Ledger.Position + Blocks;
@@ -157,7 +157,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_meets_another_payment_plans_again_if_no_block_comes()
+    public async Task A_store_blocked_by_another_payment_replans_even_if_no_block_arrives()
     {
         FakeTimeProvider time = new();
         int payments = 0;
@@ -174,7 +174,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     [Theory]
     [InlineData(1, 15)]
     [InlineData(5, 10)]
-    public async Task A_store_that_is_always_overtaken_gives_up_after_ten_plans_and_fifteen_seconds(int secondsPerPlan, int plans)
+    public async Task A_store_whose_plans_are_always_stale_fails_after_ten_plans_and_fifteen_seconds(int secondsPerPlan, int plans)
     {
         FakeTimeProvider time = new();
         TestPublisher overtaken = new(fixture.Network, time: time) { IsStale = TakeTimeAndRefuse };
@@ -202,7 +202,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     [InlineData("?permanent=true&force=true", "?permanent=true&share=true&force=true", false)]
     [InlineData("?permanent=true&force=true", "", false)]
     [InlineData("?epochs=5", "?epochs=4", false)]
-    public async Task Only_an_equal_store_shares_a_result_through_the_grain_or_after_its_loss(string first, string second, bool isShared)
+    public async Task Only_identical_stores_share_a_result_even_if_the_grain_is_lost(string first, string second, bool isShared)
     {
         foreach (string activation in new[] { "", "lost" })
         {

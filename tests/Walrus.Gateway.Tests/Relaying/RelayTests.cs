@@ -22,7 +22,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     private HttpClient Http => fixture.Socket.Http;
 
     [Fact]
-    public async Task No_tip_is_asked_for()
+    public async Task The_relay_requires_no_tip()
     {
         using HttpResponseMessage answer = await Http.GetAsync(new Uri("/v1/tip-config", UriKind.Relative), Test);
         Assert.Equal((HttpStatusCode.OK, "application/json"), (answer.StatusCode, answer.Content.Headers.ContentType?.ToString()));
@@ -36,7 +36,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     [InlineData(false, null)]
     [InlineData(true, "application/octet-stream")]
     [InlineData(false, "application/x-www-form-urlencoded")]
-    public async Task The_certificate_of_a_registered_blob_certifies_it(bool isDeletable, string? type)
+    public async Task The_returned_certificate_can_certify_the_registered_blob(bool isDeletable, string? type)
     {
         TestPublisher owner = new(fixture.Network);
         RegisteredBlob blob = await RegisteredBlob.RegisterAsync(
@@ -64,11 +64,11 @@ public sealed class RelayTests(GatewayFixture fixture)
     [InlineData($"blob_id={Nobody}&encoding_type=RedStuff", "encoding_type 'RedStuff' is not supported; it must be RS2")]
     [InlineData($"blob_id={Nobody}&tx_id=0", "query parameter 'tx_id' must be a transaction digest, not '0'")]
     [InlineData($"blob_id={Nobody}&nonce=AAAA", "query parameter 'nonce' must be 32 bytes in URL-safe base64, not 'AAAA'")]
-    public async Task A_malformed_query_is_400_in_plain_text(string query, string reason) =>
+    public async Task A_malformed_query_returns_400_in_plain_text(string query, string reason) =>
         Assert.Equal(reason, await AssertTextAsync([1], query, HttpStatusCode.BadRequest));
 
     [Fact]
-    public async Task The_proof_of_a_tip_is_taken_and_not_needed()
+    public async Task A_proof_of_a_tip_is_accepted_although_it_is_not_required()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(66, 500), isDeletable: true);
@@ -77,7 +77,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_body_that_is_another_blob_is_400()
+    public async Task A_body_that_does_not_match_the_blob_id_returns_400()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(67, 500), isDeletable: true);
@@ -86,7 +86,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_body_beyond_the_limit_is_413()
+    public async Task A_body_over_the_limit_returns_413()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(69, 500), isDeletable: true);
@@ -97,7 +97,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_blob_that_is_not_registered_so_is_500_with_the_words_of_the_interface()
+    public async Task A_blob_that_is_not_registered_as_claimed_returns_500_with_the_documented_message()
     {
         RegisteredBlob deletable =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(70, 500), isDeletable: true);
@@ -119,7 +119,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_blob_that_is_not_registered_is_refused_before_its_body_is_sent()
+    public async Task An_unregistered_blob_is_rejected_before_its_body_is_sent()
     {
         using TcpClient client = new();
         await client.ConnectAsync(Http.BaseAddress!.Host, Http.BaseAddress.Port, Test);
@@ -130,7 +130,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Too_few_confirmations_are_500_and_name_the_nodes()
+    public async Task Too_few_confirmations_return_500_and_list_the_failed_nodes()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(73, 500), isDeletable: true);
@@ -153,7 +153,7 @@ public sealed class RelayTests(GatewayFixture fixture)
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Nodes_that_refuse_connections_are_not_waited_for()
+    public async Task The_relay_does_not_wait_for_nodes_that_refuse_connections()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(74, 500), isDeletable: true);
@@ -172,7 +172,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Beyond_the_uploads_at_a_time_the_answer_is_429()
+    public async Task Uploads_over_the_concurrency_limit_return_429()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(72, 500), isDeletable: true);

@@ -16,7 +16,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
     private HttpClient Http => fixture.Socket.Http;
 
     [Fact]
-    public async Task Parts_become_one_blob_and_the_last_is_answered_like_a_store()
+    public async Task Parts_are_combined_into_one_blob_and_the_last_part_returns_the_store_result()
     {
         byte[] bytes = GatewayFixture.Bytes(80, 5_000);
         Uri upload = await BeginAsync(bytes[..1_000], $"{bytes.Length}");
@@ -33,7 +33,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_client_that_comes_again_takes_the_place_of_its_lost_connection()
+    public async Task A_reconnecting_client_replaces_its_lost_connection()
     {
         byte[] bytes = GatewayFixture.Bytes(81, 3_000);
         SpoolSpace space = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
@@ -53,7 +53,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_gateway_that_was_restarted_goes_on()
+    public async Task An_upload_resumes_after_a_gateway_restart()
     {
         byte[] bytes = GatewayFixture.Bytes(82, 2_000);
         Uri upload = await BeginAsync(bytes[..700], length: null);
@@ -67,7 +67,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task What_does_not_fit_is_refused_with_the_reason()
+    public async Task Parts_with_a_wrong_offset_length_or_content_type_are_rejected()
     {
         Uri upload = await BeginAsync([1, 2, 3], "5");
         using HttpResponseMessage gap = await AppendAsync(upload, [9], 4, isLast: false);
@@ -86,7 +86,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_cancelled_upload_leaves_nothing_behind()
+    public async Task Canceling_an_upload_deletes_its_files()
     {
         SpoolSpace space = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
         long before = space.DiskInUse;

@@ -24,7 +24,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     public async ValueTask InitializeAsync() => (_first, _second) = (await StartAsync("first"), await StartAsync("second"));
 
     [Fact]
-    public async Task Parts_may_go_anywhere()
+    public async Task Parts_can_be_sent_to_any_gateway()
     {
         byte[] bytes = GatewayFixture.Bytes(86, 1_500_000);
         Uri upload = await BeginAsync();
@@ -42,7 +42,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     }
 
     [Fact]
-    public async Task What_came_before_a_connection_broke_is_kept()
+    public async Task Bytes_received_before_a_connection_failure_are_kept()
     {
         Uri upload = await BeginAsync();
         SpoolSpace space = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
@@ -57,7 +57,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     }
 
     [Fact]
-    public async Task An_upload_can_be_given_up_from_anywhere()
+    public async Task An_upload_can_be_canceled_through_any_gateway()
     {
         Uri upload = await BeginAsync();
         using HttpResponseMessage cancelled = await _second.Http.DeleteAsync(upload, Test);
@@ -70,7 +70,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     }
 
     [Fact]
-    public async Task While_its_gateway_is_away_an_upload_is_unavailable_and_not_lost()
+    public async Task An_upload_is_unavailable_but_not_lost_while_its_gateway_is_down()
     {
         Uri upload = await BeginAsync();
         await _first.DisposeAsync();
@@ -85,7 +85,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     }
 
     [Fact]
-    public async Task An_upload_is_unavailable_while_the_machine_of_its_gateway_is_silent()
+    public async Task An_upload_is_unavailable_if_connecting_to_its_gateway_times_out()
     {
         Uri upload = await BeginAsync();
         // A listener whose backlog is full ignores further connections.

@@ -14,7 +14,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Options_announce_the_limits()
+    public async Task An_options_request_returns_the_upload_limits()
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Options, new Uri("/v1/blobs", UriKind.Relative));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -26,7 +26,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     [Theory]
     [InlineData("http://gateway.test/v1/blobs?epochs=5")]
     [InlineData("https://proxy.test/below/a/path/v1/blobs?epochs=5")]
-    public async Task The_location_holds_wherever_the_upload_was_started(string sentTo)
+    public async Task The_location_works_with_and_without_a_proxy_path_prefix(string sentTo)
     {
         using HttpResponseMessage begun = await BeginAsync([]);
         Assert.StartsWith("max-size=", Header(begun, "Upload-Limit"), StringComparison.Ordinal);
@@ -38,7 +38,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Scripts_may_append_the_location_to_the_gateway_s_address_and_programs_know_the_path()
+    public async Task An_upload_is_reachable_by_the_appended_location_and_by_its_path()
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..10]);
         string gateway = fixture.Http.BaseAddress!.ToString().TrimEnd('/');
@@ -58,7 +58,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     [Theory]
     [InlineData("HEAD")]
     [InlineData("GET")]
-    public async Task The_state_is_whole_and_not_kept_by_caches(string method)
+    public async Task The_upload_state_has_all_progress_headers_and_is_not_cacheable(string method)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600], ("Upload-Length", "1000"));
         using HttpResponseMessage state = await SendAsync(new HttpMethod(method), begun.Headers.Location!);
@@ -70,7 +70,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Another_offset_is_a_conflict_that_names_the_right_one()
+    public async Task A_wrong_offset_returns_409_with_the_expected_offset()
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600]);
         using HttpResponseMessage conflict = await AppendAsync(begun.Headers.Location!, Bytes[700..], 700, "?1");
@@ -84,7 +84,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     [InlineData("900", "?0", null)]
     [InlineData("900", "?1", "900")]
     [InlineData("1000", "?1", null)]
-    public async Task Lengths_that_do_not_agree_are_refused(string later, string complete, string? first)
+    public async Task Inconsistent_lengths_are_rejected(string later, string complete, string? first)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600], ("Upload-Length", first ?? "1000"));
         using HttpResponseMessage refused =
@@ -96,7 +96,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task More_bytes_than_announced_end_the_upload()
+    public async Task Sending_more_than_the_declared_length_cancels_the_upload()
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600], ("Upload-Length", "700"));
         using HttpResponseMessage refused = await AppendAsync(begun.Headers.Location!, Bytes[600..], 600, "?0");
@@ -124,7 +124,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_answer_of_the_store_says_that_the_upload_is_complete_even_if_it_is_a_refusal()
+    public async Task A_rejected_store_still_marks_the_upload_as_complete()
     {
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, $"{(await fixture.Network.Client.StoreAsync(Bytes)).BlobId}\n", Test);

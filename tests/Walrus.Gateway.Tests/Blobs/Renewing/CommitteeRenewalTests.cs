@@ -26,7 +26,7 @@ public sealed class CommitteeRenewalTests(ITestOutputHelper output)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Gateways_that_race_pay_once_and_none_fails(bool hasNewRules)
+    public async Task Racing_gateways_pay_only_once_and_all_succeed(bool hasNewRules)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { WithoutNewRules = !hasNewRules });
         ObjectId[] due = await StoreDueAsync(network, count: 4);

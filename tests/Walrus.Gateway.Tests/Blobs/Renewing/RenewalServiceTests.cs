@@ -14,7 +14,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(true, 3, 3)]
     [InlineData(false, 130, RenewalPipeline.Depth)]
-    public void Kept_blobs_are_renewed_in_a_pipeline_during_a_flood(bool hasNewRules, int transactions, int atOnce)
+    public void Kept_blobs_are_renewed_concurrently_during_a_transaction_flood(bool hasNewRules, int transactions, int atOnce)
     {
         Bench bench = new(hasNewRules);
         bench.Ledger.Share(root: 0, epochs: 53, FiveYears);
@@ -32,7 +32,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(true, 13)]
     [InlineData(false, 53)]
-    public void At_a_price_spike_a_blob_waits_until_ten_epochs_are_left(bool hasNewRules, int renewedTo)
+    public void During_a_price_spike_renewal_waits_until_ten_epochs_are_left(bool hasNewRules, int renewedTo)
     {
         Bench bench = new(hasNewRules);
         ObjectId kept = bench.Ledger.Share(root: 1, epochs: 53, 2 * FiveYears);
@@ -51,7 +51,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void Without_the_feature_a_blob_is_extended_up_to_a_sold_out_epoch_which_is_then_named()
+    public void Under_the_old_rules_a_blob_is_extended_up_to_a_sold_out_epoch_which_is_reported()
     {
         Bench bench = new(hasNewRules: false);
         ObjectId own = bench.Store(root: 1, epochs: 5);
@@ -66,7 +66,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_short_balance_is_shared_and_the_rest_goes_to_the_earliest_end(bool hasNewRules)
+    public void A_low_balance_is_split_evenly_and_the_remainder_goes_to_the_most_urgent_blob(bool hasNewRules)
     {
         Bench bench = new(hasNewRules);
         ObjectId later = bench.Ledger.Share(root: 1, epochs: 9), earlier = bench.Ledger.Share(root: 2, epochs: 3);
@@ -82,7 +82,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void Without_the_feature_an_early_extension_waits_for_a_flood_to_pass_and_holds_up_no_renewal()
+    public void Under_the_old_rules_an_early_extension_waits_out_a_flood_without_blocking_renewals()
     {
         Bench bench = new(hasNewRules: false);
         ObjectId early = bench.Store(root: 1, epochs: 26), urgent = bench.Store(root: 2, epochs: 1);
@@ -93,7 +93,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void A_short_balance_is_shared_across_pages()
+    public void A_low_balance_is_split_across_pages()
     {
         Bench bench = new(hasNewRules: true);
         List<ObjectId> due = bench.ShareMany(RenewalService.PageSize + 100, funds: 0);
@@ -124,7 +124,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void While_the_lane_is_full_the_gateway_pays_the_fee(bool hasNewRules)
+    public void The_gateway_pays_the_fee_while_the_renewal_lane_is_full(bool hasNewRules)
     {
         Bench bench = new(hasNewRules);
         ObjectId kept = bench.Ledger.Share(root: 1, epochs: 1, FiveYears);
@@ -135,7 +135,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void A_caller_that_cannot_wait_gets_its_end_at_any_price()
+    public void A_payer_that_cannot_wait_renews_at_any_price()
     {
         Bench bench = new(hasNewRules: true);
         ObjectId own = bench.Store(root: 1, epochs: 26);
@@ -147,7 +147,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void A_page_of_blobs_without_funds_is_no_failure_and_hides_no_other()
+    public void A_page_of_unfunded_blobs_does_not_fail_or_block_later_renewals()
     {
         Bench bench = new(hasNewRules: true);
         bench.ShareMany(RenewalService.PageSize, funds: 1);
@@ -160,7 +160,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(2u, true)]
     [InlineData(1u, false)]
-    public void Renewals_keep_up_while_the_earliest_end_moves_as_fast_as_time(uint progressInTwoEpochs, bool keepsUp)
+    public void Renewals_keep_up_only_if_the_earliest_end_advances_with_the_epoch(uint progressInTwoEpochs, bool keepsUp)
     {
         Bench bench = new(hasNewRules: true);
         for (uint epoch = 0; epoch < 5; epoch++)

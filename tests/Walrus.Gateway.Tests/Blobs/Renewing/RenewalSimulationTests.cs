@@ -11,10 +11,10 @@ public sealed class RenewalSimulationTests(ITestOutputHelper output)
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void What_is_funded_lasts_for_ten_years(int seed) => Simulate(seed);
+    public void Funded_blobs_last_for_ten_years(int seed) => Simulate(seed);
 
     [Theory, MemberData(nameof(MoreSeeds)), Suite(Suite.Simulations)]
-    public void It_lasts_with_more_seeds(int seed) => Simulate(seed);
+    public void Funded_blobs_last_for_ten_years_with_more_seeds(int seed) => Simulate(seed);
 
     private void Simulate(int seed)
     {
