@@ -21,29 +21,29 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard;
 
-/// <summary>Puts the dashboard into a web application that is one listener of a larger process.</summary>
+/// <summary>Adds the dashboard to a web application that is one of several listeners in a process.</summary>
 public static class DashboardApp
 {
-    // A viewer whose connection is lost for longer gets a fresh page.
+    // A viewer that is disconnected for longer than this gets a new page.
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
-    // Only for a host that has the actors without the blob services of AddWalrus.
+    // This applies only to a host that has the grains but not the blob services of AddWalrus.
     private const long QuiltMemory = 64 << 20;
 
-    // Pages take the server for lost after 10 s of silence (dashboard.js).
+    // Pages consider the connection lost after 10 s without a message (dashboard.js).
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(3);
 
-    /// <summary>Adds what the pages need.</summary>
-    /// <param name="services">Services of the web application.</param>
-    /// <param name="process">Services of the process, in which the ledger's replica and the actors are.</param>
-    /// <param name="options">The dashboard's surroundings.</param>
+    /// <summary>Adds the dashboard's services.</summary>
+    /// <param name="services">The services of the web application.</param>
+    /// <param name="process">The services of the process, which include the ledger replica and the grains.</param>
+    /// <param name="options">The dashboard's options.</param>
     public static IServiceCollection AddWalrusDashboard(
         this IServiceCollection services, IServiceProvider process, DashboardOptions options)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddParts(process, options);
         services.AddHostedService(static viewer => viewer.GetRequiredService<NetworkTrends>());
-        // Nothing that the pages protect outlives the process: a browser that comes back reloads them.
+        // Ephemeral keys are enough, because a browser reloads the page after the process restarts.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         if (options.SignIn is { } signIn)
             SignInGate.AddTo(services, process, signIn);
@@ -55,7 +55,7 @@ public static class DashboardApp
         return services;
     }
 
-    /// <summary>Adds the services of the pages, without those of the web server.</summary>
+    /// <summary>Adds the services for the pages, but not the web server's services.</summary>
     internal static void AddParts(this IServiceCollection services, IServiceProvider process, DashboardOptions options)
     {
         services.AddSingleton(options);
@@ -97,7 +97,7 @@ public static class DashboardApp
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
         watch.Board = process.GetService<HealthBoard>();
         watch.Consensus = process.GetService<ConsensusWatch>();
-        // Only a silo can ask other processes.
+        // Only a silo can query other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();
         TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;
         watch.Status = survey is null ? null : new StatusFeed(survey, time);
@@ -122,7 +122,7 @@ public static class DashboardApp
         app.UseWhen(
             static http => http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase),
             static pages => pages.UseStatusCodePagesWithReExecute("/not-found"));
-        // Behind what changes paths.
+        // Routing must come after the middleware that rewrites paths.
         app.UseRouting();
         app.Services.GetService<SignInGate>()?.Use(app);
         if (options.IsDevelopment)
@@ -130,7 +130,7 @@ public static class DashboardApp
         app.UseAntiforgery();
         app.MapEmbeddedFiles();
         ZipDownloads.Map(app);
-        // The policy on framing is in the headers already.
+        // The security headers already include the frame-ancestors policy.
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(static server => server.ContentSecurityFrameAncestorsPolicy = null);
         return app;
     }

@@ -6,38 +6,40 @@ using Walrus.Evm;
 namespace Walrus.Dashboard;
 
 /// <summary>The settings that the host gives the dashboard.</summary>
-/// <param name="GatewayPort">Port of the gateway in this process, where browsers get blobs; null when it has none.</param>
+/// <param name="GatewayPort">The port of this process's gateway, from which browsers get blobs, or null if there is none.</param>
 public sealed record DashboardOptions(int? GatewayPort)
 {
-    /// <summary>Whether the network may be made to fail from here: the server was started with <c>--dev</c>.</summary>
+    /// <summary>Whether the server was started with <c>--dev</c>, which enables fault injection from the dashboard.</summary>
     public bool IsDevelopment { get; init; }
 
-    /// <summary>Where browsers reach the gateway; null: at the dashboard's host, on the gateway's port.</summary>
+    /// <summary>The gateway's URL for browsers, or null to use the dashboard's host with the gateway's port.</summary>
     public Uri? Gateway { get; init; }
 
     /// <summary>Whether stores may need a token.</summary>
     public bool TakesToken { get; init; }
 
-    /// <summary>Path of the dashboard's pages, with a slash at both ends.</summary>
+    /// <summary>The base path of the dashboard's pages, with leading and trailing slashes.</summary>
     public string BasePath { get; init; } = "/";
 
     internal S3Location S3 { get; init; } = new();
 
-    /// <summary>Null if this process runs no keeper.</summary>
+    /// <summary>Returns the keeper's report. Null if this process does not run a keeper.</summary>
     internal Func<KeeperReport>? ReadKeeper { get; init; }
 
-    /// <summary>Null if the pages are open to all.</summary>
+    /// <summary>The sign-in options, or null if the pages are public.</summary>
     internal SignInOptions? SignIn { get; init; }
 
     /// <summary>Finds the origin of a collection or site, for a browser that reaches the gateway at this address.</summary>
     internal Func<Uri, Bytes32, string?> FindOrigin { get; init; } = static (_, _) => null;
 
-    /// <summary>The origin of a collection or site, or else its route below <c>/v1/</c>; null without a gateway.</summary>
+    /// <summary>
+    /// Returns the origin of a collection or site, or otherwise its route under <c>/v1/</c>. Returns null if there is no gateway.
+    /// </summary>
     internal string? FindSiteUrl(string address, Bytes32 id, string route) =>
         GatewayUrl(address) is { } gateway ? FindOrigin(new Uri(gateway), id) ?? $"{gateway}/v1/{route}/" : null;
 
     /// <summary>
-    /// Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.
+    /// Returns the gateway's URL for a browser that reached the dashboard at <paramref name="address"/>, or null if there is no gateway.
     /// </summary>
     public string? GatewayUrl(string address) => Gateway?.ToString().TrimEnd('/')
         ?? (GatewayPort is { } port ? new UriBuilder(address) { Port = port, Path = "" }.Uri.ToString().TrimEnd('/') : null);

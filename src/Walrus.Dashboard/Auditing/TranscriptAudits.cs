@@ -10,8 +10,8 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Dashboard.Auditing;
 
 /// <summary>The result of checking a transcript.</summary>
-/// <param name="Report">What the audit found; null when the transcript does not hold.</param>
-/// <param name="Contradiction">Why it does not hold.</param>
+/// <param name="Report">The audit's findings, or null if the transcript is invalid.</param>
+/// <param name="Contradiction">The reason why the transcript is invalid.</param>
 public sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);
 
 /// <summary>
@@ -24,10 +24,10 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
     private readonly LedgerReplica _replica = process.GetRequiredService<LedgerReplica>();
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>Whether this process keeps transcripts: where a gateway is.</summary>
+    /// <summary>Whether this process stores transcripts, which is the case if it runs a gateway.</summary>
     public bool HasTranscripts => _keeper is not null;
 
-    /// <summary>Recomputes the challenge of an epoch; null when there is no transcript of it.</summary>
+    /// <summary>Recomputes an epoch's challenge. Returns null if there is no transcript for that epoch.</summary>
     public async Task<TranscriptVerdict?> CheckAsync(uint epoch, CancellationToken cancellation)
     {
         await _turn.WaitAsync(cancellation);
@@ -62,7 +62,7 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
         }
     }
 
-    /// <summary>The audit believes what the transcript says of network and committee: the ledger knows both.</summary>
+    /// <summary>Checks the transcript's network and committee against the ledger, because the audit itself trusts both.</summary>
     private static string? FindStranger(LedgerMachine machine, ChallengeTranscript transcript)
     {
         Bytes32 chain = transcript.ChallengeChainEnd;

@@ -3,7 +3,7 @@ using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets;
 
-/// <summary>The time for which S3's account can pay for its blobs.</summary>
+/// <summary>Describes how long S3's account can continue to pay for its blobs.</summary>
 internal sealed record BalanceOutlook(Level Level, string Sentence)
 {
     private const int WarningDays = 14;

@@ -16,10 +16,10 @@ internal sealed record BucketEntry(string Key, string? Version = null, ulong Siz
     public bool IsFolder => BucketClient.IsFolder(Key);
 }
 
-/// <summary>One page of a listing. The next one starts behind <c>Next</c>, if there is one.</summary>
+/// <summary>One page of a listing. If <c>Next</c> is set, the next page starts after that entry.</summary>
 internal sealed record BucketPage(BucketEntry[] Entries, BucketEntry? Next);
 
-/// <summary>The S3 calls of the file browser, for one bucket. The documents that it returns have no namespace.</summary>
+/// <summary>The file browser's S3 operations on one bucket. Namespaces are removed from the returned XML documents.</summary>
 internal sealed class BucketClient(S3Client s3, string name)
 {
     public const int PageSize = 1000;
@@ -38,16 +38,16 @@ internal sealed class BucketClient(S3Client s3, string name)
 
     public string Name => name;
 
-    /// <summary>"Enabled", "Suspended", or null if the bucket never had versions.</summary>
+    /// <summary>The versioning status: "Enabled", "Suspended", or null if versioning was never enabled.</summary>
     public string? Versioning { get; private set; }
 
-    /// <summary>The configuration of the object lock; null without one.</summary>
+    /// <summary>The object lock configuration, or null if there is none.</summary>
     public XElement? Lock { get; private set; }
 
-    /// <summary>The viewer wants listings with deleted files.</summary>
+    /// <summary>Whether listings should include deleted files.</summary>
     public bool ShowsDeleted { get; set; }
 
-    /// <summary>The empty key stands for the whole bucket.</summary>
+    /// <summary>Returns whether a key is a folder. The empty key represents the whole bucket.</summary>
     public static bool IsFolder(string key) => key is "" or [.., '/'];
 
     public async Task RefreshAsync(CancellationToken cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         Lock = Versioning is null ? null : await FindSettingAsync("object-lock", "ObjectLockConfiguration", cancellationToken);
     }
 
-    /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
+    /// <summary>Lists one page. Keys are URL-encoded in the response, because XML cannot represent every character.</summary>
     public async Task<BucketPage> ListAsync(
         string prefix, bool hasFolders, bool hasVersions, BucketEntry? after, CancellationToken cancellationToken)
     {
@@ -74,7 +74,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         return new BucketPage(entries, (bool?)page.Element("IsTruncated") == true ? next : null);
     }
 
-    /// <summary>The objects with these keys and in these folders, a page at a time.</summary>
+    /// <summary>Lists the objects that have these keys or are in these folders, one page at a time.</summary>
     public async IAsyncEnumerable<BucketEntry[]> ExpandAsync(
         string[] keys, bool hasVersions, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -96,7 +96,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         }
     }
 
-    /// <summary>The headers of an object, with names in lower case.</summary>
+    /// <summary>Returns an object's headers, with lowercase names.</summary>
     public async Task<Dictionary<string, string>> DescribeAsync(string key, string? version, CancellationToken cancellationToken) =>
         (await s3.CallAsync(About(HttpMethod.Head, key, version), cancellationToken)).Headers;
 
@@ -106,7 +106,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         return (await s3.CallAsync(call, cancellationToken)).Body;
     }
 
-    /// <summary>Streams an object into the target that <paramref name="open"/> returns for its date.</summary>
+    /// <summary>Streams an object to the stream that <paramref name="open"/> returns, given the object's modification time.</summary>
     public Task DownloadAsync(string key, Func<DateTimeOffset?, Task<Stream>> open, CancellationToken cancellationToken) => s3.CallAsync(
         About(HttpMethod.Get, key, version: null) with { Timeout = TransferTimeout },
         async (answer, arrived, stop) =>
@@ -120,7 +120,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         },
         cancellationToken);
 
-    /// <summary>An empty object keeps a folder without files.</summary>
+    /// <summary>Creates an empty object that represents an empty folder.</summary>
     public Task CreateFolderAsync(string key, CancellationToken cancellationToken) =>
         s3.CallAsync(new(HttpMethod.Put, name, key) { Body = [] }, cancellationToken);
 
@@ -128,14 +128,16 @@ internal sealed class BucketClient(S3Client s3, string name)
     public Task RestoreAsync(string key, string version, CancellationToken cancellationToken) =>
         CopyAsync(key, version, key, [], cancellationToken);
 
-    /// <summary>It replaces no other object, and deletes none that was written during the move.</summary>
+    /// <summary>
+    /// Moves an object. It never overwrites another object, and never deletes an object that was written during the move.
+    /// </summary>
     public async Task MoveAsync(string key, string target, CancellationToken cancellationToken)
     {
         string etag = await CopyAsync(key, version: null, target, new() { ["if-none-match"] = "*" }, cancellationToken);
         await s3.CallAsync(new(HttpMethod.Delete, name, key) { Headers = new() { ["if-match"] = etag } }, cancellationToken);
     }
 
-    /// <summary>Deletes a page of objects or versions, and returns a sentence for each that S3 has kept.</summary>
+    /// <summary>Deletes a page of objects or versions, and returns an error message for each one that S3 did not delete.</summary>
     public async Task<string[]> DeleteAsync(IEnumerable<BucketEntry> entries, CancellationToken cancellationToken)
     {
         XElement list = new("Delete", new XElement("Quiet", true), entries.Select(static entry => new XElement(
@@ -145,7 +147,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         return [.. result.Elements("Error").Select(static error => $"{error.Element("Key")?.Value}: {error.Element("Message")?.Value}")];
     }
 
-    /// <summary>A setting of the bucket, such as <c>cors</c>; null if it has none.</summary>
+    /// <summary>Returns a bucket setting, such as <c>cors</c>, or null if it is not set.</summary>
     public Task<XElement?> FindSettingAsync(string setting, string root, CancellationToken cancellationToken) =>
         OrNullAsync(ReadAsync(new(HttpMethod.Get, name) { Query = new() { [setting] = "" } }, root, cancellationToken));
 
@@ -199,7 +201,9 @@ internal sealed class BucketClient(S3Client s3, string name)
         return bytes.ToArray();
     }
 
-    /// <summary>S3 copies metadata and tags. This adds ACL, encryption and storage class, and returns the source's ETag.</summary>
+    /// <summary>
+    /// Copies an object and returns the source's ETag. S3 copies metadata and tags, and this adds the ACL, encryption and storage class.
+    /// </summary>
     private async Task<string> CopyAsync(
         string key, string? version, string target, Dictionary<string, string> headers, CancellationToken cancellationToken)
     {
@@ -215,7 +219,9 @@ internal sealed class BucketClient(S3Client s3, string name)
         return source["etag"];
     }
 
-    /// <summary>The headers that give another object the same ACL. Without them, a private file of a public bucket would open.</summary>
+    /// <summary>
+    /// Returns the headers that give a copy the same ACL. Without them, a private file in a public bucket would become public.
+    /// </summary>
     private async Task<(string, string)[]> DescribeAclAsync(string key, string? version, CancellationToken cancellationToken)
     {
         S3Call call = About(HttpMethod.Get, key, version, "acl");

@@ -7,13 +7,15 @@ using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets;
 
-/// <summary>A part of the page Buckets. It calls S3 with the viewer's key and keeps the last error for display.</summary>
+/// <summary>
+/// The base class for components of the Buckets page. It calls S3 with the viewer's key and stores the last error for display.
+/// </summary>
 public abstract class S3Component : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource _leaving = new();
     private int _running;
 
-    /// <summary>The network as it is now. It changes every second.</summary>
+    /// <summary>The current state of the network, which is updated every second.</summary>
     [CascadingParameter]
     public NetworkView View { get; set; } = null!;
 
@@ -26,7 +28,7 @@ public abstract class S3Component : ComponentBase, IDisposable
 
     private protected CancellationToken Leaving => _leaving.Token;
 
-    /// <summary>A number that changes every ten seconds, for parts that ask S3 again.</summary>
+    /// <summary>A number that changes every ten seconds, for components that poll S3.</summary>
     private protected static long Round => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() / 10;
 
     [Inject]
@@ -53,7 +55,7 @@ public abstract class S3Component : ComponentBase, IDisposable
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
-            // The viewer has left.
+            // The viewer has left the page.
         }
         finally
         {
@@ -73,18 +75,18 @@ public abstract class S3Component : ComponentBase, IDisposable
         }
         catch (Exception left) when (left is JSDisconnectedException or ObjectDisposedException)
         {
-            // The viewer has left.
+            // The viewer has left the page.
         }
     }
 }
 
-/// <summary>A part of the page of one bucket.</summary>
+/// <summary>The base class for components of a single bucket's page.</summary>
 public abstract class BucketComponent : S3Component
 {
     [CascadingParameter]
     private protected BucketClient Bucket { get; set; } = null!;
 
-    /// <summary>Null in a bucket of another user.</summary>
+    /// <summary>The bucket's details, or null if the bucket belongs to another user.</summary>
     private protected S3BucketBody? Details => Array.Find(Session.Status.Buckets, bucket => bucket.Name == Bucket.Name);
 
     private protected bool MayWrite => Details is not null && !Session.Status.Key.ReadOnly;
@@ -100,7 +102,7 @@ public abstract class BucketComponent : S3Component
         $"buckets/{Uri.EscapeDataString(Bucket.Name)}?file={Uri.EscapeDataString(key)}"
         + (version is null ? "" : $"&version={Uri.EscapeDataString(version)}");
 
-    /// <summary>A signed link that reads an object. <paramref name="type"/> overrides the stored one.</summary>
+    /// <summary>Returns a presigned link to read an object. <paramref name="type"/> overrides the stored content type.</summary>
     private protected string LinkToContent(string key, string? version, TimeSpan lifetime, string? disposition = null, string? type = null)
     {
         (string Name, string? Value)[] query =

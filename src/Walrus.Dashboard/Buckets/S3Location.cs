@@ -8,10 +8,10 @@ namespace Walrus.Dashboard.Buckets;
 /// <param name="Obstacle">The reason why this process has no S3 although its roles include it.</param>
 internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null)
 {
-    /// <summary>Finds the S3 of this process, which starts after the dashboard; null if the process has none.</summary>
+    /// <summary>Finds this process's S3 endpoint, which starts after the dashboard. Null if the process does not serve S3.</summary>
     public Func<Uri?>? FindLocal { get; init; }
 
-    /// <summary>Makes a handler accept the certificate of this process's S3; null without TLS.</summary>
+    /// <summary>Configures a handler to accept the certificate of this process's S3 endpoint. Null if TLS is off.</summary>
     public Action<SocketsHttpHandler>? TrustLocal { get; init; }
 
     public Uri? Endpoint => FindLocal is null ? PublicUrl : FindLocal();
@@ -25,7 +25,7 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
     public HttpMessageHandler CreateHandler() => HttpHandlers.Create(sockets =>
     {
         sockets.AllowAutoRedirect = sockets.UseCookies = false;
-        // Metadata and the names of users travel in headers.
+        // Headers can contain non-ASCII metadata and user names.
         sockets.RequestHeaderEncodingSelector = sockets.ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8;
         if (FindLocal is null)
             return;
@@ -39,7 +39,9 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
             ? new UriBuilder(local) { Host = page.Host }.Uri
             : null);
 
-    /// <summary>The same for a content security policy. A page that loads while S3 starts cannot know its port yet.</summary>
+    /// <summary>
+    /// Returns S3's origin for a content security policy. While S3 is starting, its port is unknown, so any port is allowed.
+    /// </summary>
     public string? PolicySource(string dashboard) => ForBrowser(dashboard)?.GetLeftPart(UriPartial.Authority)
         ?? (FindLocal is not null && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? $"{page.Scheme}://{page.Host}:*" : null);
 }

@@ -7,7 +7,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.Dashboard.Buckets;
 
-/// <summary>Values that a browser names by a random token, for a limited time.</summary>
+/// <summary>Stores values for a limited time, under random tokens that a browser uses to refer to them.</summary>
 internal sealed class TokenTable<T>(TimeSpan lifetime) where T : class
 {
     private readonly ConcurrentDictionary<string, (T Value, DateTimeOffset End)> _entries = new();
@@ -39,8 +39,8 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
     public S3Client CreateClient(string accessKey, string secretKey) =>
         new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
 
-    /// <summary>Whether S3 serves a URL without a signature.</summary>
-    /// <exception cref="S3ClientException">It does not answer.</exception>
+    /// <summary>Returns whether S3 serves a URL without a signature.</summary>
+    /// <exception cref="S3ClientException">S3 does not respond.</exception>
     public async Task<bool> IsPublicAsync(Uri url, CancellationToken cancellationToken)
     {
         using HttpClient http = new(_network, disposeHandler: false) { Timeout = S3Client.RequestTimeout };
@@ -60,12 +60,12 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
 }
 
 /// <summary>
-/// The sign-in of one tab. All tabs of a browser share its token through local storage. A cookie would not do: browsers share cookies
-/// between the ports of a host, and S3 and the gateway serve their users' pages there.
+/// The S3 session of one tab. All tabs of a browser share its token through local storage. A cookie would be unsafe, because browsers share
+/// cookies between the ports of a host, and S3 and the gateway serve user content on those ports.
 /// </summary>
 internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, NavigationManager navigation, IJSRuntime script)
 {
-    // sign-in.js removes it.
+    // sign-in.js removes this local storage entry.
     private const string Entry = "walrus-s3-session";
 
     private string? _token;
@@ -74,7 +74,7 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
 
     public S3Client Client => signIns.Clients.Find(_token) ?? throw new S3ClientException(code: null, "You have signed out.");
 
-    /// <summary>The last status that S3 gave for the key.</summary>
+    /// <summary>The latest status that S3 returned for the key.</summary>
     public S3StatusBody Status { get; private set; } = null!;
 
     /// <summary>The reason why this viewer cannot sign in, if there is one.</summary>
@@ -95,7 +95,7 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
         await UseStorageAsync("setItem", Entry, _token);
     }
 
-    /// <summary>Joins the sign-in of another tab, or of this one before a reload.</summary>
+    /// <summary>Restores the session from another tab, or from this tab before a reload.</summary>
     public async Task ResumeAsync(CancellationToken cancellationToken)
     {
         string? token = IsSignedIn || Obstacle is not null ? null : await UseStorageAsync("getItem", Entry);
@@ -103,7 +103,7 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
             (Status, _token) = (await client.GetStatusAsync(cancellationToken), token);
     }
 
-    /// <summary>Ends the sign-in in all tabs.</summary>
+    /// <summary>Signs out in all tabs.</summary>
     public async Task SignOutAsync()
     {
         signIns.Clients.Remove(_token ?? "");
@@ -118,11 +118,13 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
             Status = status;
     }
 
-    /// <summary>A link for this browser. A part that renders just after the sign-in has ended gets an empty one.</summary>
+    /// <summary>
+    /// Returns a presigned link for this browser, or an empty string if the component renders just after the session has ended.
+    /// </summary>
     public string Presign(HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string> query) =>
         signIns.Clients.Find(_token)?.Presign(options.S3.ForBrowser(navigation.BaseUri)!, method, bucket, key, lifetime, query) ?? "";
 
-    /// <summary>A link for this browser that needs no signature and never expires; null if S3 refuses strangers.</summary>
+    /// <summary>Returns a permanent, unsigned link for this browser, or null if S3 rejects anonymous requests for the object.</summary>
     public async Task<string?> FindPublicUrlAsync(string bucket, string key, string? version, CancellationToken cancellationToken)
     {
         bool isPublic = await signIns.IsPublicAsync(new Uri(UrlAt(options.S3.Endpoint!)), cancellationToken);
@@ -140,7 +142,7 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
         }
         catch (JSException)
         {
-            // The browser blocks its storage, so the sign-in ends with this page.
+            // The browser blocks local storage, so the session lasts only as long as this page.
             return null;
         }
     }

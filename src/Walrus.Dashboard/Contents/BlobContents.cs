@@ -14,21 +14,21 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>
-/// Reads blobs for previews, verified as for any reader. Bounded: a page shows the beginning of a blob, and files of quilts that are not
-/// too large. If reads have a price it reads nothing, because viewers do not pay.
+/// Reads and verifies blobs for previews. Reads are bounded: a page shows only the beginning of a blob, and files only from small quilts.
+/// If reads have a price, nothing is read, because viewers do not pay.
 /// </summary>
 public sealed class BlobContents(LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ReadPause pause)
 {
-    /// <summary>Bytes that a page shows of text or a picture.</summary>
+    /// <summary>The maximum number of bytes of text or an image that a page shows.</summary>
     public const int MostShown = 1 << 20;
 
-    /// <summary>Bytes of the largest quilt that is looked into.</summary>
+    /// <summary>The size in bytes of the largest quilt whose files are listed.</summary>
     public const int LargestQuilt = 16 << 20;
 
-    // Each viewer reads and keeps the root. This one lists about five million files, or 900 GB.
+    // Each viewer loads its own copy of the root. A root of this size lists about five million files, or 900 GB.
     private const int LargestRoot = 2 << 20;
 
-    /// <summary>The content of a blob, as far as a page can show it.</summary>
+    /// <summary>Returns the preview of a blob.</summary>
     public async Task<BlobInsight> LookAsync(BlobId blob, CancellationToken cancellation)
     {
         try
@@ -46,7 +46,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    /// <summary>A file of a quilt; null when it cannot be had any more.</summary>
+    /// <summary>Reads a file from a quilt. Returns null if it is no longer available.</summary>
     public async Task<byte[]?> ReadFileAsync(BlobId blob, QuiltPatch patch, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(patch);
@@ -63,7 +63,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    /// <summary>Some entries of a collection's folder, from a name on.</summary>
+    /// <summary>Lists the entries of a collection's folder, starting at the given name.</summary>
     internal async Task<CollectionFolder> ListFolderAsync(
         BlobId id, string folder, string from, int count, CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
         catch (InvalidQuiltException)
         {
-            // Its length alone says that it is none.
+            // The blob's length shows that it is not a quilt.
             return null;
         }
     }
@@ -158,5 +158,5 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     private sealed class UnreadableException(string message) : Exception(message);
 }
 
-/// <summary>Entries of a collection's folder, or else why it cannot be shown.</summary>
+/// <summary>The entries of a collection's folder, or the reason why the folder cannot be shown.</summary>
 internal sealed record CollectionFolder(Manifest? Collection, FolderEntry[] Entries, string? Problem = null);

@@ -8,26 +8,26 @@ public abstract record BlobInsight
 {
     private BlobInsight() { }
 
-    /// <summary>It is text.</summary>
+    /// <summary>The blob is text.</summary>
     /// <param name="Beginning">The text, or its beginning.</param>
-    /// <param name="IsWhole">Whether that is all.</param>
+    /// <param name="IsWhole">Whether this is the complete text.</param>
     public sealed record Text(string Beginning, bool IsWhole) : BlobInsight;
 
-    /// <summary>It is a picture.</summary>
-    /// <param name="Source">The picture as a data URL.</param>
+    /// <summary>The blob is an image.</summary>
+    /// <param name="Source">The image as a data URL.</param>
     public sealed record Picture(string Source) : BlobInsight;
 
-    /// <summary>It has files in it.</summary>
-    /// <param name="Index">What is where.</param>
+    /// <summary>The blob is a quilt.</summary>
+    /// <param name="Index">The index of the quilt's files.</param>
     public sealed record Files(QuiltIndex Index) : BlobInsight;
 
-    /// <summary>Nothing that a page can show.</summary>
-    /// <param name="Why">Why not, in words.</param>
+    /// <summary>The blob cannot be previewed.</summary>
+    /// <param name="Why">The reason to display.</param>
     public sealed record Nothing(string Why) : BlobInsight;
 
-    /// <summary>Takes text or a picture from the beginning of a blob.</summary>
-    /// <param name="beginning">Its first bytes.</param>
-    /// <param name="size">Bytes of all of it.</param>
+    /// <summary>Creates a text or image preview from the beginning of a blob.</summary>
+    /// <param name="beginning">The blob's first bytes.</param>
+    /// <param name="size">The blob's total size in bytes.</param>
     public static BlobInsight Of(ReadOnlySpan<byte> beginning, long size)
     {
         bool isWhole = beginning.Length == size;

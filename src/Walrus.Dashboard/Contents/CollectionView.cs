@@ -7,10 +7,10 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Dashboard.Contents;
 
-/// <summary>How long some blobs last together. Its methods are called under the replica's lock.</summary>
-/// <param name="Ends">The first epoch without one of them, after all renewals that are funded; null if one is gone.</param>
-/// <param name="Funds">FROST for renewals; null unless all are kept.</param>
-/// <param name="IsRunningLow">Whether they are kept, but not for much longer.</param>
+/// <summary>Describes how long a set of blobs remains complete. Its methods are called under the replica's lock.</summary>
+/// <param name="Ends">The first epoch in which a blob is missing, after all funded renewals. Null if one is already missing.</param>
+/// <param name="Funds">The renewal funds in FROST, or null unless all blobs are kept.</param>
+/// <param name="IsRunningLow">Whether the blobs are kept but their funds will run out soon.</param>
 internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
 {
     public (Level Level, string Text) State => this switch
@@ -43,16 +43,16 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
 }
 
 /// <summary>A collection or a site in a list. Its lifespan is that of its root, which is published and kept with the other blobs.</summary>
-/// <param name="Object">The site, or the root's object.</param>
+/// <param name="Object">The id of the site, or of the root's blob object.</param>
 /// <param name="Collection">The collection.</param>
-/// <param name="Name">Its name, if it has one.</param>
-/// <param name="Lifespan">How long it lasts.</param>
+/// <param name="Name">The display name, if there is one.</param>
+/// <param name="Lifespan">How long the collection lasts.</param>
 internal sealed record CollectionView(ObjectId Object, BlobId Collection, string? Name, Lifespan Lifespan)
 {
-    // Objects outlive their blobs, and the replica is locked meanwhile.
+    // Limit the scan, because objects outlive their blobs and the replica is locked while it runs.
     private const int MaxSkipped = 5000;
 
-    /// <summary>A page of the collections that have not expired, and where the next begins.</summary>
+    /// <summary>Returns a page of the collections that have not expired, and the cursor for the next page.</summary>
     public static (CollectionView[] Rows, ObjectId? Next) ListCollections(LedgerMachine machine, ObjectId? after, int count)
     {
         List<CollectionView> rows = [];

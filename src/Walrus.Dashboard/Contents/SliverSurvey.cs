@@ -10,21 +10,21 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Contents;
 
-/// <summary>The parts of a blob at one node.</summary>
+/// <summary>The slivers of a blob that one node holds.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Shards">Its shards; each is to hold a pair of slivers.</param>
-/// <param name="Present">Those of them that do; null when the node does not answer.</param>
+/// <param name="Name">The node's name.</param>
+/// <param name="Shards">The node's shards, each of which should hold a pair of slivers.</param>
+/// <param name="Present">The shards that have both slivers, or null if the node does not respond.</param>
 public sealed record NodeSlivers(ObjectId Node, string Name, ImmutableArray<int> Shards, ImmutableArray<int>? Present);
 
-/// <summary>Asks the nodes which slivers of a blob they hold. A node that confirms the whole is asked for no single one.</summary>
+/// <summary>Queries which slivers of a blob the nodes hold. A node that confirms the whole blob is not queried for each sliver.</summary>
 public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees committees, StorageNodeClients clients, NetworkClock clock)
 {
     private const int QuestionsAtOnce = 4;
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Later = TimeSpan.FromSeconds(10);
 
-    /// <summary>Asks all nodes that are to hold a part of the blob; they come in the committee's order.</summary>
+    /// <summary>Queries all nodes that should hold part of the blob, and returns the results in committee order.</summary>
     public async Task<ImmutableArray<NodeSlivers>> AskAsync(BlobId blob, CancellationToken cancellation)
     {
         BlobPersistence? persistence = replica.Read(machine => machine.FindBlob(blob) is { } info ? PersistenceOf(info) : null);
@@ -34,10 +34,10 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
             await AskAsync(committee, member, blob, persistence, cancellation))))];
     }
 
-    /// <summary>Waits until it is worth while to ask again: what is complete stays so until <paramref name="changed"/> completes.</summary>
-    /// <param name="known">What the nodes said.</param>
-    /// <param name="isArriving">Whether slivers are on their way to them.</param>
-    /// <param name="changed">The network changes.</param>
+    /// <summary>Waits until the next query is due. A complete result stays valid until <paramref name="changed"/> completes.</summary>
+    /// <param name="known">The previous result.</param>
+    /// <param name="isArriving">Whether slivers are still being uploaded to the nodes.</param>
+    /// <param name="changed">A task that completes when the network changes.</param>
     /// <param name="cancellation">Cancels the survey.</param>
     public async Task PauseAsync(IEnumerable<NodeSlivers> known, bool isArriving, Task changed, CancellationToken cancellation)
     {

@@ -17,42 +17,42 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Contents;
 
-/// <summary>A blob as lists show it.</summary>
+/// <summary>A blob as it appears in a list.</summary>
 /// <param name="Blob">The blob.</param>
-/// <param name="Position">Position of the event that certified it.</param>
-/// <param name="Stored">When that was; null when it is longer ago than this process knows.</param>
-/// <param name="Files">Names of the files in it; none unless it is a quilt that can be read.</param>
+/// <param name="Position">The position of the event that certified the blob.</param>
+/// <param name="Stored">The time of certification, or null if this process no longer retains the event.</param>
+/// <param name="Files">The names of the blob's files. This is empty unless the blob is a readable quilt.</param>
 public sealed record StoredFile(BlobView Blob, ulong Position, DateTimeOffset? Stored, ImmutableArray<string> Files);
 
-/// <summary>A page of blobs. Older ones may lie before the position <c>Next</c>.</summary>
+/// <summary>A page of blobs. There may be older blobs before the position <c>Next</c>.</summary>
 internal sealed record StoredPage(IReadOnlyList<StoredFile> Files, ulong? Next);
 
-/// <summary>Lists blobs, the newest first, and finds them by their names and those of the files in them.</summary>
+/// <summary>Lists blobs, newest first, and searches them by their names and by the names of their files.</summary>
 public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
 {
     private const int MaxRemembered = 2000;
     private const int ChunkSize = 200;
     private const int MaxOwners = 16;
 
-    // An open list is read again after every block, and all of the newest blobs may be hidden.
+    // Limit the scan, because an open list is reloaded after every block and all of the newest blobs may be hidden.
     private const int MaxListed = 2000;
 
-    /// <summary>Blobs that a search looks at.</summary>
+    /// <summary>The maximum number of blobs that a search examines.</summary>
     public const int MaxSearched = 20_000;
 
-    // Neither changes; what is forgotten is read again.
+    // These caches hold immutable values, so an evicted entry can simply be read again.
     private readonly ConcurrentDictionary<ulong, DateTimeOffset?> _times = new();
     private readonly ConcurrentDictionary<BlobId, ImmutableArray<string>> _files = new();
 
-    /// <summary>Up to <paramref name="count"/> blobs.</summary>
-    /// <param name="before">Only those that were certified by an event before this position.</param>
-    /// <param name="text">Part of a name, or the beginning of an id; empty for all.</param>
-    /// <param name="count">How many.</param>
-    /// <param name="cancellation">Ends it.</param>
+    /// <summary>Lists up to <paramref name="count"/> blobs.</summary>
+    /// <param name="before">Only blobs that were certified before this event position are listed.</param>
+    /// <param name="text">Part of a name or the beginning of an id, or an empty string to list all blobs.</param>
+    /// <param name="count">The maximum number of blobs.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
     public async Task<IReadOnlyList<StoredFile>> ListAsync(ulong before, string text, int count, CancellationToken cancellation) =>
         (await ListPageAsync(before, text, count, hiddenOwners: [], cancellation)).Files;
 
-    /// <summary>The same without the blobs that only <paramref name="hiddenOwners"/> own.</summary>
+    /// <summary>Lists a page of blobs, excluding those that are owned only by <paramref name="hiddenOwners"/>.</summary>
     internal async Task<StoredPage> ListPageAsync(
         ulong before, string text, int count, HashSet<Address> hiddenOwners, CancellationToken cancellationToken)
     {
@@ -78,7 +78,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         return new StoredPage(found, before);
     }
 
-    /// <summary>A hidden blob has no view.</summary>
+    /// <summary>Reads the next blobs. The view is null for a hidden blob.</summary>
     private static (CertifiedBlob, BlobView?)[] ReadChunk(LedgerMachine machine, ulong before, int size, HashSet<Address> hiddenOwners) =>
     [
         .. machine.NewestBlobs(before, size)
@@ -89,7 +89,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         BlobOwner.Of(machine, blob, MaxOwners) is (var owners, > 0 and <= MaxOwners)
         && owners.All(owner => owner.Account is { } account && hiddenOwners.Contains(account));
 
-    /// <summary>Null if the blob does not match the text.</summary>
+    /// <summary>Describes a blob, or returns null if it does not match the search text.</summary>
     private async Task<StoredFile?> DescribeAsync(BlobView blob, ulong position, string text, CancellationToken cancellationToken)
     {
         ImmutableArray<string> files = blob.Label.Type == FileLabel.Quilt ? await FindFilesAsync(blob.Id, cancellationToken) : [];
@@ -104,7 +104,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     {
         if (_files.TryGetValue(quilt, out ImmutableArray<string> known))
             return known;
-        // Viewers do not pay.
+        // Do not read the quilt if reads have a price, because viewers do not pay.
         if (replica.Read(static machine => machine.Prices.Read) > 0)
             return [];
         if (_files.Count >= MaxRemembered)
@@ -119,7 +119,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         catch (Exception refusal)
             when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
         {
-            // The blob is listed without them; nodes that are down may be back the next time.
+            // List the blob without its files. The failure is not cached, because the nodes may be back next time.
             return [];
         }
     }

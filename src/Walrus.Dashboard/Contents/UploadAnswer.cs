@@ -4,17 +4,17 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>The gateway's response to an upload.</summary>
-/// <param name="Blob">The blob that is stored now; null when it is not.</param>
-/// <param name="WasKnown">Whether the network had it already.</param>
-/// <param name="Trouble">Why it is not stored, in the gateway's words.</param>
+/// <param name="Blob">The id of the stored blob, or null if the store failed.</param>
+/// <param name="WasKnown">Whether the network already had the blob.</param>
+/// <param name="Trouble">The gateway's error message if the store failed.</param>
 public sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
 {
-    /// <summary>The first epoch without it; null when it is not stored.</summary>
+    /// <summary>The epoch at which the blob expires, or null if the store failed.</summary>
     public uint? Ends { get; private init; }
 
-    /// <summary>Reads an answer.</summary>
-    /// <param name="status">HTTP status; 0 when none came.</param>
-    /// <param name="body">Its body.</param>
+    /// <summary>Parses a response.</summary>
+    /// <param name="status">The HTTP status code, or 0 if there was no response.</param>
+    /// <param name="body">The response body.</param>
     public static UploadAnswer Read(int status, string body)
     {
         if (status == 0)
@@ -32,7 +32,7 @@ public sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
         }
         catch (JsonException)
         {
-            // Some refusals are plain text.
+            // Some errors are plain text.
         }
 
         return new UploadAnswer(null, false, string.IsNullOrWhiteSpace(body) ? $"The gateway returned {status}." : body);

@@ -6,17 +6,17 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.Development;
 
 /// <summary>
-/// Restricts the development controls to the user who runs the server, at this machine. The request that opens a page's connection counts,
-/// as the buttons work over it. A page of another origin is refused.
+/// Restricts the development controls to the user who runs the server, on the local machine. The check applies to the request that opens a
+/// page's connection, because the buttons use that connection. Pages from other origins are rejected.
 /// </summary>
 internal static class Developers
 {
-    /// <summary>The role of a developer.</summary>
+    /// <summary>The name of the developer role.</summary>
     public const string Role = "developer";
 
     private static readonly ClaimsPrincipal Developer = new(new ClaimsIdentity([new Claim(ClaimTypes.Role, Role)], "this machine"));
 
-    /// <summary>Gives requests of the server's owner the role.</summary>
+    /// <summary>Assigns the developer role to requests from the server's owner.</summary>
     public static void UseDevelopers(this IApplicationBuilder app) => app.Use(static (http, next) =>
     {
         if (IsFromHere(http.Request))

@@ -6,31 +6,31 @@ using Walrus.Grains.Time;
 namespace Walrus.Dashboard.Development;
 
 /// <summary>
-/// Makes nodes of a development network fail, and moves its clock: by the same actors as the gateway's development controls. What cannot be
-/// done comes back as a sentence.
+/// Injects faults into the nodes of a development network and advances its clock, using the same grains as the gateway's development
+/// controls. Each method returns an error message, or null on success.
 /// </summary>
 public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
 {
-    /// <summary>The node answers nothing from now on.</summary>
+    /// <summary>Stops a node.</summary>
     public Task<string?> StopAsync(string node) => TryAsync(() => grains.GetGrain<INodeControlGrain>(node).StopAsync());
 
-    /// <summary>The node answers again.</summary>
+    /// <summary>Starts a stopped node.</summary>
     public Task<string?> StartAsync(string node) => TryAsync(() => grains.GetGrain<INodeControlGrain>(node).StartAsync());
 
-    /// <summary>Damages what the node stores, or how it answers.</summary>
-    /// <param name="node">Its name.</param>
-    /// <param name="fault">How.</param>
-    /// <param name="rate">How often, from 0 to 1.</param>
+    /// <summary>Injects a fault into a node's storage or responses.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="fault">The fault to inject.</param>
+    /// <param name="rate">The probability of the fault, from 0 to 1.</param>
     public Task<string?> InjectAsync(string node, Fault fault, double rate)
     {
         ArgumentNullException.ThrowIfNull(fault);
         return TryAsync(() => grains.GetGrain<INodeControlGrain>(node).InjectAsync(fault.Name, fault.HasRate ? rate : 1, seed: 0));
     }
 
-    /// <summary>Moves the clock until the next epoch has started.</summary>
+    /// <summary>Advances the clock until the next epoch has started.</summary>
     public Task<string?> AdvanceEpochAsync(CancellationToken cancellation) => TryAsync(() => clock.AdvanceEpochsAsync(1, cancellation));
 
-    /// <summary>Moves the clock by a while.</summary>
+    /// <summary>Advances the clock by the given time.</summary>
     public Task<string?> AdvanceAsync(TimeSpan span, CancellationToken cancellation) =>
         TryAsync(() => clock.AdvanceAsync(span, cancellation));
 

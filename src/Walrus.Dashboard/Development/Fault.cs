@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace Walrus.Dashboard.Development;
 
-/// <summary>How a storage node can be made to fail.</summary>
-/// <param name="Name">Its name in the development controls.</param>
-/// <param name="Title">What it does, in a few words.</param>
-/// <param name="Meaning">What to expect.</param>
-/// <param name="HasRate">Whether it can strike a part only.</param>
+/// <summary>A kind of fault that can be injected into a storage node.</summary>
+/// <param name="Name">The fault's name in the development controls.</param>
+/// <param name="Title">A short title for display.</param>
+/// <param name="Meaning">A description of the expected effect.</param>
+/// <param name="HasRate">Whether the fault can be limited to a fraction of the data or requests.</param>
 public sealed record Fault(string Name, string Title, string Meaning, bool HasRate)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All kinds of fault.</summary>
     public static ImmutableArray<Fault> All { get; } =
     [
         new("bit-rot", "Bit rot", "The node finds and repairs flipped bits during a scrub or a read.", true),

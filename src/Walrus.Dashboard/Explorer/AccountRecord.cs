@@ -5,20 +5,20 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>An account with a page of what it owns.</summary>
-/// <param name="Address">Its address.</param>
-/// <param name="Balance">FROST.</param>
-/// <param name="Transactions">How many transactions it has sent.</param>
-/// <param name="Objects">A page of its objects, by id.</param>
-/// <param name="After">Where the next page begins; null when this is the last.</param>
+/// <summary>An account and a page of its objects.</summary>
+/// <param name="Address">The account's address.</param>
+/// <param name="Balance">The balance in FROST.</param>
+/// <param name="Transactions">The number of transactions that the account has sent.</param>
+/// <param name="Objects">A page of the account's objects, ordered by id.</param>
+/// <param name="After">The cursor for the next page, or null if this is the last page.</param>
 public sealed record AccountRecord(
     Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
 {
-    /// <summary>Looks an account up; null when nothing was ever sent to it. Called under the replica's lock.</summary>
+    /// <summary>Looks up an account, and returns null if nothing was ever sent to it. Call this under the replica's lock.</summary>
     /// <param name="machine">The ledger.</param>
     /// <param name="address">The account.</param>
-    /// <param name="after">The last object of the page before; null for the first page.</param>
-    /// <param name="count">Objects on a page.</param>
+    /// <param name="after">The last object of the previous page, or null for the first page.</param>
+    /// <param name="count">The page size.</param>
     public static AccountRecord? Find(LedgerMachine machine, Address address, ObjectId? after, int count)
     {
         ArgumentNullException.ThrowIfNull(machine);

@@ -4,13 +4,13 @@ using Walrus.Ledger.Commands;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>The proof on the ledger that the nodes took a blob.</summary>
-/// <param name="Transaction">The transaction that brought it.</param>
+/// <summary>The certificate on the ledger that proves that the nodes stored a blob.</summary>
+/// <param name="Transaction">The transaction that submitted the certificate.</param>
 /// <param name="Epoch">The epoch whose committee signed it.</param>
-/// <param name="Signers">How many nodes did.</param>
+/// <param name="Signers">The number of nodes that signed it.</param>
 public sealed record BlobCertificate(TransactionRecord Transaction, Epoch Epoch, int Signers)
 {
-    /// <summary>Finds it in a transaction; null when there is none for this blob.</summary>
+    /// <summary>Finds a blob's certificate in a transaction. Returns null if there is none.</summary>
     public static BlobCertificate? Find(TransactionRecord transaction, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(transaction);

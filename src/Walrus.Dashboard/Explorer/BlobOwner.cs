@@ -5,12 +5,12 @@ namespace Walrus.Dashboard.Explorer;
 
 /// <summary>One registration of a blob. Several accounts may each own one.</summary>
 /// <param name="Object">The blob object.</param>
-/// <param name="Account">Its owner; null if it is shared.</param>
+/// <param name="Account">The object's owner, or null if it is shared.</param>
 /// <param name="IsDeletable">Whether the owner may delete it before it expires.</param>
-/// <param name="IsPooled">Whether it is in a storage pool, whose owner counts as its own.</param>
+/// <param name="IsPooled">Whether the blob is in a storage pool. The pool's owner then counts as the blob's owner.</param>
 internal sealed record BlobOwner(ObjectId Object, Address? Account, bool IsDeletable, bool IsPooled)
 {
-    /// <summary>The first registrations of a blob, and the number of all. Called under the replica's lock.</summary>
+    /// <summary>Returns the first registrations of a blob and the total count. Call this under the replica's lock.</summary>
     public static (BlobOwner[] First, int Count) Of(LedgerMachine machine, BlobId blob, int max)
     {
         if (machine.FindBlob(blob) is not { } info)

@@ -4,13 +4,13 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>The history of a blob, as far as the newest events tell: those that the ledger has in memory.</summary>
+/// <summary>Reconstructs a blob's history from the recent events that the ledger holds in memory.</summary>
 public static class BlobStory
 {
-    /// <summary>Its last events, oldest first. Called under the replica's lock.</summary>
+    /// <summary>Returns a blob's latest events, oldest first. Call this under the replica's lock.</summary>
     /// <param name="machine">The ledger.</param>
     /// <param name="blob">The blob.</param>
-    /// <param name="most">How many, at most.</param>
+    /// <param name="most">The maximum number of events.</param>
     public static IReadOnlyList<LedgerEvent> Of(LedgerMachine machine, BlobId blob, int most)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -18,7 +18,7 @@ public static class BlobStory
     }
 
     /// <summary>
-    /// The epoch with whose begin the blob was gone, unless its owner deleted it before; null when the events do not tell.
+    /// Returns the epoch at which the blob expired, or null if its owner deleted it earlier or the events do not show it.
     /// </summary>
     public static Epoch? EndOf(IEnumerable<LedgerEvent> events)
     {
@@ -36,7 +36,7 @@ public static class BlobStory
         return ends.Count > 0 ? ends.Values.Max() : null;
     }
 
-    /// <summary>The blob that an event is about; null when it is about none.</summary>
+    /// <summary>Returns the blob that an event refers to, or null if there is none.</summary>
     public static BlobId? SubjectOf(EventBody body) => body switch
     {
         BlobRegistered e => e.BlobId,

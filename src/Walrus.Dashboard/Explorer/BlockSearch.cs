@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="HasOlder">Whether this process has blocks below <paramref name="Oldest"/>.</param>
 internal sealed record FoundBlocks(ulong Newest, ulong Oldest, ImmutableArray<Block> Blocks, bool HasOlder)
 {
-    /// <summary>The matches, and the runs of other blocks between them, newest first. A run has no block.</summary>
+    /// <summary>Returns the matches and the ranges of other blocks between them, newest first. The block is null for a range.</summary>
     public IEnumerable<(ulong Newest, ulong Oldest, Block? Block)> Fold()
     {
         ulong above = Newest + 1;
@@ -30,21 +30,21 @@ internal sealed record FoundBlocks(ulong Newest, ulong Oldest, ImmutableArray<Bl
 }
 
 /// <summary>
-/// Searches the journal backwards, because the ledger has no index of transactions by account. Each search reads a bounded part, and
-/// tells where the next one can continue.
+/// Searches the journal backwards, because the ledger has no index of transactions by account. Each search reads a bounded number of
+/// blocks, and reports where the next search can continue.
 /// </summary>
 internal sealed class BlockSearch(LedgerArchive archive)
 {
     public const int PageSize = 20;
 
-    // A block and each of its commands count as one. An idle network makes this many blocks in a week.
+    // Each block and each command costs one unit. An idle network produces this many blocks in a week.
     private const int Budget = 20_000;
     private const int MaxBatch = 320;
 
-    /// <summary>A page of matching blocks from a height downwards.</summary>
+    /// <summary>Returns a page of matching blocks, searching downwards from a height.</summary>
     /// <param name="newest">The first height to look at.</param>
     /// <param name="matches">The condition.</param>
-    /// <param name="known">An earlier result for the same condition; its blocks are not read again.</param>
+    /// <param name="known">An earlier result for the same condition. Its blocks are not read again.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     public async Task<FoundBlocks> FindAsync(
         ulong newest, Func<Block, bool> matches, FoundBlocks? known, CancellationToken cancellationToken)
@@ -78,8 +78,8 @@ internal sealed class BlockSearch(LedgerArchive archive)
     private static int CostOf(Block block) => 1 + block.Transactions.Sum(static signed => signed.Transaction.Commands.Length);
 
     /// <summary>
-    /// Consecutive blocks, newest first. There are fewer than asked if they are large, or the journal began with a snapshot. There are none
-    /// if the newest is not kept.
+    /// Reads consecutive blocks, newest first. It returns fewer than requested if they are large or the journal starts at a snapshot, and
+    /// none if the newest block is not retained.
     /// </summary>
     private async Task<Block[]> ReadAsync(ulong newest, int count, CancellationToken cancellationToken)
     {
@@ -89,7 +89,7 @@ internal sealed class BlockSearch(LedgerArchive archive)
         count = (int)Math.Min((ulong)count, newest);
         while (count > 0)
         {
-            // The archive reads upwards and stops after a few megabytes, so only a range that fits reaches the newest block.
+            // The archive reads in ascending order and stops after a few megabytes, so shrink the range until it includes the newest block.
             List<Block>? blocks = await archive.ReadAsync(newest + 1 - (ulong)count, newest, cancellationToken);
             if (blocks?.Count == count)
                 return [.. Enumerable.Reverse(blocks)];

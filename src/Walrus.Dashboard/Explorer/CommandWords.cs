@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <summary>Describes commands in words, with the sender as the subject.</summary>
 public static class CommandWords
 {
-    /// <summary>One command. A kind that has no words of its own goes by its name.</summary>
+    /// <summary>Describes a command. A command without a specific description is shown by its type name.</summary>
     public static Phrase Describe(Command command)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -16,13 +16,13 @@ public static class CommandWords
                 ?? OfPayment(command) ?? $"{Names.Spaced(command.GetType().Name)}";
     }
 
-    /// <summary>A transaction in one line: its sender, its main command, and the number of others.</summary>
+    /// <summary>Summarizes a transaction in one line: its sender, its main command, and the number of other commands.</summary>
     internal static Phrase Summarize(Transaction transaction, Command? main = null)
     {
         if (transaction.Commands.IsEmpty)
             return $"{transaction.Sender} sends an empty transaction";
 
-        // Buying storage is the first step of a store, but not its point.
+        // A store starts by buying storage, but the registration is its main command.
         main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob)
             ?? transaction.Commands[0];
         string others = transaction.Commands.Length > 1 ? $" (+{Words.Count(transaction.Commands.Length - 1, "command")})" : "";

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <summary>Describes events in words.</summary>
 public static class EventWords
 {
-    /// <summary>One event. A kind that has no words of its own goes by its name.</summary>
+    /// <summary>Describes an event. An event without a specific description is shown by its type name.</summary>
     public static Phrase Describe(EventBody body)
     {
         ArgumentNullException.ThrowIfNull(body);
@@ -155,7 +155,7 @@ public static class EventWords
         _ => null,
     };
 
-    /// <summary>The last epoch before an end.</summary>
+    /// <summary>Returns the last epoch before an exclusive end epoch.</summary>
     private static long Last(Epoch end) => end.Value - 1L;
 
     private static string Side(bool support) => support ? "for" : "against";

@@ -6,17 +6,17 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>Reads blocks and transactions of any age: from the journal, with the events that this process keeps.</summary>
+/// <summary>Reads blocks and transactions of any age from the journal, together with the events that this process retains.</summary>
 public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
 {
     private const ulong EventsBack = 50_000;
     private const int Page = 1000;
 
-    /// <summary>Up to <paramref name="count"/> blocks from a height downwards, newest first.</summary>
+    /// <summary>Returns up to <paramref name="count"/> blocks, starting at a height and going downwards.</summary>
     /// <param name="from">The first height.</param>
-    /// <param name="count">How many.</param>
+    /// <param name="count">The maximum number of blocks.</param>
     /// <param name="known">Blocks that need not be read again.</param>
-    /// <param name="cancellation">Ends it between two blocks.</param>
+    /// <param name="cancellation">Cancels the operation between two blocks.</param>
     public async Task<IReadOnlyList<Block>> ListAsync(ulong from, int count, IEnumerable<Block> known, CancellationToken cancellation)
     {
         Dictionary<ulong, Block> read = known.ToDictionary(static block => block.Header.Height);
@@ -30,8 +30,8 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
         return blocks;
     }
 
-    /// <summary>The block at a height; null when there is none yet.</summary>
-    /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
+    /// <summary>Returns the block at a height, or null if it does not exist yet.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public async Task<BlockRecord?> FindBlockAsync(ulong height, CancellationToken cancellation)
     {
         if (await archive.FindAsync(height, cancellation) is not { } block)
@@ -52,8 +52,10 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
             block.Header, transactions, events?.Where(static item => item.TransactionIndex == LedgerEvent.NoTransaction).ToArray() ?? []);
     }
 
-    /// <summary>A transaction; null when it is not in this block, or without a block when it has expired.</summary>
-    /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
+    /// <summary>
+    /// Finds a transaction. An expired transaction is found only if the height of its block is given. Otherwise, returns null.
+    /// </summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public async Task<TransactionRecord?> FindTransactionAsync(TransactionDigest digest, ulong? height, CancellationToken cancellation)
     {
         ulong? place = replica.Read(machine => machine.FindEffects(digest))?.Height ?? height;
@@ -62,7 +64,7 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
             : null;
     }
 
-    /// <summary>When the event at this position happened; null when that is longer ago than events are kept here.</summary>
+    /// <summary>Returns the time of the event at a position, or null if this process no longer retains the event.</summary>
     public async Task<DateTimeOffset?> FindTimeAsync(ulong position, CancellationToken cancellation)
     {
         try
@@ -77,8 +79,10 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
         }
     }
 
-    /// <summary>A blob's recent events, oldest first; the ledger's state has no record of an expired blob.</summary>
-    /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
+    /// <summary>
+    /// Returns a blob's recent events, oldest first. They are needed because the ledger's state has no record of an expired blob.
+    /// </summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public async Task<IReadOnlyList<LedgerEvent>> RecallAsync(BlobId blob, CancellationToken cancellation)
     {
         ulong end = replica.Read(static machine => machine.NextEventPosition);
@@ -93,8 +97,8 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
         return found;
     }
 
-    /// <summary>The certificate of a blob; null when it is not certified, or when that is longer ago than events are kept here.</summary>
-    /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
+    /// <summary>Returns a blob's certificate, or null if the blob is not certified or this process no longer retains the event.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public async Task<BlobCertificate?> FindCertificateAsync(BlobId blob, CancellationToken cancellation)
     {
         if (replica.Read(machine => machine.FindBlob(blob)?.CertifiedPosition) is not { } position || position < history.First)

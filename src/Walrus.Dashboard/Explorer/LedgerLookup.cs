@@ -8,7 +8,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <summary>Finds the page for a search term.</summary>
 public static class LedgerLookup
 {
-    /// <summary>Address of the page; null when the text names nothing of a ledger. Called under the replica's lock.</summary>
+    /// <summary>Returns the page's URL, or null if the term is not a ledger identifier. Call this under the replica's lock.</summary>
     public static string? Find(LedgerMachine machine, string text)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -21,13 +21,13 @@ public static class LedgerLookup
         if (ObjectId.TryParse(text, out ObjectId id))
             return FindObject(machine, id) ?? $"ledger/accounts/{new Address(id.Bytes)}";
         bool isBlob = BlobId.TryParse(text, out BlobId blob);
-        // Some texts are both: what the ledger knows decides.
+        // Some strings are valid as both a digest and a blob id. Prefer the blob if the ledger has it.
         if (TransactionDigest.TryParse(text, out TransactionDigest digest) && !(isBlob && machine.FindBlob(blob) is not null))
             return $"ledger/transactions/{digest}";
         return isBlob ? $"blobs/{blob}" : null;
     }
 
-    /// <summary>The page of an object's node, blob or owner; null if it has none.</summary>
+    /// <summary>Returns the page of an object's node, blob or owner, or null if there is none.</summary>
     internal static string? FindObject(LedgerMachine machine, ObjectId id)
     {
         if (machine.FindNode(id) is not null)

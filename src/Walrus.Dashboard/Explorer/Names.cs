@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>Names from the ledger's code as people write them.</summary>
+/// <summary>Converts the ledger's identifiers to readable text.</summary>
 public static partial class Names
 {
-    /// <summary>"RevealNonce" as "reveal nonce".</summary>
+    /// <summary>Converts a name such as "RevealNonce" to "reveal nonce".</summary>
     public static string Spaced(string name) => Capital().Replace(name, static letter => " " + letter.Value).ToLowerInvariant();
 
-    /// <summary>Why a command was refused: "EInsufficientBalance" as "insufficient balance".</summary>
+    /// <summary>Converts a rejection reason such as "EInsufficientBalance" to "insufficient balance".</summary>
     public static string OfReason(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <summary>Describes ledger objects in words.</summary>
 public static class ObjectWords
 {
-    /// <summary>One object. A kind that has no words of its own goes by its name.</summary>
+    /// <summary>Describes an object. An object without a specific description is shown by its type name.</summary>
     public static Phrase Describe(LedgerObject item) => item switch
     {
         StorageReservation storage => $"{Words.Bytes(storage.Size)} of storage, epochs {storage.Start} to {storage.End.Value - 1}, unused",

@@ -3,13 +3,13 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>A figure at a block of the past, and now.</summary>
-/// <param name="Name">What it counts.</param>
-/// <param name="Then">Its value then.</param>
-/// <param name="Now">Its value now.</param>
+/// <summary>A statistic's value at a past block and its current value.</summary>
+/// <param name="Name">The name of the statistic.</param>
+/// <param name="Then">The value at the past block.</param>
+/// <param name="Now">The current value.</param>
 public sealed record PastFigure(string Name, string Then, string Now)
 {
-    /// <summary>The figures of the network then and now.</summary>
+    /// <summary>Compares the network's past and current statistics.</summary>
     public static IReadOnlyList<PastFigure> Compare(LedgerFacts then, LedgerFacts now)
     {
         ArgumentNullException.ThrowIfNull(then);

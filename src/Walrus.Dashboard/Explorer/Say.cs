@@ -12,7 +12,7 @@ public sealed class Say : ComponentBase
     [Parameter, EditorRequired]
     public Phrase Phrase { get; set; } = null!;
 
-    /// <summary>The source of the names.</summary>
+    /// <summary>The network view, which provides the names.</summary>
     [CascadingParameter]
     public NetworkView View { get; set; } = null!;
 

@@ -4,23 +4,25 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>A transaction of a block, with what is known of what it did.</summary>
+/// <summary>A transaction in a block, with its effects and events if they are known.</summary>
 /// <param name="Signed">The transaction.</param>
-/// <param name="Header">The block that holds it.</param>
-/// <param name="Effects">What it did; null once it has expired.</param>
-/// <param name="Events">What it emitted; null when this process has no events as old.</param>
+/// <param name="Header">The header of the block that contains the transaction.</param>
+/// <param name="Effects">The transaction's effects, or null if it has expired.</param>
+/// <param name="Events">The transaction's events, or null if this process no longer retains them.</param>
 public sealed record TransactionRecord(
     SignedTransaction Signed, BlockHeader Header, TransactionEffects? Effects, IReadOnlyList<LedgerEvent>? Events)
 {
-    /// <summary>Whether it took effect; null once the ledger has forgotten. A failed transaction has no events.</summary>
+    /// <summary>Whether the transaction succeeded, or null if that is no longer known. A failed transaction has no events.</summary>
     public bool? HasTakenEffect => Effects?.Status.IsOk ?? (Events is { Count: > 0 } ? true : null);
 
-    /// <summary>Where its page is: with the block, so that it is found after it has expired.</summary>
+    /// <summary>
+    /// The URL of the transaction's page. It includes the block, so that it still works after the transaction has expired.
+    /// </summary>
     public string Link => $"ledger/transactions/{Signed.Digest}?block={Header.Height}";
 }
 
-/// <summary>A block with what happened in it.</summary>
-/// <param name="Header">Its header.</param>
-/// <param name="Transactions">Its transactions.</param>
-/// <param name="Others">Events that belong to no transaction: those of the genesis.</param>
+/// <summary>A block with its transactions and events.</summary>
+/// <param name="Header">The block's header.</param>
+/// <param name="Transactions">The block's transactions.</param>
+/// <param name="Others">The events that belong to no transaction. Only the genesis has such events.</param>
 public sealed record BlockRecord(BlockHeader Header, IReadOnlyList<TransactionRecord> Transactions, IReadOnlyList<LedgerEvent> Others);

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Dashboard.Http;
 
-/// <summary>Lets the pages lie below a path: of a proxy that passes it on, or of one that cuts it off.</summary>
+/// <summary>Serves the pages under a base path, whether a proxy forwards that path or strips it.</summary>
 internal static class BasePath
 {
     public static void UseBasePath(this IApplicationBuilder app, DashboardOptions options)

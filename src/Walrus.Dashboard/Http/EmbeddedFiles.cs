@@ -8,8 +8,8 @@ using Microsoft.Net.Http.Headers;
 namespace Walrus.Dashboard.Http;
 
 /// <summary>
-/// Scripts, styles and pictures out of this assembly. Their addresses name their content, so that browsers keep them for good and get new
-/// ones with a new version.
+/// Serves the scripts, styles and images that are embedded in this assembly. Their URLs contain a content hash, so browsers can cache them
+/// forever and still load new files after an upgrade.
 /// </summary>
 public static class EmbeddedFiles
 {
@@ -21,7 +21,7 @@ public static class EmbeddedFiles
         .Select(static name => new EmbeddedFile(name))
         .ToDictionary(static file => file.Name, StringComparer.Ordinal);
 
-    /// <summary>Address of a file, relative to the dashboard's root.</summary>
+    /// <summary>Returns a file's URL, relative to the dashboard's root.</summary>
     /// <exception cref="KeyNotFoundException">There is no such file.</exception>
     public static string UrlOf(string name) => $"{Folder}/{Files[name].Hash}/{name}";
 
@@ -59,7 +59,7 @@ public static class EmbeddedFiles
 
         public byte[] Content { get; }
 
-        /// <summary>Packed once, when a browser first asks.</summary>
+        /// <summary>The Brotli-compressed content, which is computed on first use.</summary>
         public byte[] Packed => _packed.Value;
 
         public string ContentType => Path.GetExtension(Name) switch

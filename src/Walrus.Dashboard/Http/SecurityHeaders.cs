@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Http;
 /// <summary>The security headers of the dashboard's pages: no code from other origins, and no framing.</summary>
 internal static class SecurityHeaders
 {
-    // Charts place their labels with style attributes. Style sheets and scripts come from here alone.
+    // Charts position their labels with style attributes. Style sheets and scripts are loaded only from this origin.
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; "
         + "base-uri 'self'; form-action 'self'; frame-ancestors 'none';";
@@ -22,7 +22,7 @@ internal static class SecurityHeaders
         string?[] parts = [Policy, previews, "connect-src 'self'", gateway, s3];
         headers.ContentSecurityPolicy = string.Join(' ', parts.OfType<string>());
         headers.XContentTypeOptions = "nosniff";
-        // With no-referrer, the forms for signing in and out would not name their origin.
+        // With no-referrer, the sign-in and sign-out forms would not send their origin.
         headers["Referrer-Policy"] = options.SignIn is null ? "no-referrer" : "same-origin";
         return next(http);
     });

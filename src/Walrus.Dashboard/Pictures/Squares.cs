@@ -2,18 +2,20 @@ using System.Globalization;
 
 namespace Walrus.Dashboard.Pictures;
 
-/// <summary>Draws shards as squares of a grid. Squares of one kind are one path, so that a thousand of them stay light.</summary>
+/// <summary>
+/// Draws shards as squares in a grid. Squares of one kind share a single path, so that a thousand of them render cheaply.
+/// </summary>
 internal static class Squares
 {
-    /// <summary>From one square to the next.</summary>
+    /// <summary>The distance from one square to the next.</summary>
     public const int Step = 20;
 
     private const int Size = 17;
 
-    /// <summary>The squares of some shards.</summary>
-    /// <param name="shards">Their numbers.</param>
-    /// <param name="columns">Squares in a row.</param>
-    /// <param name="inset">How much smaller they are on each side.</param>
+    /// <summary>Returns the SVG path for the squares of the given shards.</summary>
+    /// <param name="shards">The shard indexes.</param>
+    /// <param name="columns">The number of squares in a row.</param>
+    /// <param name="inset">The amount by which each square is shrunk on every side.</param>
     public static string Draw(IEnumerable<int> shards, int columns, int inset = 0)
     {
         int side = Size - 2 * inset;

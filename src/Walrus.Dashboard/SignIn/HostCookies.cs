@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Dashboard.SignIn;
 
-/// <summary>Under TLS, gives cookies the prefix with which browsers let no other host set them, not even one of the same domain.</summary>
+/// <summary>Adds the <c>__Host-</c> prefix to cookies under TLS, so that no other host can set them, even in the same domain.</summary>
 internal sealed class HostCookies(bool alwaysUsesTls) : ICookieManager
 {
     public const string Prefix = "__Host-";

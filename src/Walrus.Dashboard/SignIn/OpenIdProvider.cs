@@ -13,14 +13,14 @@ using Walrus.Grains.Health;
 
 namespace Walrus.Dashboard.SignIn;
 
-/// <summary>Signs viewers in at an OpenID Connect provider, with ASP.NET Core's handler: the code flow with PKCE.</summary>
+/// <summary>Signs viewers in through an OpenID Connect provider, using ASP.NET Core's handler and the code flow with PKCE.</summary>
 internal sealed partial class OpenIdProvider(
     OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthBoard health, ILogger<OpenIdProvider> logger)
     : BackgroundService
 {
     private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
 
-    // Keys of a request's items.
+    // These are keys in HttpContext.Items.
     private const string AccessToken = "walrus.access-token", HasPushed = "walrus.has-pushed";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
@@ -37,7 +37,7 @@ internal sealed partial class OpenIdProvider(
 
     public static OpenIdProvider Of(HttpContext http) => http.RequestServices.GetRequiredService<OpenIdProvider>();
 
-    /// <summary>Sends the browser to the provider, which sends it back to <paramref name="target"/>.</summary>
+    /// <summary>Redirects the browser to the provider, which then redirects it back to <paramref name="target"/>.</summary>
     public async Task ChallengeAsync(HttpContext http, string target)
     {
         try
@@ -50,7 +50,7 @@ internal sealed partial class OpenIdProvider(
         }
     }
 
-    /// <summary>Fetches the provider's configuration at the start, so that a wrong URL shows before the first viewer comes.</summary>
+    /// <summary>Fetches the provider's configuration at startup, so that a wrong URL is reported before the first sign-in.</summary>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         while (await DiscoverAsync(stoppingToken) is { } reason)
@@ -103,7 +103,10 @@ internal sealed partial class OpenIdProvider(
         };
     }
 
-    /// <summary>Some providers offer pushed authorization requests, but refuse them for most clients.</summary>
+    /// <summary>
+    /// Redirects to the provider, and retries without a pushed authorization request if that fails. Some providers advertise these requests
+    /// but reject them for most clients.
+    /// </summary>
     private async Task RedirectAsync(HttpContext http, string target)
     {
         try
@@ -190,7 +193,7 @@ internal sealed partial class OpenIdProvider(
         }
     }
 
-    /// <summary>The libraries wrap a failed connection in errors of their own.</summary>
+    /// <summary>Describes the root cause, because the libraries wrap connection failures in their own exceptions.</summary>
     private static string Describe(Exception failure) => failure is HttpRequestException || failure.InnerException is null
         ? ConnectionFailure.Describe(failure).Visible()
         : Describe(failure.InnerException);

@@ -15,8 +15,8 @@ using Microsoft.IdentityModel.Tokens;
 namespace Walrus.Dashboard.SignIn;
 
 /// <summary>
-/// Repeats a request with the client's secret in a header, if the provider refuses it in the form. Each client is registered for one of
-/// the two, and the provider's configuration does not say for which.
+/// Retries a request with the client secret in a header if the provider rejects it in the form body. Each client is registered for one of
+/// the two methods, and the provider's configuration does not say which.
 /// </summary>
 internal sealed class BasicAuthenticationFallback(OpenIdSignIn options) : DelegatingHandler
 {
@@ -41,11 +41,14 @@ internal sealed class BasicAuthenticationFallback(OpenIdSignIn options) : Delega
             && (await answer.Content.ReadAsStringAsync(cancellationToken)).Contains("invalid_client", StringComparison.Ordinal));
 }
 
-/// <summary>The claims of a provider's user info. ASP.NET Core's handler would fail the sign-in where the provider keeps it back.</summary>
+/// <summary>
+/// Fetches claims from the provider's user info endpoint. ASP.NET Core's handler would fail the sign-in if the provider withholds the user
+/// info.
+/// </summary>
 internal static class UserInfo
 {
     /// <summary>Adds the claims, unless the provider has no user info for this client.</summary>
-    /// <exception cref="HttpRequestException">The provider has failed. Its answer might have marked the email as unverified.</exception>
+    /// <exception cref="HttpRequestException">The request failed. Its response might have marked the email as unverified.</exception>
     public static async Task AddClaimsAsync(
         OpenIdConnectOptions handler, ClaimsIdentity user, string accessToken, CancellationToken cancellationToken)
     {
@@ -58,7 +61,7 @@ internal static class UserInfo
         using HttpResponseMessage answer = await handler.Backchannel.SendAsync(request, cancellationToken);
         if ((int)answer.StatusCode is 400 or 401 or 403 or 404 or 405 or 501)
         {
-            // The user info might have marked the email as unverified.
+            // Treat the email as unverified by default, because the missing user info might have said so.
             if (user.FindFirst("email_verified") is null)
                 user.AddClaim(new Claim("email_verified", "false"));
             return;

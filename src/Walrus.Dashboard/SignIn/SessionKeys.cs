@@ -10,8 +10,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Walrus.Dashboard.SignIn;
 
 /// <summary>
-/// The data protection key that seals session cookies. It derives from the sign-in secret, so sessions survive a restart and work at every
-/// dashboard with the same options, without shared storage.
+/// Provides the data protection key for session cookies. The key is derived from the sign-in secret, so sessions survive a restart and work
+/// on every dashboard with the same options, without shared storage.
 /// </summary>
 internal sealed class SessionKeys : IXmlRepository, IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class SessionKeys : IXmlRepository, IDisposable
     public SessionKeys(SignInOptions options)
     {
         _material = Encoding.UTF8.GetBytes(options.KeyMaterial);
-        // Blazor's own key stays random: viewers know the token, and must not be able to forge the state of components.
+        // Blazor's own key stays random, because viewers know the token and must not be able to forge component state.
         ServiceCollection services = new();
         services.AddDataProtection().SetApplicationName("walrus-dashboard").DisableAutomaticKeyGeneration();
         services.Configure<KeyManagementOptions>(keys => keys.XmlRepository = this);

@@ -14,9 +14,7 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Dashboard.SignIn;
 
-/// <summary>
-/// Lets only signed-in viewers through. Everything is closed unless it is marked anonymous: the sign-in page, its assets, and the probes.
-/// </summary>
+/// <summary>Requires viewers to sign in. Only the sign-in page, its assets and the health probes allow anonymous access.</summary>
 internal sealed class SignInGate(SignInOptions options)
 {
     private const string Cookies = CookieAuthenticationDefaults.AuthenticationScheme;
@@ -25,7 +23,7 @@ internal sealed class SignInGate(SignInOptions options)
     private static readonly TimeSpan SessionLength = TimeSpan.FromHours(12);
     private static readonly PathString[] Probes = [DefaultEndpoints.Health, DefaultEndpoints.Alive, DefaultEndpoints.Metrics];
 
-    // Sessions that were signed out, until their cookies expire. Other tabs still send the cookie for a moment.
+    // Signed-out sessions are remembered until their cookies expire, because other tabs may briefly still send the cookie.
     private readonly ConcurrentDictionary<string, DateTimeOffset> _revoked = new();
 
     private event Action<string>? SignedOut;
@@ -47,7 +45,7 @@ internal sealed class SignInGate(SignInOptions options)
             OpenIdProvider.AddTo(authentication, process, openId);
     }
 
-    /// <summary>Keeps a cookie from other sites, and from cleartext where viewers use TLS.</summary>
+    /// <summary>Stops a cookie from being sent in cross-site requests, and over plain HTTP if viewers use TLS.</summary>
     public static void Restrict(CookieBuilder cookie, SignInOptions options)
     {
         cookie.SameSite = SameSiteMode.Lax;
@@ -55,11 +53,11 @@ internal sealed class SignInGate(SignInOptions options)
         cookie.SecurePolicy = usesTls ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
     }
 
-    /// <summary>A new session. It holds none of a provider's claims, which can outgrow a cookie.</summary>
+    /// <summary>Creates a session. It contains none of the provider's claims, which could be too large for a cookie.</summary>
     public static ClaimsPrincipal CreateSession() =>
         new(new ClaimsIdentity([new(SessionClaim, RandomNumberGenerator.GetHexString(32))], Cookies));
 
-    /// <summary>Sends the browser to the sign-in page.</summary>
+    /// <summary>Redirects the browser to the sign-in page.</summary>
     public static void ShowPage(HttpContext http, string? target, SignInError? error = null)
     {
         QueryBuilder query = [];
@@ -117,7 +115,7 @@ internal sealed class SignInGate(SignInOptions options)
             ? new Session(id, end)
             : null;
 
-    /// <summary>A live connection is one long request. It ends with its session.</summary>
+    /// <summary>Runs a request and aborts it if its session ends, because a live connection is a single long request.</summary>
     private async Task ServeAsync(HttpContext http, RequestDelegate next, Session session)
     {
         TimeSpan left = session.End - TimeProvider.System.GetUtcNow();
@@ -143,7 +141,10 @@ internal sealed class SignInGate(SignInOptions options)
         }
     }
 
-    /// <summary>Browsers also send the cookie for stored pages on other ports, and WebSockets ignore the same-origin policy.</summary>
+    /// <summary>
+    /// Checks the request's origin. Browsers also send the cookie from stored pages on other ports, and WebSockets ignore the same-origin
+    /// policy.
+    /// </summary>
     private bool IsFromOwnOrigin(HttpRequest request)
     {
         string? proxy = options.PublicUrl?.GetLeftPart(UriPartial.Authority);
@@ -198,7 +199,7 @@ internal sealed class SignInGate(SignInOptions options)
         ShowPage(http, target: null);
     }
 
-    /// <summary>The page to show after signing in. It is never on another site.</summary>
+    /// <summary>Returns the page to show after signing in. It is always a local URL.</summary>
     private static string TargetOf(HttpContext http)
     {
         string target = http.Request.Query["to"].ToString();

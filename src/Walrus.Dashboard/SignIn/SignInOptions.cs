@@ -4,21 +4,23 @@ using System.Text;
 
 namespace Walrus.Dashboard.SignIn;
 
-/// <summary>How viewers sign in. These are classes and not records, so that no secret is ever printed.</summary>
+/// <summary>The options for signing in. These are classes rather than records, so that secrets are never printed.</summary>
 internal abstract class SignInOptions
 {
-    /// <summary>Sessions are sealed with a key that derives from the secret, so it must withstand guessing.</summary>
+    /// <summary>The minimum length of a secret. The session key is derived from it, so it must be hard to guess.</summary>
     public const int MinSecretLength = 16;
 
     /// <summary>The value of <c>--dashboard-url</c>.</summary>
     public Uri? PublicUrl { get; init; }
 
-    /// <summary>Dashboards share sessions when this is equal. Changing it signs all viewers out.</summary>
+    /// <summary>
+    /// The input for the session key. Dashboards with the same value share sessions, and changing it signs out all viewers.
+    /// </summary>
     public abstract string KeyMaterial { get; }
 }
 
-/// <summary>Viewers sign in with a token.</summary>
-/// <param name="given">The operator's token; null makes one that lasts as long as the process.</param>
+/// <summary>The options for signing in with a token.</summary>
+/// <param name="given">The operator's token, or null to generate one that is valid until the process exits.</param>
 internal sealed class TokenSignIn(string? given) : SignInOptions
 {
     public string Token { get; } = given ?? RandomNumberGenerator.GetHexString(32, lowercase: true);
@@ -32,7 +34,7 @@ internal sealed class TokenSignIn(string? given) : SignInOptions
     private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }
 
-/// <summary>Viewers sign in at an OpenID Connect provider, and need one of the allowed claims.</summary>
+/// <summary>The options for signing in through an OpenID Connect provider. A viewer needs one of the allowed claims.</summary>
 internal sealed class OpenIdSignIn : SignInOptions
 {
     public required Uri Authority { get; init; }
@@ -43,7 +45,7 @@ internal sealed class OpenIdSignIn : SignInOptions
 
     public required IReadOnlyList<string> Scopes { get; init; }
 
-    /// <summary>The value <c>*</c> matches any value of its claim.</summary>
+    /// <summary>The allowed claims. The value <c>*</c> matches any value of its claim.</summary>
     public required IReadOnlyList<(string Claim, string Value)> Allowed { get; init; }
 
     public override string KeyMaterial => string.Join('\n', Authority, ClientId, ClientSecret, string.Join(',', Allowed));
@@ -51,7 +53,7 @@ internal sealed class OpenIdSignIn : SignInOptions
     public bool Admits(ClaimsPrincipal user) =>
         Allowed.Any(rule => user.Claims.Any(claim => claim.Type == rule.Claim && Matches(user, claim, rule.Value)));
 
-    // Some providers let users type any address into their profile.
+    // Reject unverified emails, because some providers let users enter any address in their profile.
     private static bool Matches(ClaimsPrincipal user, Claim claim, string value) => claim.Type == "email"
         ? !user.FindAll("email_verified").Any(static verified => verified.Value.Equals("false", StringComparison.OrdinalIgnoreCase))
             && (value == "*" || claim.Value.Equals(value, StringComparison.OrdinalIgnoreCase))

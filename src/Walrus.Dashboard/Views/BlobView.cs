@@ -6,25 +6,25 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>A blob as the ledger knows it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Level">How it is.</param>
-/// <param name="State">The same in a sentence.</param>
-/// <param name="Size">Unencoded bytes; null when no object of it is left that tells.</param>
-/// <param name="Encoded">Bytes once encoded.</param>
-/// <param name="Registered">First epoch of the oldest object that is left.</param>
-/// <param name="Certified">Since when the network holds it without a gap; null while it is not certified.</param>
-/// <param name="Ends">First epoch without it; null when it is gone.</param>
+/// <summary>The ledger's information about a blob.</summary>
+/// <param name="Id">The blob id.</param>
+/// <param name="Level">The severity of the blob's state.</param>
+/// <param name="State">A description of the blob's state.</param>
+/// <param name="Size">The unencoded size in bytes, or null if no remaining object records it.</param>
+/// <param name="Encoded">The encoded size in bytes.</param>
+/// <param name="Registered">The registration epoch of the oldest remaining object.</param>
+/// <param name="Certified">The epoch since which the blob has been continuously certified, or null if it is not certified.</param>
+/// <param name="Ends">The epoch at which the blob expires, or null if it no longer exists.</param>
 public sealed record BlobView(
     BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
 {
     /// <summary>The original file, as the blob's attributes describe it.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);
 
-    /// <summary>Whether it can be read.</summary>
+    /// <summary>Whether the blob can be read.</summary>
     public bool IsReadable => Certified is not null;
 
-    /// <summary>Looks a blob up; null when the ledger knows nothing of it. Called under the replica's lock.</summary>
+    /// <summary>Looks up a blob, and returns null if the ledger has no record of it. Call this under the replica's lock.</summary>
     public static BlobView? Find(LedgerMachine machine, BlobId id)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -52,7 +52,7 @@ public sealed record BlobView(
         };
     }
 
-    /// <summary>The blobs that were certified last, newest first. Called under the replica's lock.</summary>
+    /// <summary>Returns the most recently certified blobs, newest first. Call this under the replica's lock.</summary>
     public static ImmutableArray<BlobView> Newest(LedgerMachine machine, int most)
     {
         ArgumentNullException.ThrowIfNull(machine);

@@ -4,28 +4,28 @@ using Walrus.Ledger.Challenges;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>A storage challenge: its rounds, what the nodes proved, and who disputes whom.</summary>
+/// <summary>A storage challenge with its rounds, each node's result, and the disputes.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Level">How it went, or goes.</param>
-/// <param name="Sentence">The same in words.</param>
-/// <param name="Rounds">The rounds that were held or will be.</param>
-/// <param name="Nodes">What each node proved, by name.</param>
-/// <param name="Disputes">Who disputes whom.</param>
-/// <param name="TranscriptAt">From when on there is a transcript; null when that time is not known, or past.</param>
+/// <param name="Level">The severity of the challenge's current or final result.</param>
+/// <param name="Sentence">A description of the result.</param>
+/// <param name="Rounds">The past and upcoming rounds.</param>
+/// <param name="Nodes">Each node's result, ordered by name.</param>
+/// <param name="Disputes">The disputes between nodes.</param>
+/// <param name="TranscriptAt">The time when the transcript will be available, or null if that time is unknown or has passed.</param>
 public sealed record ChallengeView(
     uint Epoch, Level Level, string Sentence, ImmutableArray<RoundView> Rounds,
     ImmutableArray<NodeProof> Nodes, DisputeMatrix Disputes, DateTimeOffset? TranscriptAt)
 {
-    /// <summary>Whether its epoch has ended.</summary>
+    /// <summary>Whether the challenge's epoch has ended.</summary>
     public bool IsPast { get; private init; }
 
-    /// <summary>What unproven shards mean for a node's pay. After an outage, the ledger pays them all the same.</summary>
+    /// <summary>Describes how unproven shards affect a node's rewards. After an outage, the ledger pays for them anyway.</summary>
     internal string Consequence { get; private init; } = "";
 
     /// <summary>Whether a round was opened, so that there is something to verify.</summary>
     public bool WasOpened => Rounds.Any(static round => round.Story.Opening is not null);
 
-    /// <summary>The challenge of an epoch; null when nothing is known of it.</summary>
+    /// <summary>Returns an epoch's challenge, or null if there is no information about it.</summary>
     public static ChallengeView? Of(NetworkMoment moment, uint epoch)
     {
         ArgumentNullException.ThrowIfNull(moment);
@@ -108,16 +108,16 @@ public sealed record ChallengeView(
 }
 
 /// <summary>A round of a storage challenge.</summary>
-/// <param name="Story">What happened in it.</param>
-/// <param name="Pause">When reads pause; null for past epochs.</param>
-/// <param name="IsRunning">Whether it runs.</param>
-/// <param name="Members">Nodes that may take part.</param>
+/// <param name="Story">The round's events.</param>
+/// <param name="Pause">The time when reads pause, or null for past epochs.</param>
+/// <param name="IsRunning">Whether the round is in progress.</param>
+/// <param name="Members">The number of nodes that may participate.</param>
 public sealed record RoundView(RoundStory Story, DateTimeOffset? Pause, bool IsRunning, int Members)
 {
-    /// <summary>From 1, as people count.</summary>
+    /// <summary>The one-based round number.</summary>
     public int Number => Story.Number + 1;
 
-    /// <summary>Whether anything happened in it.</summary>
+    /// <summary>Whether the round has any events.</summary>
     public bool WasHeld => !Story.Nonces.IsEmpty || Story.Opening is not null;
 
     internal static RoundView Of(NetworkMoment moment, ChallengeSchedule schedule, ChallengeStory story, int number) => new(

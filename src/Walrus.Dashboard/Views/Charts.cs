@@ -5,11 +5,11 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>The data of one chart.</summary>
-/// <param name="Title">Its heading.</param>
-/// <param name="Axis">Its horizontal axis.</param>
+/// <param name="Title">The chart's heading.</param>
+/// <param name="Axis">The horizontal axis.</param>
 /// <param name="Format">Formats a value with its unit.</param>
 /// <param name="MinTop">The vertical axis reaches at least this value.</param>
-/// <param name="Lines">Its series.</param>
+/// <param name="Lines">The data series.</param>
 internal sealed record Chart(string Title, ChartAxis Axis, Func<double, string> Format, double MinTop, params TrendLine[] Lines)
 {
     public bool IsBytes { get; init; }

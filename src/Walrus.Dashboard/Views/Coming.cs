@@ -3,10 +3,10 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Something that will happen.</summary>
-/// <param name="Title">What.</param>
-/// <param name="Meaning">More of it.</param>
-/// <param name="At">When; null when that depends on the nodes.</param>
+/// <summary>An upcoming step in the epoch.</summary>
+/// <param name="Title">A short title.</param>
+/// <param name="Meaning">A description of the step.</param>
+/// <param name="At">The time of the step, or null if it depends on the nodes.</param>
 public sealed record Coming(string Title, string Meaning, DateTimeOffset? At)
 {
     internal static ImmutableArray<Coming> Of(LedgerFacts ledger, IEnumerable<EpochStage> stages, DateTimeOffset now, DateTimeOffset end)

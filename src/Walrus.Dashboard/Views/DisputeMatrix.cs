@@ -6,9 +6,9 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>The disputes between nodes. Nodes that take no part in a dispute are left out.</summary>
-/// <param name="By">Who disputes, by name.</param>
-/// <param name="Against">Whose answers, by name.</param>
-/// <param name="Shards">How many shards of the second are disputed by the first.</param>
+/// <param name="By">The disputing nodes, ordered by name.</param>
+/// <param name="Against">The nodes whose answers are disputed, ordered by name.</param>
+/// <param name="Shards">The number of disputed shards for each pair of nodes.</param>
 public sealed record DisputeMatrix(
     ImmutableArray<(ObjectId Node, string Name)> By, ImmutableArray<(ObjectId Node, string Name)> Against,
     ImmutableDictionary<(ObjectId By, ObjectId Against), int> Shards)

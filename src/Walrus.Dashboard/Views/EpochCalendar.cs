@@ -2,7 +2,7 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>When epochs begin: past ones as the ledger records them, and future ones as planned.</summary>
+/// <summary>Provides the start times of epochs: recorded times for past epochs, and scheduled times for future ones.</summary>
 public sealed class EpochCalendar(NetworkMoment moment)
 {
     private static readonly TimeSpan UsualLife = TimeSpan.FromDays(7);
@@ -11,15 +11,17 @@ public sealed class EpochCalendar(NetworkMoment moment)
 
     private TimeSpan Length => TimeSpan.FromMilliseconds(moment.Ledger.Genesis.EpochDurationMs);
 
-    // While shards are moved, the time of the epoch has not started.
+    // The epoch's clock does not start until the shards have moved.
     private DateTimeOffset End => moment.Ledger.Status.EndMs is { } end ? Words.At(end) : moment.Now + Length;
 
-    /// <summary>When an epoch begins, or began; null when that is too long ago to be known, or beyond the year 9999.</summary>
+    /// <summary>Returns an epoch's start time, or null if it is too old to be known or is after the year 9999.</summary>
     public DateTimeOffset? BeginOf(uint epoch) => epoch <= Now ? moment.History.Find(epoch - 1)?.Ended
         : epoch - Now - 1 < (DateTimeOffset.MaxValue - End) / Length ? End + (epoch - Now - 1) * Length
         : null;
 
-    /// <summary>Epochs that a file is kept for by default, this one included: seven days, or as long as the network allows.</summary>
+    /// <summary>
+    /// The default storage period in epochs, including the current one. It is seven days, or the network's maximum if that is less.
+    /// </summary>
     public uint UsualEpochs =>
         (uint)Math.Clamp(1 + Math.Ceiling((moment.Now + UsualLife - End) / Length), 1, moment.Ledger.Genesis.MaxEpochsAhead);
 }

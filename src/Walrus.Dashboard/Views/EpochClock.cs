@@ -10,47 +10,47 @@ public enum StageKind
     /// <summary>Stake and votes still count for the next epoch.</summary>
     Voting,
 
-    /// <summary>The next committee is chosen and gets ready.</summary>
+    /// <summary>The next committee has been chosen and is preparing.</summary>
     Chosen,
 
-    /// <summary>Nodes prove that they hold what they are paid for.</summary>
+    /// <summary>Nodes prove that they still have the data that they are paid to store.</summary>
     Challenge,
 
     /// <summary>The nodes' answers can still be disputed, until the epoch ends.</summary>
     Closing,
 }
 
-/// <summary>A stretch of the epoch.</summary>
-/// <param name="Kind">What it is for.</param>
-/// <param name="Title">In a few words.</param>
-/// <param name="Meaning">In a sentence.</param>
-/// <param name="From">Where it begins, from 0 to 1.</param>
-/// <param name="To">Where it ends.</param>
-/// <param name="Begins">When it begins.</param>
+/// <summary>A stage of an epoch.</summary>
+/// <param name="Kind">The kind of stage.</param>
+/// <param name="Title">A short title.</param>
+/// <param name="Meaning">A one-sentence description.</param>
+/// <param name="From">The start of the stage, as a fraction of the epoch from 0 to 1.</param>
+/// <param name="To">The end of the stage, as a fraction of the epoch.</param>
+/// <param name="Begins">The time when the stage starts.</param>
 public sealed record EpochStage(StageKind Kind, string Title, string Meaning, double From, double To, DateTimeOffset Begins);
 
-/// <summary>The epoch's progress, and what comes next.</summary>
-/// <param name="Epoch">Its number.</param>
-/// <param name="Title">What happens now, in a few words.</param>
-/// <param name="Meaning">The same in a sentence.</param>
-/// <param name="Stages">Its stretches; none while shards are moved, for its time has not started.</param>
-/// <param name="Fraction">How much of it has passed, from 0 to 1.</param>
-/// <param name="Ends">When it ends; null while shards are moved.</param>
-/// <param name="Left">Time until then.</param>
-/// <param name="Next">What comes next, in order.</param>
+/// <summary>The epoch's progress and its upcoming steps.</summary>
+/// <param name="Epoch">The epoch number.</param>
+/// <param name="Title">A short title for the current activity.</param>
+/// <param name="Meaning">A one-sentence description of the current activity.</param>
+/// <param name="Stages">The epoch's stages. This is empty while shards are moving, because the epoch's clock has not started.</param>
+/// <param name="Fraction">The fraction of the epoch that has passed, from 0 to 1.</param>
+/// <param name="Ends">The time when the epoch ends, or null while shards are moving.</param>
+/// <param name="Left">The time until the epoch ends.</param>
+/// <param name="Next">The upcoming steps, in order.</param>
 public sealed record EpochClock(
     uint Epoch, string Title, string Meaning, ImmutableArray<EpochStage> Stages, double Fraction,
     DateTimeOffset? Ends, TimeSpan? Left, ImmutableArray<Coming> Next)
 {
     private const double Half = 0.5;
 
-    /// <summary>Where the rounds of the storage challenge begin, from 0 to 1.</summary>
+    /// <summary>The start of each storage challenge round, as a fraction of the epoch from 0 to 1.</summary>
     public ImmutableArray<double> Rounds { get; init; } = [];
 
-    /// <summary>The stretch that runs; null while shards are moved.</summary>
+    /// <summary>The current stage, or null while shards are moving.</summary>
     public EpochStage? Stage => Stages.LastOrDefault(stage => stage.From <= Fraction);
 
-    /// <summary>Reads the clock.</summary>
+    /// <summary>Computes the epoch's progress at the given moment.</summary>
     public static EpochClock Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);

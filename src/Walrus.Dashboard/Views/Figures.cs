@@ -2,11 +2,11 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>A number with its name.</summary>
-/// <param name="Name">What it counts.</param>
-/// <param name="Value">The number with its unit.</param>
-/// <param name="Note">What it says, in a few words.</param>
-/// <param name="Exact">Its tooltip.</param>
+/// <summary>A named statistic.</summary>
+/// <param name="Name">The name of the statistic.</param>
+/// <param name="Value">The formatted value with its unit.</param>
+/// <param name="Note">A short explanation.</param>
+/// <param name="Exact">The tooltip text.</param>
 public sealed record Figure(string Name, string Value, string Note, string? Exact = null)
 {
     /// <summary>The page that explains the number.</summary>
@@ -19,7 +19,7 @@ public static class Figures
     private const string NoGateway = "no gateway here";
     private const string ErrorsHelp = "Requests to this process's gateway and S3 that failed with a server error";
 
-    /// <summary>The figures of the overview.</summary>
+    /// <summary>Returns the figures for the overview page.</summary>
     public static IReadOnlyList<Figure> Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);

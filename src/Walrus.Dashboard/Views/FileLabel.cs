@@ -5,14 +5,14 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>The original file, as a blob's attributes describe it.</summary>
-/// <param name="Name">Its name; null when they do not tell.</param>
-/// <param name="Type">Its media type, or "quilt"; null when they do not tell.</param>
+/// <param name="Name">The file name, or null if the attributes have none.</param>
+/// <param name="Type">The media type or "quilt", or null if the attributes have none.</param>
 public sealed record FileLabel(string? Name, string? Type)
 {
-    /// <summary>The type of blobs that have files in them.</summary>
+    /// <summary>The type of a blob that contains several files.</summary>
     public const string Quilt = "quilt";
 
-    /// <summary>Reads the attributes of all objects of a blob; the first that tells counts.</summary>
+    /// <summary>Reads the attributes of all of a blob's objects. The first value that is found for each attribute is used.</summary>
     public static FileLabel Of(IEnumerable<BlobAttributes?> attributes)
     {
         BlobAttributes[] all = [.. attributes.OfType<BlobAttributes>()];

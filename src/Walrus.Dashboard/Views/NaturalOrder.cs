@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Orders names as people do: node-2 before node-10.</summary>
+/// <summary>Compares names in natural order, so that node-2 sorts before node-10.</summary>
 public sealed partial class NaturalOrder : IComparer<string>
 {
     private const int Digits = 12;
 
-    /// <summary>Compares that way, whatever the case.</summary>
+    /// <summary>A case-insensitive natural order comparer.</summary>
     public static NaturalOrder Comparer { get; } = new();
 
     /// <inheritdoc/>

@@ -5,34 +5,34 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>How bad something is.</summary>
+/// <summary>A severity level.</summary>
 public enum Level
 {
-    /// <summary>Not known yet.</summary>
+    /// <summary>The state is not known yet.</summary>
     Unknown,
 
-    /// <summary>As it should be.</summary>
+    /// <summary>The state is healthy.</summary>
     Good,
 
-    /// <summary>Worth knowing; nothing is lost by waiting.</summary>
+    /// <summary>The state is worth knowing about, but is not urgent.</summary>
     Notice,
 
-    /// <summary>An operator should look.</summary>
+    /// <summary>An operator should investigate.</summary>
     Warning,
 
     /// <summary>An operator must act.</summary>
     Alarm,
 }
 
-/// <summary>Whether data is safe, in words and in shards: the quorum rules decide by shards, not by nodes.</summary>
-/// <param name="Level">How it is.</param>
-/// <param name="Headline">The answer.</param>
-/// <param name="Sentence">Why.</param>
-/// <param name="Shards">All shards.</param>
-/// <param name="Answering">Those whose nodes answer.</param>
-/// <param name="ToRead">How many must answer so that every blob can be read.</param>
-/// <param name="ToWrite">How many must answer so that blobs can be stored.</param>
-/// <param name="Nodes">Members of the committee.</param>
+/// <summary>Describes whether the network's data is safe. It counts shards rather than nodes, as the quorum rules do.</summary>
+/// <param name="Level">The overall severity.</param>
+/// <param name="Headline">A short verdict.</param>
+/// <param name="Sentence">An explanation of the verdict.</param>
+/// <param name="Shards">The total number of shards.</param>
+/// <param name="Answering">The number of shards whose nodes respond.</param>
+/// <param name="ToRead">The number of shards that must respond for every blob to be readable.</param>
+/// <param name="ToWrite">The number of shards that must respond for blobs to be stored.</param>
+/// <param name="Nodes">The number of committee members.</param>
 public sealed record NetworkHealth(
     Level Level, string Headline, string Sentence, int Shards, int Answering, int ToRead, int ToWrite, int Nodes)
 {
@@ -42,25 +42,25 @@ public sealed record NetworkHealth(
     /// <summary>Whether blobs can be stored.</summary>
     public bool WritesAreSafe => Answering - Impaired >= ToWrite;
 
-    /// <summary>The shards whose nodes answer, but do not vote or take no uploads.</summary>
+    /// <summary>The number of shards whose nodes respond, but do not vote or do not accept uploads.</summary>
     internal int Impaired { get; init; }
 
-    /// <summary>The shards whose nodes answer, but lack some of their data.</summary>
+    /// <summary>The number of shards whose nodes respond, but are missing some data.</summary>
     internal int Incomplete { get; init; }
 
-    /// <summary>Whether the numbers come from the current nodes.</summary>
+    /// <summary>Whether the numbers come from a current probe of the nodes.</summary>
     internal bool IsProbed { get; init; }
 
-    /// <summary>The shards that are reachable and hold their data.</summary>
+    /// <summary>The number of shards that are reachable and hold their data.</summary>
     internal int Held => Answering - Incomplete;
 
-    /// <summary>Judges the network by what its nodes hold, and by what runs out.</summary>
+    /// <summary>Evaluates the network's health from the nodes' data and from the resources that are running out.</summary>
     public static NetworkHealth Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);
         int shards = moment.Ledger.Genesis.Shards;
         IReadOnlyList<CommitteeMember> members = moment.Ledger.Current.Members;
-        // As the ledger's predicate has it, which is never less than n - f.
+        // Use the ledger's own quorum predicate, whose threshold is never less than n - f.
         int toWrite = Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards));
         int toRead = new RedStuffParameters(shards).PrimarySymbols;
         NetworkHealth health =

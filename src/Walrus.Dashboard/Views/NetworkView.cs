@@ -4,7 +4,7 @@ using Walrus.Dashboard.Watching;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>
-/// The network as the pages show it at one moment. Each part is computed when a viewer first wants it, and then shared by all.
+/// The view of the network at one moment that the pages display. Each part is computed on first use and then shared by all viewers.
 /// </summary>
 public sealed class NetworkView(NetworkMoment moment)
 {
@@ -17,22 +17,22 @@ public sealed class NetworkView(NetworkMoment moment)
 
     private readonly ConcurrentDictionary<uint, ChallengeView?> _challenges = new();
 
-    /// <summary>The data that it is computed from.</summary>
+    /// <summary>The data that the view is computed from.</summary>
     public NetworkMoment Moment => moment;
 
     /// <summary>The epoch's progress.</summary>
     public EpochClock Clock => _clock.Value;
 
-    /// <summary>When epochs begin.</summary>
+    /// <summary>The start times of epochs.</summary>
     public EpochCalendar Calendar { get; } = new(moment);
 
-    /// <summary>Whether data is safe.</summary>
+    /// <summary>The network's health.</summary>
     public NetworkHealth Health => _health.Value;
 
     /// <summary>The problems that need attention, worst first.</summary>
     public IReadOnlyList<Notice> Notices => _notices.Value;
 
-    /// <summary>How much there is of everything.</summary>
+    /// <summary>The network's key statistics.</summary>
     public IReadOnlyList<Figure> Figures => _figures.Value;
 
     /// <summary>The assignment of shards to nodes.</summary>
@@ -41,6 +41,6 @@ public sealed class NetworkView(NetworkMoment moment)
     /// <summary>The storage nodes, members first.</summary>
     public IReadOnlyList<NodeView> Nodes => _nodes.Value;
 
-    /// <summary>The storage challenge of an epoch; null when nothing is known of it.</summary>
+    /// <summary>Returns an epoch's storage challenge, or null if there is no information about it.</summary>
     public ChallengeView? ChallengeOf(uint epoch) => _challenges.GetOrAdd(epoch, number => ChallengeView.Of(moment, number));
 }

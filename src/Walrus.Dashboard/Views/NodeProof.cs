@@ -6,20 +6,20 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>A node's result in a storage challenge.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Round">The round in which it answered, from 1; null if it has not.</param>
-/// <param name="Proven">Shards that it committed to answers for, and that are not refuted.</param>
-/// <param name="Refuted">Shards whose answers others refuted.</param>
-/// <param name="Silent">Shards that did not answer for.</param>
-/// <param name="Lost">FROST that it lost; null until the epoch has ended.</param>
+/// <param name="Node">The node's id.</param>
+/// <param name="Name">The node's name.</param>
+/// <param name="Round">The one-based round in which the node answered, or null if it has not answered.</param>
+/// <param name="Proven">The number of shards whose answers were committed and not refuted.</param>
+/// <param name="Refuted">The shards whose answers other nodes refuted.</param>
+/// <param name="Silent">The shards for which the node gave no answer.</param>
+/// <param name="Lost">The FROST that the node lost, or null until the epoch has ended.</param>
 public sealed record NodeProof(
     ObjectId Node, string Name, int? Round, int Proven, ImmutableArray<int> Refuted, ImmutableArray<int> Silent, ulong? Lost)
 {
-    /// <summary>All its shards.</summary>
+    /// <summary>The node's total number of shards.</summary>
     public int Shards => Proven + Refuted.Length + Silent.Length;
 
-    /// <summary>Why shards are not proven, in words; null when there are none.</summary>
+    /// <summary>Explains why shards are unproven, or null if all shards are proven.</summary>
     public string? Reason
     {
         get
@@ -33,7 +33,7 @@ public sealed record NodeProof(
         }
     }
 
-    /// <summary>All members by name.</summary>
+    /// <summary>Returns the results of all committee members, ordered by name.</summary>
     public static ImmutableArray<NodeProof> All(NetworkMoment moment, ChallengeStory story, bool isNow)
     {
         ArgumentNullException.ThrowIfNull(moment);

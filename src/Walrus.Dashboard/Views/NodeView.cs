@@ -8,15 +8,15 @@ namespace Walrus.Dashboard.Views;
 
 /// <summary>A node's challenge result and earnings in one epoch.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Reward">FROST that it got.</param>
-/// <param name="Outcome">What the challenge found; null if none was held.</param>
-/// <param name="Applied">Whether that has consequences.</param>
+/// <param name="Reward">The node's reward in FROST.</param>
+/// <param name="Outcome">The node's challenge outcome, or null if no challenge was held.</param>
+/// <param name="Applied">Whether the outcome affected the rewards.</param>
 public sealed record NodeRecord(uint Epoch, ulong Reward, ChallengeOutcome? Outcome, bool Applied)
 {
-    /// <summary>FROST that it lost; null when no challenge was held.</summary>
+    /// <summary>The FROST that the node lost, or null if no challenge was held.</summary>
     public ulong? Lost => Outcome is { } outcome ? outcome.Forfeited + outcome.Penalty : null;
 
-    /// <summary>The result in words.</summary>
+    /// <summary>A description of the result.</summary>
     public string Result => Outcome switch
     {
         null => "no challenge",
@@ -28,37 +28,37 @@ public sealed record NodeRecord(uint Epoch, ulong Reward, ChallengeOutcome? Outc
 /// <summary>A storage node.</summary>
 public sealed record NodeView
 {
-    /// <summary>The ledger's record of it.</summary>
+    /// <summary>The ledger's record of the node.</summary>
     public required NodeFacts Facts { get; init; }
 
-    /// <summary>Its id.</summary>
+    /// <summary>The node's id.</summary>
     public ObjectId Id => Facts.Node.Id;
 
-    /// <summary>Its name.</summary>
+    /// <summary>The node's name.</summary>
     public string Name => Facts.Name;
 
-    /// <summary>The node's condition.</summary>
+    /// <summary>The severity of the node's state.</summary>
     public required Level Level { get; init; }
 
-    /// <summary>The same in a word or two.</summary>
+    /// <summary>A short description of the node's state.</summary>
     public required string State { get; init; }
 
-    /// <summary>Its shards in this epoch.</summary>
+    /// <summary>The number of shards that the node holds in this epoch.</summary>
     public int Shards { get; init; }
 
-    /// <summary>Its shards in the next.</summary>
+    /// <summary>The number of shards that the node will hold in the next epoch.</summary>
     public int NextShards { get; init; }
 
-    /// <summary>The result of its latest probe.</summary>
+    /// <summary>The result of the latest probe of the node.</summary>
     public NodeSign? Sign { get; init; }
 
-    /// <summary>Past epochs in which it was a member, newest first.</summary>
+    /// <summary>The past epochs in which the node was a committee member, newest first.</summary>
     public required ImmutableArray<NodeRecord> Records { get; init; }
 
     /// <summary>The problems that need attention.</summary>
     public required ImmutableArray<Notice> Notices { get; init; }
 
-    /// <summary>Encoded bytes that it can hold, as it voted.</summary>
+    /// <summary>The capacity that the node has voted for, in encoded bytes.</summary>
     public ulong Capacity => Facts.Node.Votes.NodeCapacity;
 
     /// <summary>The changes for this node in the next epoch.</summary>
@@ -71,7 +71,7 @@ public sealed record NodeView
         _ => NextShards > Shards ? $"+{NextShards - Shards} shards" : $"−{Shards - NextShards} shards",
     };
 
-    /// <summary>All nodes: members by name, then the others.</summary>
+    /// <summary>Returns all nodes ordered by name, with committee members first.</summary>
     public static IReadOnlyList<NodeView> All(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);

@@ -4,10 +4,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Governed parameters and their changes in words.</summary>
+/// <summary>Describes governed parameters and changes to them.</summary>
 public static class Rules
 {
-    /// <summary>Those that have an effect, with their values.</summary>
+    /// <summary>Returns the names and values of the parameters that are in effect.</summary>
     public static IEnumerable<(string Name, string Value)> Of(LedgerFacts ledger)
     {
         ArgumentNullException.ThrowIfNull(ledger);

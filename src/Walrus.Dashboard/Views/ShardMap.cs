@@ -6,31 +6,31 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>A member with its shards.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Stake">FROST that counts for it in the next selection.</param>
-/// <param name="Shards">What it holds now.</param>
-/// <param name="Arriving">Those of them that it still takes over from others.</param>
-/// <param name="Next">How many it will hold in the next epoch.</param>
-/// <param name="Answers">Whether it answers; null while that is not known.</param>
+/// <summary>A committee member and its shards.</summary>
+/// <param name="Node">The node's id.</param>
+/// <param name="Name">The node's name.</param>
+/// <param name="Stake">The stake in FROST that counts in the next committee selection.</param>
+/// <param name="Shards">The shards that the node holds now.</param>
+/// <param name="Arriving">The shards that the node is still receiving from other nodes.</param>
+/// <param name="Next">The number of shards that the node will hold in the next epoch.</param>
+/// <param name="Answers">Whether the node responds, or null if that is not known yet.</param>
 public sealed record ShardHolder(
     ObjectId Node, string Name, ulong Stake, ImmutableArray<int> Shards, ImmutableArray<int> Arriving, int Next, bool? Answers);
 
 /// <summary>The assignment of shards to nodes, and the shards that move.</summary>
-/// <param name="Shards">All shards.</param>
-/// <param name="Holders">The members by name; then who joins with the next epoch.</param>
-/// <param name="Moved">Shards that changed hands with this epoch.</param>
-/// <param name="Arrived">Those of them that their new holders have.</param>
-/// <param name="Leaving">Shards that change hands with the next epoch.</param>
-/// <param name="IsNextChosen">Whether the next committee is chosen for good.</param>
+/// <param name="Shards">The total number of shards.</param>
+/// <param name="Holders">The members ordered by name, followed by the nodes that join in the next epoch.</param>
+/// <param name="Moved">The number of shards that were reassigned in this epoch.</param>
+/// <param name="Arrived">The number of reassigned shards that have arrived at their new nodes.</param>
+/// <param name="Leaving">The shards that will be reassigned in the next epoch.</param>
+/// <param name="IsNextChosen">Whether the next committee is final.</param>
 public sealed record ShardMap(
     int Shards, ImmutableArray<ShardHolder> Holders, int Moved, int Arrived, ImmutableArray<int> Leaving, bool IsNextChosen)
 {
-    /// <summary>Time until the rest arrives at the pace so far; null when that cannot be said.</summary>
+    /// <summary>The estimated time until the remaining shards arrive at the current rate, or null if it cannot be estimated.</summary>
     public TimeSpan? Left { get; init; }
 
-    /// <summary>Draws the map.</summary>
+    /// <summary>Builds the map for the given moment.</summary>
     public static ShardMap Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);
@@ -53,13 +53,13 @@ public sealed record ShardMap(
         };
     }
 
-    /// <summary>Shards begin to move when the epoch before has ended.</summary>
+    /// <summary>Estimates the remaining transfer time. Shards start to move when the previous epoch ends.</summary>
     private static TimeSpan? Estimate(NetworkMoment moment, int moved, int arrived) =>
         arrived > 0 && arrived < moved && moment.History.Epochs.FirstOrDefault()?.Ended is { } began && began < moment.Now
             ? (moment.Now - began) * (moved - arrived) / arrived
             : null;
 
-    /// <summary>How many shards change hands between two committees.</summary>
+    /// <summary>Returns the number of shards that are reassigned between two committees.</summary>
     public static int CountMoves(Committee from, Committee to) => Moves(from, to).Length;
 
     private static ImmutableArray<int> Moves(Committee from, Committee to)

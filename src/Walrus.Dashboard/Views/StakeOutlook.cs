@@ -5,16 +5,18 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>The forecast for a stake, and what the same stake would have earned lately: computed by the ledger's own rules.</summary>
-/// <param name="Forecast">What it would change.</param>
-/// <param name="Epochs">Past epochs that are looked at.</param>
-/// <param name="Earned">FROST that it would have earned in them.</param>
+/// <summary>
+/// The forecast for a stake, and what the same stake would have earned recently. Both are computed with the ledger's rules.
+/// </summary>
+/// <param name="Forecast">The forecast effect of the stake.</param>
+/// <param name="Epochs">The number of past epochs that are considered.</param>
+/// <param name="Earned">The FROST that the stake would have earned in those epochs.</param>
 public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Earned)
 {
     private const uint MaxEpochs = 10;
 
-    /// <summary>Computes it. Called under the replica's lock.</summary>
-    /// <exception cref="LedgerException">The ledger would refuse the stake.</exception>
+    /// <summary>Computes the outlook. Call this under the replica's lock.</summary>
+    /// <exception cref="LedgerException">The ledger would reject the stake.</exception>
     public static StakeOutlook Of(LedgerMachine machine, ObjectId node, ulong amount)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -25,7 +27,7 @@ public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Ear
         return new StakeOutlook(forecast, epochs, machine.StakingRewards(node, amount, new Epoch(since), machine.Epoch));
     }
 
-    /// <summary>Why the ledger would refuse a stake, in words.</summary>
+    /// <summary>Explains why the ledger would reject a stake.</summary>
     public static string Explain(LedgerException refusal) => refusal?.Reason switch
     {
         Reason.EStakeBelowThreshold => "A stake must be at least 1 WAL.",

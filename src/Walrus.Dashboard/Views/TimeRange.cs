@@ -4,8 +4,8 @@ using Walrus.Dashboard.Watching;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>A time range of the charts.</summary>
-/// <param name="Name">Its name on the button and in the page's address.</param>
-/// <param name="Span">Its length.</param>
+/// <param name="Name">The name on the button and in the page's URL.</param>
+/// <param name="Span">The length of the range.</param>
 /// <param name="Tick">The time between two labels.</param>
 internal sealed record TimeRange(string Name, TimeSpan Span, TimeSpan Tick)
 {
@@ -20,7 +20,9 @@ internal sealed record TimeRange(string Name, TimeSpan Span, TimeSpan Tick)
         new("24h", TimeSpan.FromHours(24), TimeSpan.FromHours(6)),
     ];
 
-    /// <summary>The range of this name. The default is the longest, up to an hour, that the data fills by half.</summary>
+    /// <summary>
+    /// Returns the range with this name. The default is the longest range, up to an hour, that is at least half filled with data.
+    /// </summary>
     public static TimeRange Find(string? name, NetworkMoment moment) =>
         All.FirstOrDefault(range => range.Name == name)
         ?? All.LastOrDefault(range => range.Span <= NetworkTrends.RecentSpan && range.Span / 2 <= moment.Recent.Length * NetworkTrends.Step)
@@ -30,7 +32,7 @@ internal sealed record TimeRange(string Name, TimeSpan Span, TimeSpan Tick)
     public TrendPoint[] Select(NetworkMoment moment)
     {
         ImmutableArray<TrendPoint> points = Span <= NetworkTrends.RecentSpan ? moment.Recent : moment.Trends;
-        // Fixed boundaries keep old points still while new ones arrive.
+        // Fixed interval boundaries keep old points from shifting as new ones arrive.
         long interval = Span.Ticks / MaxPoints;
         return
         [

@@ -3,19 +3,19 @@ using System.Globalization;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>A series of a chart.</summary>
-/// <param name="Name">Its name in the legend.</param>
-/// <param name="Colour">The name of its colour in the style sheet.</param>
-/// <param name="Values">Its values, oldest first; null where there is none.</param>
+/// <param name="Name">The name in the legend.</param>
+/// <param name="Colour">The name of the color in the style sheet.</param>
+/// <param name="Values">The values, oldest first. A missing value is null.</param>
 public sealed record TrendLine(string Name, string Colour, IReadOnlyList<double?> Values);
 
-/// <summary>The horizontal axis of a chart. Places run from 0 to 1.</summary>
-/// <param name="Points">The place and the tooltip's heading of each value.</param>
+/// <summary>The horizontal axis of a chart. Positions range from 0 to 1.</summary>
+/// <param name="Points">The position and tooltip heading of each value.</param>
 /// <param name="Ticks">The labels under the chart.</param>
 public sealed record ChartAxis(IReadOnlyList<(double Place, string Label)> Points, IReadOnlyList<(double Place, string Label)> Ticks)
 {
     private const int MinBars = 10, MaxTicks = 10;
 
-    /// <summary>A time range that ends with the last value.</summary>
+    /// <summary>Creates an axis for a time range that ends at the last value.</summary>
     internal static ChartAxis OfTimes(IReadOnlyList<DateTimeOffset> times, TimeRange range)
     {
         if (times.Count == 0)
@@ -31,7 +31,7 @@ public sealed record ChartAxis(IReadOnlyList<(double Place, string Label)> Point
             ((time - start) / range.Span, time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>A bar for each epoch.</summary>
+    /// <summary>Creates an axis with one bar for each epoch.</summary>
     internal static ChartAxis OfEpochs(IReadOnlyList<uint> epochs)
     {
         int slots = Math.Max(MinBars, epochs.Count);
@@ -40,7 +40,7 @@ public sealed record ChartAxis(IReadOnlyList<(double Place, string Label)> Point
         return new ChartAxis([.. bars.Select(static bar => (bar.Place, $"Epoch {bar.Label}"))], [.. bars.Where((_, i) => i % every == 0)]);
     }
 
-    /// <summary>The top of a vertical axis: the next round number whose half is round too.</summary>
+    /// <summary>Returns the maximum of a vertical axis: the next round number whose half is also round.</summary>
     internal static double RoundUp(double value, bool isBytes)
     {
         double unit = isBytes ? Math.Pow(1024, Math.Floor(Math.Log(value, 1024))) : 1;

@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Numbers as people read them.</summary>
+/// <summary>Formats values for display.</summary>
 public static class Words
 {
-    /// <summary>Amounts below this many FROST are shown to the last digit.</summary>
+    /// <summary>Amounts below this many FROST are shown with full precision.</summary>
     public const ulong SmallestWal = 1_000_000;
 
     private const ulong FrostPerWal = 1_000_000_000;
     private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-    /// <summary>"1 node", "3 nodes".</summary>
+    /// <summary>Formats a count with a singular or plural noun, such as "1 node" or "3 nodes".</summary>
     public static string Count(long count, string one, string? many = null) => $"{Number(count)} {(count == 1 ? one : many ?? one + "s")}";
 
-    /// <summary>With commas between thousands.</summary>
+    /// <summary>Formats a number with thousands separators.</summary>
     public static string Number(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>"512 B", "1.5 GiB".</summary>
+    /// <summary>Formats a size, such as "512 B" or "1.5 GiB".</summary>
     public static string Bytes(ulong bytes)
     {
         (double value, int unit) = (bytes, 0);
@@ -26,31 +26,31 @@ public static class Words
         return $"{Short(value)} {ByteUnits[unit]}";
     }
 
-    /// <summary>An amount of FROST, in WAL.</summary>
+    /// <summary>Formats an amount of FROST in WAL.</summary>
     public static string Wal(ulong frost) => $"{WalNumber(frost)} WAL";
 
-    /// <summary>A price per MiB. Prices are so small that they are given in FROST.</summary>
+    /// <summary>Formats a price per MiB. Prices are so small that they are shown in FROST.</summary>
     internal static string Price(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST";
 
-    /// <summary>FROST as a number of WAL; tiny amounts to the last digit.</summary>
+    /// <summary>Formats an amount of FROST in WAL, without the unit. Tiny amounts are shown with full precision.</summary>
     public static string WalNumber(ulong frost) => frost < SmallestWal
         ? ((decimal)frost / FrostPerWal).ToString("0.#########", CultureInfo.InvariantCulture)
         : Short((double)frost / FrostPerWal);
 
-    /// <summary>The exact amount, for tooltips.</summary>
+    /// <summary>Formats the exact amount, for tooltips.</summary>
     public static string Frost(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST (1 WAL = 1,000,000,000 FROST)";
 
-    /// <summary>"0.3", "12", "1,200".</summary>
+    /// <summary>Formats a rate, such as "0.3", "12" or "1,200".</summary>
     public static string Rate(double perSecond) => Short(perSecond);
 
-    /// <summary>A part of a whole: "33%"; "&lt;1%" for a little.</summary>
+    /// <summary>Formats a ratio as a percentage, such as "33%", or "&lt;1%" for a very small one.</summary>
     public static string Percent(double part, double whole)
     {
         double percent = whole <= 0 ? 0 : Math.Round(100 * part / whole, 6);
         return percent is > 0 and < 1 ? "<1%" : $"{Math.Floor(percent).ToString(CultureInfo.InvariantCulture)}%";
     }
 
-    /// <summary>Two units at most: "45 s", "12 min 5 s", "3 d 4 h".</summary>
+    /// <summary>Formats a duration with at most two units, such as "45 s", "12 min 5 s" or "3 d 4 h".</summary>
     public static string Span(TimeSpan span)
     {
         if (span < TimeSpan.Zero)
@@ -64,11 +64,11 @@ public static class Words
         };
     }
 
-    /// <summary>A short time: "0.8 ms", "12 ms", "1.2 s".</summary>
+    /// <summary>Formats a short duration, such as "0.8 ms", "12 ms" or "1.2 s".</summary>
     public static string Moment(TimeSpan time) =>
         time.TotalSeconds < 1 ? $"{Short(Math.Round(time.TotalMilliseconds, 1))} ms" : $"{Short(time.TotalSeconds)} s";
 
-    /// <summary>"a", "a and b", "a, b and 3 more".</summary>
+    /// <summary>Formats a list of names, such as "a", "a and b" or "a, b and 3 more".</summary>
     public static string List(IReadOnlyList<string> names, int most = 3) => names.Count switch
     {
         0 => "",
@@ -77,7 +77,7 @@ public static class Words
         _ => $"{string.Join(", ", names.Take(most - 1))} and {names.Count - most + 1} more",
     };
 
-    /// <summary>Numbers as people list them: "3, 5–9 and 12"; after some the rest is only counted.</summary>
+    /// <summary>Formats numbers as ranges, such as "3, 5–9 and 12". Ranges beyond the limit are only counted.</summary>
     public static string Ranges(IEnumerable<int> numbers, int most = 12)
     {
         List<(int First, int Last)> ranges = [];
@@ -92,20 +92,20 @@ public static class Words
         return List([.. ranges.Select(static range => range.First == range.Last ? $"{range.First}" : $"{range.First}–{range.Last}")], most);
     }
 
-    /// <summary>A long name by its two ends: "0x1f2e…9a0b".</summary>
+    /// <summary>Shortens a long identifier to its first and last characters, such as "0x1f2e…9a0b".</summary>
     public static string Ends(string name) => name.Length <= 14 ? name : $"{name[..6]}…{name[^4..]}";
 
-    /// <summary>Basis points as a percentage.</summary>
+    /// <summary>Formats basis points as a percentage.</summary>
     public static string BasisPoints(int points) => $"{(points / 100.0).ToString("0.##", CultureInfo.InvariantCulture)}%";
 
-    /// <summary>Milliseconds since 1970 as an instant.</summary>
+    /// <summary>Converts Unix milliseconds to a date and time.</summary>
     public static DateTimeOffset At(ulong milliseconds) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
     private static string Units(int large, string unit, int small, string smallUnit) =>
         small == 0 ? $"{large} {unit}" : $"{large} {unit} {small} {smallUnit}";
 
-    // Three figures tell enough.
+    // Three significant digits are enough.
     private static string Short(double value) => value switch
     {
         0 => "0",

@@ -6,7 +6,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Names the accounts that gateways and S3 pay from. The ledger does not know their roles; the cluster's processes do.</summary>
+/// <summary>
+/// Names the accounts that gateways and S3 pay from. The names come from the cluster's processes, because the ledger has no roles.
+/// </summary>
 internal sealed class AccountNames(ProcessIdentity self, bool isDevelopment)
 {
     public const string S3 = "S3";
@@ -16,7 +18,7 @@ internal sealed class AccountNames(ProcessIdentity self, bool isDevelopment)
 
     private ImmutableDictionary<Address, string>? _names;
 
-    /// <summary>The names that are known so far, including those of these processes.</summary>
+    /// <summary>Adds the accounts of the given processes, and returns all names that are known so far.</summary>
     public ImmutableDictionary<Address, string> Read(Genesis genesis, ProcessStatusBody[] processes)
     {
         foreach (ProcessStatusBody process in processes)

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>How long a node took for its last answers to this process. Immutable.</summary>
-/// <param name="Last">The times, oldest first.</param>
+/// <summary>A node's most recent response times, as measured by this process. This type is immutable.</summary>
+/// <param name="Last">The response times, oldest first.</param>
 public sealed record AnswerTimes(ImmutableArray<TimeSpan> Last)
 {
     private const int Kept = 100;
 
-    /// <summary>Before the first answer.</summary>
+    /// <summary>An instance with no response times.</summary>
     public static readonly AnswerTimes None = new([]);
 
     /// <summary>The median.</summary>
@@ -17,7 +17,7 @@ public sealed record AnswerTimes(ImmutableArray<TimeSpan> Last)
     /// <summary>The 99th percentile.</summary>
     public TimeSpan Slowest => Within(99);
 
-    /// <summary>The same with one more; the oldest is forgotten after a hundred.</summary>
+    /// <summary>Returns a copy with one more response time. Only the last hundred are retained.</summary>
     public AnswerTimes With(TimeSpan time) => new([.. Last.TakeLast(Kept - 1), time]);
 
     private TimeSpan Within(int percent) => Last.Order().ElementAt((percent * Last.Length + 99) / 100 - 1);

@@ -4,23 +4,23 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>The storage challenge of one epoch, as the ledger's events tell it. Immutable.</summary>
+/// <summary>The storage challenge of one epoch, reconstructed from the ledger's events. This type is immutable.</summary>
 /// <param name="Epoch">The epoch.</param>
 public sealed record ChallengeStory(uint Epoch)
 {
-    /// <summary>The rounds in which a member revealed a nonce, in their order.</summary>
+    /// <summary>The rounds in which a member revealed a nonce, in order.</summary>
     public ImmutableArray<RoundStory> Rounds { get; private init; } = [];
 
     /// <summary>The disputes, in the order in which they were raised.</summary>
     public ImmutableArray<ChallengeDisputed> Disputes { get; private init; } = [];
 
-    /// <summary>The outcome; null until the epoch has ended.</summary>
+    /// <summary>The outcome, or null until the epoch has ended.</summary>
     public ChallengeSettled? Settled { get; private init; }
 
     /// <summary>The answers of all rounds.</summary>
     public IEnumerable<ChallengeAnswersCommitted> Answers => Rounds.SelectMany(static round => round.Answers);
 
-    /// <summary>The epoch whose challenge an event belongs to; null if it belongs to none.</summary>
+    /// <summary>Returns the epoch of the challenge that an event belongs to, or null if it is not a challenge event.</summary>
     public static uint? EpochOf(EventBody body) => body switch
     {
         ChallengeNonceRevealed nonce => nonce.Epoch.Value,
@@ -31,9 +31,9 @@ public sealed record ChallengeStory(uint Epoch)
         _ => null,
     };
 
-    /// <summary>With what happened next.</summary>
+    /// <summary>Returns a copy that includes the next event.</summary>
     /// <param name="body">The event.</param>
-    /// <param name="height">The block that holds it.</param>
+    /// <param name="height">The height of the event's block.</param>
     public ChallengeStory With(EventBody body, ulong height) => body switch
     {
         ChallengeNonceRevealed nonce => With(nonce.Round, round => round with { Nonces = round.Nonces.Add(nonce.Node) }),
@@ -53,17 +53,17 @@ public sealed record ChallengeStory(uint Epoch)
     }
 }
 
-/// <summary>One round of a storage challenge. Immutable.</summary>
-/// <param name="Number">From 0.</param>
+/// <summary>One round of a storage challenge. This type is immutable.</summary>
+/// <param name="Number">The zero-based round number.</param>
 public sealed record RoundStory(byte Number)
 {
     /// <summary>The nodes that revealed a nonce.</summary>
     public ImmutableArray<ObjectId> Nonces { get; init; } = [];
 
-    /// <summary>The round's question; null until it is opened.</summary>
+    /// <summary>The event that opened the round, or null if it has not been opened.</summary>
     public ChallengeOpened? Opening { get; init; }
 
-    /// <summary>The block that opened it.</summary>
+    /// <summary>The height of the block that opened the round.</summary>
     public ulong? OpenedIn { get; init; }
 
     /// <summary>The nodes that committed to answers, with their shards.</summary>

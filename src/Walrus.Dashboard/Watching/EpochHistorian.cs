@@ -5,8 +5,8 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>
-/// Reads from the ledger's events how past epochs ended, how storage challenges go, and where figures changed last. It resumes where it
-/// stopped; after a long time it looks at the newest events alone, so that no page waits for all of history.
+/// Builds the history of epochs, storage challenges and figure changes from the ledger's events. Each call resumes where the last one
+/// stopped. After a long gap it reads only the newest events, so that no page has to wait for the full history.
 /// </summary>
 public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history, LedgerArchive archive)
 {
@@ -17,10 +17,10 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
     private ulong _next;
     private bool _isWhole = true;
 
-    /// <summary>The history so far.</summary>
-    /// <param name="known">What it returned last: the same again when nothing has happened since.</param>
-    /// <param name="cancellation">Ends it between two pages.</param>
-    /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
+    /// <summary>Reads new events and returns the updated history.</summary>
+    /// <param name="known">The previous result, which is returned again if there are no new events.</param>
+    /// <param name="cancellation">Cancels the operation between two pages of events.</param>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public async Task<EpochHistory> FollowAsync(EpochHistory known, CancellationToken cancellation)
     {
         ulong end = replica.Read(static machine => machine.NextEventPosition);

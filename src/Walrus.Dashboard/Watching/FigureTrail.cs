@@ -7,22 +7,22 @@ namespace Walrus.Dashboard.Watching;
 /// <summary>A figure that the ledger changes.</summary>
 public enum LedgerFigure
 {
-    /// <summary>WAL that was destroyed, and with it the supply.</summary>
+    /// <summary>The WAL that has been burned, which also determines the supply.</summary>
     Burned,
 
-    /// <summary>The payments for storage of this epoch and those ahead.</summary>
+    /// <summary>The payments for storage in the current and future epochs.</summary>
     Sales,
 
-    /// <summary>Prices of storing and writing.</summary>
+    /// <summary>The storage and write prices.</summary>
     Prices,
 
-    /// <summary>Price of reading.</summary>
+    /// <summary>The read price.</summary>
     ReadPrice,
 
-    /// <summary>The stake behind a node, and what it earned.</summary>
+    /// <summary>A node's stake and its rewards.</summary>
     Pool,
 
-    /// <summary>A node's standing votes.</summary>
+    /// <summary>A node's current votes.</summary>
     Votes,
 
     /// <summary>A proposal and the votes for it.</summary>
@@ -32,19 +32,19 @@ public enum LedgerFigure
     Subsidies,
 }
 
-/// <summary>The block in which each figure last changed. Immutable.</summary>
-/// <param name="IsWhole">Whether it starts at the genesis, so that a figure without a block here has never changed.</param>
-/// <param name="Heights">Blocks by figure, and by the object it belongs to where there are many of the kind.</param>
+/// <summary>Records the block in which each figure last changed. This type is immutable.</summary>
+/// <param name="IsWhole">Whether the trail starts at the genesis. If so, a figure without an entry has never changed.</param>
+/// <param name="Heights">The block heights, keyed by figure and, for per-object figures, by object.</param>
 public sealed record FigureTrail(bool IsWhole, ImmutableDictionary<(LedgerFigure Figure, ObjectId Of), ulong> Heights)
 {
-    /// <summary>Before anything was followed.</summary>
+    /// <summary>An empty trail.</summary>
     public static readonly FigureTrail Empty = new(IsWhole: false, ImmutableDictionary<(LedgerFigure, ObjectId), ulong>.Empty);
 
-    /// <summary>The block that changed a figure last; null when that is longer ago than is known.</summary>
+    /// <summary>Returns the block that last changed a figure, or null if the change is older than the trail.</summary>
     public ulong? Find(LedgerFigure figure, ObjectId of = default) =>
         Heights.TryGetValue((figure, of), out ulong height) ? height : IsWhole ? 0 : null;
 
-    /// <summary>The block that changed a figure last, whatever object it belongs to; null when that is longer ago than is known.</summary>
+    /// <summary>Returns the block that last changed a figure for any object, or null if the change is older than the trail.</summary>
     public ulong? FindNewest(LedgerFigure figure) =>
         Heights.Where(change => change.Key.Figure == figure).Select(static change => (ulong?)change.Value).Max() ?? (IsWhole ? 0 : null);
 

@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Turns the ledger's events, in their order, into the dashboard's history. It uses neither files nor a clock.</summary>
+/// <summary>Builds the dashboard's history from the ledger's events, in order. It does not use files or a clock.</summary>
 internal sealed class HistoryWriter
 {
     private const int EpochsKept = 50;
@@ -14,9 +14,9 @@ internal sealed class HistoryWriter
     private readonly ImmutableDictionary<(LedgerFigure, ObjectId), ulong>.Builder _changes =
         ImmutableDictionary.CreateBuilder<(LedgerFigure, ObjectId), ulong>();
 
-    /// <summary>Takes the next event.</summary>
+    /// <summary>Processes the next event.</summary>
     /// <param name="item">The event.</param>
-    /// <param name="ended">When its block was made; wanted of events that end an epoch.</param>
+    /// <param name="ended">The time of the event's block. It is needed only for events that end an epoch.</param>
     public void Take(LedgerEvent item, DateTimeOffset? ended)
     {
         foreach ((LedgerFigure, ObjectId) changed in FigureTrail.ChangedBy(item.Body))
@@ -31,14 +31,14 @@ internal sealed class HistoryWriter
         _challenges.RemoveRange(0, Math.Max(0, _challenges.Count - EpochsKept));
     }
 
-    /// <summary>Whether an event ends an epoch. The one before the first has nothing to tell.</summary>
+    /// <summary>Returns whether an event ends an epoch. Epoch 0 is excluded, because it has no data.</summary>
     public static bool EndsEpoch(LedgerEvent item) => item.Body is EpochRewardsPaid { Epoch.Value: > 0 };
 
-    /// <summary>Some events were passed over: where figures changed last is not known any more.</summary>
+    /// <summary>Records that events were skipped, so that it is no longer known when the figures last changed.</summary>
     public void PassOver() => _changes.Clear();
 
-    /// <summary>All that was told so far.</summary>
-    /// <param name="isWhole">Whether no event was passed over.</param>
+    /// <summary>Returns the history of the events processed so far.</summary>
+    /// <param name="isWhole">Whether no events were skipped.</param>
     public EpochHistory ToHistory(bool isWhole) => new([.. Enumerable.Reverse(_epochs)])
     {
         Challenges = [.. Enumerable.Reverse(_challenges)],

@@ -16,7 +16,7 @@ using Walrus.Ledger.Queries;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>
-/// The ledger data that the dashboard shows, as of one block. It shares the ledger's immutable records, so it is cheap to take.
+/// The ledger data that the dashboard shows, as of one block. It shares the ledger's immutable records, so it is cheap to create.
 /// </summary>
 public sealed record LedgerFacts
 {
@@ -29,76 +29,78 @@ public sealed record LedgerFacts
     /// <summary>The epoch's status.</summary>
     public required EpochStatus Status { get; init; }
 
-    /// <summary>When a sync that takes too long may be forced, in milliseconds; null unless shards are being moved.</summary>
+    /// <summary>
+    /// The time in milliseconds after which an overdue shard transfer may be forced to end, or null unless shards are moving.
+    /// </summary>
     public ulong? SyncTimeoutMs { get; init; }
 
     /// <summary>The committee of this epoch.</summary>
     public required Committee Current { get; init; }
 
-    /// <summary>That of the epoch before; null in the first.</summary>
+    /// <summary>The committee of the previous epoch, or null in the first epoch.</summary>
     public Committee? Previous { get; init; }
 
-    /// <summary>That of the coming epoch: the chosen one, or the one that would be chosen now; null if none could be.</summary>
+    /// <summary>The committee of the next epoch, either as chosen or as it would be chosen now. Null if none could be chosen.</summary>
     public Committee? Next { get; init; }
 
-    /// <summary>Whether <see cref="Next"/> is chosen for good.</summary>
+    /// <summary>Whether <see cref="Next"/> is final.</summary>
     public bool IsNextChosen { get; init; }
 
-    /// <summary>Every node that is registered, by id.</summary>
+    /// <summary>All registered nodes, by id.</summary>
     public required ImmutableSortedDictionary<ObjectId, NodeFacts> Nodes { get; init; }
 
-    /// <summary>When the rounds of the storage challenge are; null while there are none.</summary>
+    /// <summary>The schedule of the storage challenge's rounds, or null if none are scheduled.</summary>
     public ChallengeSchedule? Schedule { get; init; }
 
-    /// <summary>Why the network holds no storage challenges; null if it does.</summary>
+    /// <summary>The reason why the network holds no storage challenges, or null if it holds them.</summary>
     public string? NoChallenges { get; init; }
 
     /// <summary>The state of this epoch's challenge.</summary>
     public required EpochChallenge Challenge { get; init; }
 
-    /// <summary>The round that runs; null between them.</summary>
+    /// <summary>The current round, or null between rounds.</summary>
     public ChallengeRound? Round { get; init; }
 
-    /// <summary>How many blobs the next round may ask for.</summary>
+    /// <summary>The number of blobs that are eligible for the next round.</summary>
     public ulong Eligible { get; init; }
 
-    /// <summary>How many blobs are certified.</summary>
+    /// <summary>The number of certified blobs.</summary>
     public long Blobs { get; init; }
 
-    /// <summary>Encoded bytes that may be sold for each epoch.</summary>
+    /// <summary>The number of encoded bytes that may be sold for each epoch.</summary>
     public ulong Capacity { get; init; }
 
-    /// <summary>The sales of this epoch and those ahead.</summary>
+    /// <summary>The storage sales of the current and future epochs.</summary>
     public required IReadOnlyList<RingEntry> Buckets { get; init; }
 
-    /// <summary>FROST that exists.</summary>
+    /// <summary>The total supply in FROST.</summary>
     public ulong Supply { get; init; }
 
-    /// <summary>FROST destroyed since the genesis.</summary>
+    /// <summary>The FROST that has been burned since the genesis.</summary>
     public ulong Burned { get; init; }
 
-    /// <summary>Prices of the epoch.</summary>
+    /// <summary>The current epoch's prices.</summary>
     public required LedgerPrices Prices { get; init; }
 
-    /// <summary>What transactions pay, and how full blocks are.</summary>
+    /// <summary>The current transaction fees and block utilization.</summary>
     internal FeeStatus Fees { get; init; } = FeeStatus.Free;
 
-    /// <summary>Governed parameters with their values.</summary>
+    /// <summary>The governed parameters and their values.</summary>
     public required ImmutableArray<(GovernedParameterBounds Bounds, ulong Value)> Parameters { get; init; }
 
-    /// <summary>The open votes of this epoch.</summary>
+    /// <summary>The open proposals of this epoch, with their tallies.</summary>
     public required ImmutableArray<(Proposal Proposal, ProposalTally Tally)> Proposals { get; init; }
 
-    /// <summary>Adopted changes that wait for their epoch.</summary>
+    /// <summary>The adopted changes that have not taken effect yet.</summary>
     public ImmutableArray<ScheduledChange> Scheduled { get; init; } = [];
 
-    /// <summary>The node that an account acts for; the first if there are more.</summary>
+    /// <summary>Maps each account to the node that it operates, or to the first one if there are several.</summary>
     public required IReadOnlyDictionary<Address, ObjectId> NodeAccounts { get; init; }
 
-    /// <summary>The node's name, or its id where it gave none.</summary>
+    /// <summary>Returns a node's name, or its id if it has no name.</summary>
     public string NameOf(ObjectId node) => Nodes.GetValueOrDefault(node)?.Name ?? node.ToString();
 
-    /// <summary>Takes the facts; called under the replica's lock.</summary>
+    /// <summary>Captures the data. Call this under the replica's lock.</summary>
     public static LedgerFacts Of(LedgerMachine machine)
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -120,7 +122,7 @@ public sealed record LedgerFacts
             NoChallenges = machine.ExplainNoChallenges(),
             Challenge = machine.Challenge,
             Round = machine.RunningRound,
-            // Until the next committee is chosen, every blob that is stored will count.
+            // Until the next committee is chosen, every certified blob will be eligible.
             Eligible = machine.Challenge.SelectionPosition is null ? (ulong)machine.CertifiedCount : machine.EligibleBlobs,
             Blobs = machine.CertifiedCount,
             Capacity = machine.TotalCapacity,
@@ -148,7 +150,7 @@ public sealed record LedgerFacts
         }
         catch (LedgerException)
         {
-            // No node has stake that counts.
+            // No node has eligible stake.
             return null;
         }
     }
@@ -156,10 +158,10 @@ public sealed record LedgerFacts
 
 /// <summary>The ledger's record of a storage node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Stake">FROST that counts for it in the next selection.</param>
-/// <param name="Pool">The stake behind it, and what it earned.</param>
+/// <param name="Stake">The stake in FROST that counts in the next committee selection.</param>
+/// <param name="Pool">The node's staking pool, with its stake and rewards.</param>
 public sealed record NodeFacts(StorageNode Node, ulong Stake, PoolView Pool)
 {
-    /// <summary>Its operator's name for it, or its id.</summary>
+    /// <summary>The name that the operator gave the node, or its id if there is none.</summary>
     public string Name => string.IsNullOrWhiteSpace(Node.Name) ? Node.Id.ToString() : Node.Name.Visible();
 }

@@ -8,16 +8,16 @@ using Walrus.Grains.Time;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>The activity in one interval.</summary>
-/// <param name="Ended">Its end, by the machine's clock.</param>
-/// <param name="Length">Its length.</param>
-/// <param name="Reads">Reads that the gateway answered.</param>
-/// <param name="Stores">Stores that it answered.</param>
-/// <param name="Stored">Encoded bytes that were paid for at its end.</param>
+/// <param name="Ended">The end of the interval, according to the machine's clock.</param>
+/// <param name="Length">The length of the interval.</param>
+/// <param name="Reads">The reads that the gateway completed.</param>
+/// <param name="Stores">The stores that the gateway completed.</param>
+/// <param name="Stored">The number of encoded bytes that were paid for at the end of the interval.</param>
 public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTotal Reads, RequestTotal Stores, ulong Stored)
 {
     internal RequestCounts Counts { get; init; }
 
-    /// <summary>Reads and writes of S3's objects.</summary>
+    /// <summary>The reads and writes of S3 objects.</summary>
     internal RequestTotal S3 { get; init; }
 
     /// <summary>The server errors of one sample. Merged points have none.</summary>
@@ -26,12 +26,12 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
     /// <summary>The size of all certified blobs before encoding.</summary>
     internal ulong? UserBytes { get; init; }
 
-    /// <summary>The fewest nodes that were up at once; null if they were not probed.</summary>
+    /// <summary>The minimum number of nodes that were up during the interval, or null if they were not probed.</summary>
     internal int? NodesUp { get; init; }
 
     internal ImmutableDictionary<ObjectId, NodePoint> Nodes { get; init; } = ImmutableDictionary<ObjectId, NodePoint>.Empty;
 
-    /// <summary>One point for this interval and the next.</summary>
+    /// <summary>Merges this point with the point for the next interval.</summary>
     internal TrendPoint With(TrendPoint next) => next with
     {
         Length = Length + next.Length,
@@ -69,7 +69,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
     /// <summary>Adds a point. If there are too many, pairs are merged; once a point covers eight minutes, the oldest is dropped.</summary>
     public static ImmutableArray<TrendPoint> Add(ImmutableArray<TrendPoint> points, TrendPoint next)
     {
-        // The last one grows until it is as long as the others.
+        // Merge into the last point until it covers as much time as the others.
         points = points is [.., var last] && last.Length < points[0].Length
             ? points.SetItem(points.Length - 1, last.With(next))
             : points.Add(next);
@@ -100,7 +100,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The server stops.
+            // The server is stopping.
         }
     }
 

@@ -10,22 +10,23 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Finds out how the storage nodes are.</summary>
+/// <summary>Probes the health of the storage nodes.</summary>
 public interface INodeProbe
 {
-    /// <summary>Asks all members of the committee.</summary>
+    /// <summary>Probes all members of the committee.</summary>
     Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation);
 }
 
 /// <summary>
-/// Asks the storage nodes of the committee whether they answer, by HTTP as readers do, and those of this cluster how they are.
+/// Probes the committee's storage nodes over HTTP, as readers would reach them. It also fetches detailed reports from the nodes in this
+/// cluster.
 /// </summary>
 public sealed class NodeProbe(
     CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 
-    // A report asks every shard of a node; one that repairs is asked every time.
+    // A report queries every shard of a node, so reports are cached. A node that is repairing is queried on every probe.
     private static readonly TimeSpan BetweenReports = TimeSpan.FromSeconds(10);
 
     private ImmutableDictionary<ObjectId, NodeSign> _last = ImmutableDictionary<ObjectId, NodeSign>.Empty;
@@ -36,7 +37,7 @@ public sealed class NodeProbe(
     internal OutageLog? Outages { get; set; }
 
     /// <summary>
-    /// Probes all nodes at once. A node that does not answer within three seconds counts as down. Reports are fetched less often, and
+    /// Probes all nodes concurrently. A node that does not respond within three seconds counts as down. Reports are fetched less often, and
     /// whenever a node has just come back.
     /// </summary>
     public async Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation)
@@ -68,7 +69,7 @@ public sealed class NodeProbe(
             times = times.With(clock.Underlying.GetElapsedTime(start));
             Outages?.Answered(member.Name);
         }
-        // Whatever the cause, a node without a valid answer counts as down.
+        // A node without a valid response counts as down, regardless of the cause.
         catch (Exception failure)
         {
             if (!caller.IsCancellationRequested)
@@ -93,7 +94,7 @@ public sealed class NodeProbe(
         catch (Exception unknown)
             when (unknown is NodeUnavailableException or NotSupportedException or OperationCanceledException || LostActor.IsLost(unknown))
         {
-            // It is stopping, or too busy to report in time.
+            // The node is stopping, or is too busy to report in time.
             return new NodeSign(Answers: true);
         }
     }

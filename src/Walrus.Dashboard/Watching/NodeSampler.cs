@@ -5,12 +5,12 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>A storage node in one interval of the charts.</summary>
-/// <param name="Probes">How often it was sampled.</param>
-/// <param name="Answers">How often it was up.</param>
-/// <param name="Latency">Its response times.</param>
-/// <param name="Disk">The bytes on its disk; null if it does not report them.</param>
-/// <param name="Backlog">The most blobs that it had to repair; null if it does not report them.</param>
+/// <summary>A storage node's measurements in one chart interval.</summary>
+/// <param name="Probes">The number of samples.</param>
+/// <param name="Answers">The number of samples in which the node was up.</param>
+/// <param name="Latency">The node's response times.</param>
+/// <param name="Disk">The node's disk usage in bytes, or null if it is not reported.</param>
+/// <param name="Backlog">The maximum number of blobs that the node had to repair, or null if it is not reported.</param>
 internal sealed record NodePoint(int Probes, int Answers, RequestTotal Latency, long? Disk, int? Backlog)
 {
     public static NodePoint Of(NodeSign sign) => new(
@@ -21,7 +21,7 @@ internal sealed record NodePoint(int Probes, int Answers, RequestTotal Latency, 
         Probes + next.Probes, Answers + next.Answers, Latency + next.Latency, next.Disk ?? Disk, new[] { Backlog, next.Backlog }.Max());
 }
 
-/// <summary>Supplies the charts with node data. It reuses the probes that viewers cause, and otherwise probes once a minute.</summary>
+/// <summary>Provides node data for the charts. It reuses the probes that run for viewers, and otherwise probes once a minute.</summary>
 internal sealed partial class NodeSampler(INodeProbe probe, NetworkClock clock, ILogger<NodeSampler> logger)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
@@ -31,7 +31,7 @@ internal sealed partial class NodeSampler(INodeProbe probe, NetworkClock clock, 
     public void Observe(ImmutableDictionary<ObjectId, NodeSign>? signs) => _last = new Sample(
         signs?.ToImmutableDictionary(static sign => sign.Key, static sign => NodePoint.Of(sign.Value)), clock.Underlying.GetTimestamp());
 
-    /// <summary>The nodes as last seen; null before the first probe, and after a failed one.</summary>
+    /// <summary>Returns the latest node data, or null before the first probe and after a failed one.</summary>
     public async Task<ImmutableDictionary<ObjectId, NodePoint>?> SampleAsync(CancellationToken cancellationToken)
     {
         try

@@ -3,17 +3,17 @@ using Walrus.Grains.Contracts.Nodes;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>The result of the latest probe of a storage node.</summary>
-/// <param name="Answers">Whether it answered readers and writers.</param>
-/// <param name="Report">How it is; null when it does not say, as a node of another cluster.</param>
-/// <param name="Scrub">How far it is in reading over what it holds; null when it does not say.</param>
+/// <param name="Answers">Whether the node responded at the endpoint that readers and writers use.</param>
+/// <param name="Report">The node's detailed report, or null if it provides none, as with a node of another cluster.</param>
+/// <param name="Scrub">The progress of the node's scrub, or null if it is not reported.</param>
 public sealed record NodeSign(bool Answers, NodeReport? Report = null, ScrubState? Scrub = null)
 {
-    /// <summary>How long its last answers took; null when it gave none.</summary>
+    /// <summary>The node's recent response times, or null if it did not respond.</summary>
     public AnswerTimes? Times { get; init; }
 
-    /// <summary>What keeps it from voting or from taking uploads, named as in <c>/health</c>.</summary>
+    /// <summary>The problems that prevent the node from voting or accepting uploads, named as in <c>/health</c>.</summary>
     internal string[] Problems { get; init; } = [];
 
-    /// <summary>How many of its shards lack data.</summary>
+    /// <summary>The number of the node's shards that are missing data.</summary>
     internal int IncompleteShards { get; init; }
 }

@@ -3,13 +3,13 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>An epoch that has ended, as its last events tell it.</summary>
-/// <param name="Rewards">What became of its bucket.</param>
-/// <param name="Challenge">What its storage challenge found; null if none was held.</param>
-/// <param name="Ended">When it ended; null when the block is not at hand.</param>
+/// <summary>An epoch that has ended, reconstructed from its final events.</summary>
+/// <param name="Rewards">How the epoch's revenue was distributed.</param>
+/// <param name="Challenge">The result of the epoch's storage challenge, or null if none was held.</param>
+/// <param name="Ended">The time when the epoch ended, or null if its block is not available.</param>
 public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Challenge, DateTimeOffset? Ended)
 {
-    /// <summary>Its number.</summary>
+    /// <summary>The epoch number.</summary>
     public uint Number => Rewards.Epoch.Value;
 }
 
@@ -17,18 +17,18 @@ public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Chall
 /// <param name="Epochs">Epochs that have ended, newest first.</param>
 public sealed record EpochHistory(ImmutableArray<PastEpoch> Epochs)
 {
-    /// <summary>Before anything was read.</summary>
+    /// <summary>An empty history.</summary>
     public static readonly EpochHistory Empty = new([]);
 
-    /// <summary>Storage challenges, newest first; that of the present epoch included.</summary>
+    /// <summary>The storage challenges, newest first, including that of the current epoch.</summary>
     public ImmutableArray<ChallengeStory> Challenges { get; init; } = [];
 
-    /// <summary>Where figures changed last.</summary>
+    /// <summary>The blocks in which the figures last changed.</summary>
     public FigureTrail Trail { get; init; } = FigureTrail.Empty;
 
-    /// <summary>The epoch of this number, if it is known.</summary>
+    /// <summary>Returns the epoch with this number, or null if it is not known.</summary>
     public PastEpoch? Find(uint number) => Epochs.FirstOrDefault(epoch => epoch.Number == number);
 
-    /// <summary>The storage challenge of the epoch of this number; null if nothing happened in it, or nothing is known.</summary>
+    /// <summary>Returns an epoch's storage challenge, or null if it has no known events.</summary>
     public ChallengeStory? FindChallenge(uint epoch) => Challenges.FirstOrDefault(challenge => challenge.Epoch == epoch);
 }

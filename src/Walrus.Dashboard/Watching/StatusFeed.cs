@@ -4,7 +4,9 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>The cluster's status for all viewers. It is refreshed in the background, so a silent process delays no page.</summary>
+/// <summary>
+/// Caches the cluster's status for all viewers. It refreshes in the background, so an unresponsive process does not delay pages.
+/// </summary>
 internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
@@ -14,7 +16,7 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
     private NetworkStatusBody? _last;
     private long? _started;
 
-    /// <summary>The latest status; null if there is none yet.</summary>
+    /// <summary>Returns the latest status, or null if there is none yet.</summary>
     public async Task<NetworkStatusBody?> ReadAsync()
     {
         if (_running is null && (_started is not { } started || time.GetElapsedTime(started) >= Period))

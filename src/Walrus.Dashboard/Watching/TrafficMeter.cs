@@ -4,29 +4,29 @@ using Walrus.Client.Watching;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Blobs and S3 objects read and stored a second through this process.</summary>
-/// <param name="Reads">Reads a second.</param>
-/// <param name="Writes">Stores a second.</param>
+/// <summary>The rates at which this process reads and stores blobs and S3 objects.</summary>
+/// <param name="Reads">The number of reads per second.</param>
+/// <param name="Writes">The number of stores per second.</param>
 public sealed record Traffic(double Reads, double Writes);
 
-/// <summary>Requests that were answered well.</summary>
-/// <param name="Count">How many.</param>
-/// <param name="Seconds">How long all of them took together.</param>
+/// <summary>The count and total duration of successful requests.</summary>
+/// <param name="Count">The number of requests.</param>
+/// <param name="Seconds">The total duration in seconds.</param>
 public readonly record struct RequestTotal(long Count, double Seconds)
 {
-    /// <summary>Time that one took on average; null without any.</summary>
+    /// <summary>The average duration, or null if there were no requests.</summary>
     public TimeSpan? Average => Count > 0 ? TimeSpan.FromSeconds(Seconds / Count) : null;
 
-    /// <summary>Both together.</summary>
+    /// <summary>Adds two totals.</summary>
     public static RequestTotal operator +(RequestTotal one, RequestTotal other) =>
         new(one.Count + other.Count, one.Seconds + other.Seconds);
 
-    /// <summary>The difference from an earlier reading.</summary>
+    /// <summary>Subtracts an earlier total.</summary>
     public static RequestTotal operator -(RequestTotal one, RequestTotal before) =>
         new(one.Count - before.Count, one.Seconds - before.Seconds);
 }
 
-/// <summary>Requests to S3, and the errors of the gateway and S3 together.</summary>
+/// <summary>The number of S3 requests, and the combined error counts of the gateway and S3.</summary>
 internal readonly record struct RequestCounts(long S3, long ClientErrors, long ServerErrors)
 {
     public static RequestCounts operator +(RequestCounts one, RequestCounts other) =>
@@ -36,7 +36,7 @@ internal readonly record struct RequestCounts(long S3, long ClientErrors, long S
 /// <summary>Requests of one kind that failed with a server error.</summary>
 internal sealed record RequestFailure(string Request, long Count);
 
-/// <summary>The requests of an interval. <c>S3</c> has those that read or write objects, whatever their result.</summary>
+/// <summary>The requests in an interval. <c>S3</c> covers the requests that read or write objects, regardless of their result.</summary>
 internal sealed record TrafficIncrease(
     RequestTotal Reads, RequestTotal Stores, RequestTotal S3, RequestCounts Counts, ImmutableArray<RequestFailure> Failures);
 
@@ -63,9 +63,9 @@ public sealed class TrafficMeter : IDisposable
     private bool _hasGateway;
     private bool _hasS3;
 
-    /// <summary>Begins to listen.</summary>
-    /// <param name="meters">The process's own, which tells its instruments from those of others.</param>
-    /// <param name="time">Measures seconds.</param>
+    /// <summary>Starts listening.</summary>
+    /// <param name="meters">The process's meter factory, which distinguishes its instruments from those of other hosts.</param>
+    /// <param name="time">The clock.</param>
     public TrafficMeter(IMeterFactory meters, TimeProvider time)
     {
         _time = time;
@@ -84,10 +84,10 @@ public sealed class TrafficMeter : IDisposable
         _samples.Enqueue((_time.GetTimestamp(), 0, 0));
     }
 
-    /// <summary>Whether a gateway of this process counts.</summary>
+    /// <summary>Whether a gateway in this process publishes metrics.</summary>
     public bool HasGateway => _hasGateway;
 
-    /// <summary>All reads and stores since it listens.</summary>
+    /// <summary>The totals of all reads and stores since listening started.</summary>
     public (RequestTotal Reads, RequestTotal Stores) Totals
     {
         get
@@ -98,7 +98,8 @@ public sealed class TrafficMeter : IDisposable
     }
 
     /// <summary>
-    /// The traffic of the last ten seconds, or since it listens; null without a gateway or S3, and in the first second.
+    /// Returns the traffic over the last ten seconds, or since listening started. Returns null during the first second, and if there is no
+    /// gateway or S3.
     /// </summary>
     public Traffic? Read()
     {
@@ -119,7 +120,7 @@ public sealed class TrafficMeter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
 
-    /// <summary>The requests since the last call.</summary>
+    /// <summary>Returns the requests since the last call.</summary>
     internal TrafficIncrease TakeIncrease()
     {
         lock (_lock)

@@ -5,14 +5,14 @@ namespace Walrus.Dashboard.Buckets.Files;
 internal enum FolderColumn { Name, Size, Modified }
 
 /// <summary>
-/// The entries of a folder. S3 lists by name only, so the dashboard reads several pages to sort and filter them itself. A larger folder
-/// continues behind the key <c>Next</c>.
+/// The entries of a folder. S3 lists only in name order, so the dashboard reads several pages and sorts and filters them itself. A larger
+/// folder continues after the key <c>Next</c>.
 /// </summary>
 internal sealed record FolderListing(string Prefix, BucketEntry[] Entries, string? Next)
 {
     private const int MaxPages = 5;
 
-    /// <summary>Lists the names that start with <paramref name="start"/>, behind the key <paramref name="after"/>.</summary>
+    /// <summary>Lists the names that start with <paramref name="start"/> and follow the key <paramref name="after"/>.</summary>
     public static async Task<FolderListing> ReadAsync(
         BucketClient bucket, string prefix, string start, string? after, bool hasDeleted, CancellationToken cancellationToken)
     {

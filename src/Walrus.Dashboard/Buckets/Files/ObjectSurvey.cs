@@ -6,10 +6,10 @@ using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets.Files;
 
-/// <summary>The safety of an object as a badge and a sentence, with the blob that it is about.</summary>
+/// <summary>An object's health as a badge label and an explanation, with the blob that they describe.</summary>
 internal sealed record ObjectSafety(Level Level, string Label, string Explanation, BlobId? Blob = null)
 {
-    /// <summary>"Any 4" counts the nodes with the fewest shards.</summary>
+    /// <summary>Describes a blob's health. The number of nodes needed to rebuild it assumes the nodes with the fewest shards.</summary>
     public static ObjectSafety Of(BlobId blob, IReadOnlyList<NodeSlivers> nodes, int shardsToRead)
     {
         int holders = nodes.Count(static node => node.Present?.Length == node.Shards.Length), shards = 0;
@@ -23,7 +23,7 @@ internal sealed record ObjectSafety(Level Level, string Label, string Explanatio
     public static int CountPresent(IEnumerable<NodeSlivers> nodes) => nodes.Sum(static node => node.Present?.Length ?? 0);
 }
 
-/// <summary>Asks the nodes about the objects that one viewer sees. Files of the same quilt share one survey.</summary>
+/// <summary>Queries the nodes about the objects that one viewer sees. Files in the same quilt share one query.</summary>
 internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : IDisposable
 {
     private const int MaxBlobs = 16, ObjectsAtOnce = 4;
@@ -38,7 +38,7 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
     private string? _moment;
 
     /// <summary>
-    /// The object is as safe as its weakest blob. Answers of the nodes are reused while <paramref name="moment"/> stays the same.
+    /// Returns the health of an object's weakest blob. The nodes' responses are reused until <paramref name="moment"/> changes.
     /// </summary>
     public async Task<ObjectSafety> AskAsync(
         string bucket, string key, string? version, int shardsToRead, string moment, CancellationToken cancellationToken)

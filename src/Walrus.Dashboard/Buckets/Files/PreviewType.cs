@@ -6,7 +6,8 @@ namespace Walrus.Dashboard.Buckets.Files;
 internal enum PreviewKind { Other, Picture, Video, Audio, Pdf }
 
 /// <summary>
-/// The way a browser can show a file. A preview's link forces <c>MediaType</c>, so a stored web page never runs, whatever its name.
+/// Describes how a browser can preview a file. The preview link forces <c>MediaType</c>, so a stored web page never runs, regardless of its
+/// name.
 /// </summary>
 internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
 {
@@ -15,7 +16,7 @@ internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
         Mappings = { [".avif"] = "image/avif", [".flac"] = "audio/flac", [".ogg"] = "audio/ogg", [".opus"] = "audio/ogg" },
     };
 
-    /// <summary>The stored type decides. Many tools store none, and then the extension does.</summary>
+    /// <summary>Uses the stored content type, and falls back to the file extension because many tools store no type.</summary>
     public static PreviewType Of(string key, string? storedType = null)
     {
         string? type = storedType?.Split(';')[0].Trim().ToLowerInvariant();
@@ -32,6 +33,6 @@ internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
         return new PreviewType(kind, kind == PreviewKind.Other ? null : type);
     }
 
-    /// <summary>The start of a file as text; null if it is something else.</summary>
+    /// <summary>Decodes the start of a file as text. Returns null if it is not text.</summary>
     public static string? ReadText(byte[] start) => TextFile.TryDecodeStart(start, isWhole: false);
 }

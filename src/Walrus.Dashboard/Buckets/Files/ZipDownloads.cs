@@ -10,7 +10,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Dashboard.Buckets.Files;
 
-/// <summary>Streams files and folders to the browser as one ZIP archive, read with the viewer's key. A link works once.</summary>
+/// <summary>Streams files and folders to the browser as a ZIP archive, using the viewer's key. Each link can be used once.</summary>
 internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
 {
     private const string Route = "bucket-downloads", MissingList = "MISSING FILES.txt";
@@ -21,7 +21,7 @@ internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
         $"/{Route}/{{token}}",
         static (string token, HttpContext http) => http.RequestServices.GetRequiredService<ZipDownloads>().SendAsync(token, http));
 
-    /// <summary>The name of a file in the archive. It cannot lead out of the folder into which the archive is unpacked.</summary>
+    /// <summary>Returns a safe entry name that cannot escape the folder into which the archive is extracted.</summary>
     public static string ToEntryName(string path)
     {
         IEnumerable<string> segments = path.TrimEnd('/').Split('/')
@@ -81,7 +81,7 @@ internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
         http.Response.Headers.ContentDisposition = $"attachment; filename*=UTF-8''{Uri.EscapeDataString(download.Name)}.zip";
         try
         {
-            // Disposing writes the archive's directory. After a failure, that would make it look complete.
+            // Dispose only on success. Disposing writes the central directory, which would make a truncated archive look complete.
             ZipArchive archive = await ZipArchive.CreateAsync(
                 http.Response.BodyWriter.AsStream(), ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, http.RequestAborted);
             await WriteAsync(download, archive, http.RequestAborted);
@@ -99,7 +99,7 @@ internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
 
     private sealed record Download(BucketClient Bucket, string Prefix, string[] Keys)
     {
-        /// <summary>The name of the only entry, or else of the folder.</summary>
+        /// <summary>The archive's name, which is the name of the only entry or otherwise of the folder.</summary>
         public string Name =>
             (Keys is [string one] ? one : Prefix).Split('/').LastOrDefault(static part => part is not "")?.Visible() ?? Bucket.Name;
     }

@@ -6,13 +6,13 @@ namespace Walrus.Dashboard.Buckets.Settings;
 
 internal enum BucketAccess { Private, Download, DownloadAndList, Custom }
 
-/// <summary>The bucket policies that have a name in the settings.</summary>
+/// <summary>The predefined bucket policies that the settings page offers.</summary>
 internal static class AccessPolicy
 {
     private static readonly JsonSerializerOptions Readable =
         new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Null for a private bucket.</summary>
+    /// <summary>Creates the policy for an access level. Returns null for a private bucket.</summary>
     public static string? Create(BucketAccess access, string bucket)
     {
         IEnumerable<string> statements = GrantsOf(access, bucket).Select(static grant =>
@@ -20,7 +20,7 @@ internal static class AccessPolicy
         return access == BucketAccess.Private ? null : $$"""{"Version": "2012-10-17", "Statement": [{{string.Join(", ", statements)}}]}""";
     }
 
-    /// <summary>Recognizes a policy by what it grants, whichever tool has written it.</summary>
+    /// <summary>Classifies a policy by the access that it grants, regardless of which tool wrote it.</summary>
     public static BucketAccess Classify(string? policy, string bucket)
     {
         JsonNode[] statements = policy is null ? [] : Many(JsonNode.Parse(policy)?["Statement"]);

@@ -5,7 +5,7 @@ using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets.Settings;
 
-/// <summary>Lifecycle and CORS rules: from the fields of a form, and as sentences.</summary>
+/// <summary>Creates lifecycle and CORS rules from form fields, and describes existing rules in words.</summary>
 internal static class BucketRules
 {
     /// <exception cref="S3ClientException">The rule would do nothing.</exception>
@@ -25,7 +25,7 @@ internal static class BucketRules
         static XElement? After(string action, string field, int? count) => count is null ? null : new(action, new XElement(field, count));
     }
 
-    /// <summary>A page needs the ETag of each part to complete a multipart upload.</summary>
+    /// <summary>Creates a CORS rule. It exposes the ETag header, which a page needs to complete a multipart upload.</summary>
     /// <exception cref="S3ClientException">An origin is invalid.</exception>
     public static XElement CreateCors(string origins, bool mayWrite)
     {
