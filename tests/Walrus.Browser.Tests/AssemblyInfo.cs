@@ -1,6 +1,6 @@
 using Walrus.Browser.Tests;
 
-// They share one network, and stop its nodes.
+// Tests run sequentially, because they share one network and stop its nodes.
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 [assembly: AssemblyFixture(typeof(Browser))]
 [assembly: AssemblyFixture(typeof(Network))]

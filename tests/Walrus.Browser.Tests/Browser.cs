@@ -2,13 +2,13 @@ using Microsoft.Playwright;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Debian's chromium, one for all tests.</summary>
+/// <summary>A single instance of Debian's Chromium that all tests share.</summary>
 public sealed class Browser : IAsyncLifetime
 {
-    // The same engine without the toolbar, for which the full browser starts one more renderer with every window.
+    // The headless shell has the same engine but no toolbar, which in the full browser needs an extra renderer for every window.
     private const string Chromium = "/usr/bin/chromium-headless-shell";
 
-    // No services of its own, and no traffic but that of the pages.
+    // Disable the browser's background services, so that the only network traffic comes from the pages.
     private static readonly string[] Flags =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
@@ -33,14 +33,14 @@ public sealed class Browser : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    /// <summary>Opens a window of its own, with nothing remembered.</summary>
+    /// <summary>Opens a window in a new browser context that has no stored state.</summary>
     public async Task<Window> OpenAsync(
         Uri address, ColorScheme scheme = ColorScheme.Light, int width = 1440, int height = 900, bool forgivesNetwork = false)
     {
         IBrowserContext context = await _browser!.NewContextAsync(new()
         {
             BaseURL = address.ToString(),
-            // Tests have an authority of their own.
+            // The tests use their own certificate authority.
             IgnoreHTTPSErrors = address.Scheme == Uri.UriSchemeHttps,
             ColorScheme = scheme,
             ViewportSize = new() { Width = width, Height = height },

@@ -5,7 +5,9 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The page Buckets. It has its own server, so that S3's keepers add no blobs to the other tests' network.</summary>
+/// <summary>
+/// Tests the Buckets page. It uses its own server, so that S3's background jobs add no blobs to the other tests' network.
+/// </summary>
 public sealed class BucketTests(Browser browser, Network network) : BucketWindow(browser, network), IClassFixture<Network>
 {
     private const string OddFolder = "a//b/../c+d %2F&é", OddName = "<img src=x> é+%41 #?.txt";
@@ -107,7 +109,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         foreach ((int day, string text) in new[] { (1, "sun"), (2, ""), (10, "rain and wind") })
             await File.WriteAllTextAsync(Path.Combine(folder, $"day {day}.txt"), text);
 
-        // Only the browser's own protocol can drop a real folder.
+        // Dropping a real folder is possible only through the DevTools protocol.
         ICDPSession input = await Page.Context.NewCDPSessionAsync(Page);
         LocatorBoundingBoxResult zone = (await Page.Locator(".browser:has(input[multiple]:enabled)").BoundingBoxAsync())!;
         foreach (string type in (string[])["dragEnter", "dragOver", "drop"])
@@ -133,7 +135,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
     private async Task FollowNodesAsync()
     {
         byte[] photo = RandomNumberGenerator.GetBytes(300_000);
-        // An upload that stalls.
+        // Simulate an upload that stalls.
         await Page.RouteAsync(static url => url.Contains("stalled.jpg", StringComparison.Ordinal), static _ => { });
         await ChooseAsync("stalled.jpg", photo);
         await ExpectTextAsync("stalled.jpg: 0 B of 292 KiB sent");
@@ -187,7 +189,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         await ExpectTextAsync("harbour.jpg");
         await Expect(Page.Locator("[data-writable], input[type=file]")).ToHaveCountAsync(0);
 
-        // A second tab shares the sign-in, and its end.
+        // A second tab shares the session, and signing out there also signs out the first tab.
         IPage tab = await Page.Context.NewPageAsync();
         await tab.GotoAsync("buckets/family.photos");
         await Expect(tab.Locator("main")).ToContainTextAsync("harbour.jpg", Slow);

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The steps that the tests of the page Buckets share.</summary>
+/// <summary>The steps that are shared by the tests of the Buckets page.</summary>
 public abstract class BucketWindow(Browser browser, Network network) : IAsyncDisposable
 {
     protected static readonly LocatorAssertionsToContainTextOptions Slow = new() { Timeout = 60_000 };
@@ -21,7 +21,7 @@ public abstract class BucketWindow(Browser browser, Network network) : IAsyncDis
 
     protected Dictionary<string, string> Root => ReadVariables(File.ReadAllText(Path.Combine(network.Data, "s3.env")));
 
-    /// <summary>Another client with the root key.</summary>
+    /// <summary>A separate S3 client that uses the root key.</summary>
     private protected S3Client S3 => field ??=
         new(_connections, new Uri(Root["AWS_ENDPOINT_URL"]), Root["AWS_ACCESS_KEY_ID"], Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
 
@@ -44,7 +44,7 @@ public abstract class BucketWindow(Browser browser, Network network) : IAsyncDis
         await Window.GoAsync(path);
     }
 
-    /// <summary>The checks of <see cref="PageTests"/>, without loading the page again.</summary>
+    /// <summary>Runs the checks of <see cref="PageTests"/> without reloading the page.</summary>
     protected async Task InspectAsync(string name)
     {
         foreach ((string theme, int width) in new[] { ("light", 390), ("dark", 390), ("dark", 1440), ("light", 1440) })
@@ -73,7 +73,7 @@ public abstract class BucketWindow(Browser browser, Network network) : IAsyncDis
 
     protected Task SelectAsync(string name) => Page.GetByLabel($"Select {name}", new() { Exact = true }).CheckAsync();
 
-    /// <summary>Presses a button of the open dialog.</summary>
+    /// <summary>Clicks a button in the open dialog.</summary>
     protected Task AnswerAsync(string button) =>
         Page.Locator("dialog[open]").GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 

@@ -39,7 +39,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
         Assert.Contains("Stop node-2", await client.GetStringAsync(new Uri("/development", UriKind.Relative)), StringComparison.Ordinal);
     }
 
-    /// <summary>The buttons work over a connection of their own, which the proxy passes on as well.</summary>
+    /// <summary>The buttons use a separate WebSocket connection, which the proxy also forwards.</summary>
     [Fact]
     [Needs(Tool.Nginx)]
     public async Task A_browser_behind_a_proxy_follows_the_network_and_has_no_buttons()

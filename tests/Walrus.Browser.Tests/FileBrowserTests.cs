@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The rest of the file browser: previews, renaming, locks, settings and large folders.</summary>
+/// <summary>Tests the file browser's remaining features: previews, renaming, locks, settings and large folders.</summary>
 [Suite(Suite.Dashboard)]
 public sealed class FileBrowserTests(Browser browser, Network network) : BucketWindow(browser, network), IClassFixture<Network>
 {

@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>For people who use no mouse.</summary>
+/// <summary>Tests keyboard navigation.</summary>
 public sealed class KeyboardTests(Browser browser, Network network)
 {
     [Fact]

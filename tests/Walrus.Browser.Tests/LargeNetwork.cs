@@ -27,7 +27,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Browser.Tests;
 
 /// <summary>
-/// The dashboard of a network of 100 nodes, 1000 shards, and a hundred events for each blob, which exists only on its ledger.
+/// Serves the dashboard for a network of 100 nodes and 1000 shards, with a hundred events per blob. The network exists only on the ledger.
 /// </summary>
 internal sealed class LargeNetwork : IAsyncDisposable
 {
@@ -120,14 +120,14 @@ internal sealed class LargeNetwork : IAsyncDisposable
         _machine.Network, account.Address, (_machine.FindAccount(account.Address)?.Nonce ?? 0) + (ulong)later,
         _machine.Epoch.Plus(1), commands));
 
-    /// <summary>Transactions with an event for each command: the smallest amount is destroyed again and again.</summary>
+    /// <summary>Creates transactions that repeatedly burn 1 FROST, so that each command emits an event.</summary>
     private SignedTransaction[] Pay(Ed25519Account account) =>
     [
         .. Enumerable.Range(0, PaymentsPerBlock / PaymentsPerTransaction)
             .Select(number => Sign(account, Enumerable.Repeat(new BurnWal(1), PaymentsPerTransaction), later: number)),
     ];
 
-    /// <summary>Space, a blob in it, and the word of all nodes that they hold it.</summary>
+    /// <summary>Returns the commands that reserve space, register a blob in it, and certify the blob with all nodes as signers.</summary>
     private IEnumerable<Command> Store(int number)
     {
         Bytes32 root = new(Enumerable.Repeat((byte)0, 28).Concat(BitConverter.GetBytes(number)).ToArray());
@@ -172,7 +172,9 @@ internal sealed class LargeNetwork : IAsyncDisposable
         await _application.StartAsync();
     }
 
-    /// <summary>Nodes that confirm no blob as a whole, but have every sliver: whoever looks at one asks for all of them.</summary>
+    /// <summary>
+    /// Fake nodes that have every sliver but never confirm a whole blob, which forces a blob's page to query each sliver.
+    /// </summary>
     private sealed class FullNodes : HttpMessageHandler, IStorageNodeConnector
     {
         private const string Stored = """{"success":{"code":200,"data":"stored"}}""";
@@ -186,7 +188,7 @@ internal sealed class LargeNetwork : IAsyncDisposable
                     : new HttpResponseMessage(HttpStatusCode.NotFound));
     }
 
-    /// <summary>Certificates of ten thousand blobs would take minutes to sign; they are not what is looked at.</summary>
+    /// <summary>Accepts every signature. Signing ten thousand certificates would take minutes, and they are not under test.</summary>
     private sealed class Credulous : IAggregateVerifier
     {
         public bool IsSignedBy(

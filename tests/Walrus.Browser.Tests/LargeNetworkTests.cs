@@ -1,6 +1,6 @@
 namespace Walrus.Browser.Tests;
 
-/// <summary>Pages stay quick when the network is large. The figures are printed, for docs/reference/dashboard.md.</summary>
+/// <summary>Tests that pages stay fast on a large network. The measurements are printed for docs/reference/dashboard.md.</summary>
 public sealed class LargeNetworkTests(Browser browser)
 {
     private const double LargestViewerMb = 25;
@@ -21,13 +21,13 @@ public sealed class LargeNetworkTests(Browser browser)
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"A viewer takes {each:0.0} MB.");
-        // The heap is the whole process's, so it can shrink while viewers come.
+        // The heap belongs to the whole process, so it can shrink while viewers are added.
         Assert.True(each <= LargestViewerMb, $"A viewer takes {each:0.0} MB.");
     }
 
     /// <summary>
-    /// Megabytes that each further viewer of the longest page takes, when some are there already. Three batches, of which the middle one
-    /// counts: what tests before this one left behind may go while a batch comes.
+    /// Measures the megabytes that each additional viewer of the longest page uses. It returns the median of three batches, because memory
+    /// that earlier tests left behind may be freed during a batch.
     /// </summary>
     private async Task<double> MeasureViewerAsync(LargeNetwork network, int viewersPerBatch)
     {

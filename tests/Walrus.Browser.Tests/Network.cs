@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>A server with everything in it, whose dashboard lies below a path.</summary>
+/// <summary>A server with all roles, whose dashboard is served under a base path.</summary>
 public sealed class Network : IAsyncLifetime
 {
     private const string Banner = "dashboard ";
@@ -29,7 +29,7 @@ public sealed class Network : IAsyncLifetime
         _data.Dispose();
     }
 
-    /// <summary>Ends the server.</summary>
+    /// <summary>Stops the server.</summary>
     public async Task EndAsync()
     {
         await using ServerProcessHandle server = _server!;
@@ -37,29 +37,29 @@ public sealed class Network : IAsyncLifetime
         Assert.Equal(0, await server.TerminateAsync());
     }
 
-    /// <summary>Starts the server, again on the same ports and data.</summary>
+    /// <summary>Starts the server. A restart uses the same ports and data.</summary>
     public async Task StartAsync()
     {
         _server = await ServerProcessHandle.StartAsync(
             _ports, _data.Path, "--nodes", $"{Nodes}", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}",
             "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
-        // Its link is the first thing that the server says.
+        // The dashboard's URL is the first line that the server prints.
         string first = _server.Output.First();
         Assert.StartsWith(Banner, first, StringComparison.Ordinal);
         Dashboard = new Uri($"{first[Banner.Length..].Trim()}/");
     }
 
-    /// <summary>For a test that breaks something: disposing the result repairs it, so that a failure does not spread.</summary>
+    /// <summary>Returns an object that restores the network when it is disposed, so that a failed test does not affect others.</summary>
     public IAsyncDisposable RepairAfterwards() => new Repair(this);
 
     public Task StopNodeAsync(int index) => PostAsync($"/dev/v1/nodes/{index}/stop", "");
 
     public Task StartNodeAsync(int index) => PostAsync($"/dev/v1/nodes/{index}/start", "");
 
-    /// <summary>Makes a node fail, as the development controls name it.</summary>
+    /// <summary>Injects a fault into a node, using the fault's name in the development controls.</summary>
     public Task InjectAsync(int index, string fault) => PostAsync($"/dev/v1/nodes/{index}/faults", $$"""{"kind":"{{fault}}"}""");
 
-    /// <summary>Stores some blobs that are new.</summary>
+    /// <summary>Stores the given number of new blobs.</summary>
     public async Task StoreAsync(int count)
     {
         WalrusTestClient client = new(Gateway);

@@ -4,7 +4,8 @@ using Walrus.Client.Ledger;
 namespace Walrus.Browser.Tests;
 
 /// <summary>
-/// Every page in light and dark, on a desk and on a phone. With a folder in WALRUS_SCREENSHOTS, pictures of them are put there.
+/// Checks every page in light and dark mode, at desktop and phone widths. If WALRUS_SCREENSHOTS is set to a folder, screenshots are saved
+/// there.
 /// </summary>
 [Suite(Suite.Dashboard)]
 public sealed class PageTests(Browser browser, Network network)

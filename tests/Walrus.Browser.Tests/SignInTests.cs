@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Signing in to the dashboard, with a token and at an OpenID provider. Each test has its own server.</summary>
+/// <summary>Tests signing in to the dashboard with a token and through an OpenID provider. Each test has its own server.</summary>
 public sealed class SignInTests(Browser browser) : IDisposable
 {
     private const string Secret = "a secret of 25 characters";
@@ -130,7 +130,9 @@ public sealed class SignInTests(Browser browser) : IDisposable
         Assert.Equal("Healthy", await http.GetStringAsync("alive"));
     }
 
-    /// <summary>The dashboard calls S3 by its address, and the browser uploads to it by the certificate's name.</summary>
+    /// <summary>
+    /// Uploads a file. The dashboard calls S3 by its IP address, whereas the browser uses the host name in the certificate.
+    /// </summary>
     private async Task UseBucketsAsync(Window window)
     {
         IPage page = window.Page;

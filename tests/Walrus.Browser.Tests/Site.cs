@@ -4,10 +4,10 @@ using Walrus.Testing;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Every page of the dashboard, on a network where there is something to see.</summary>
+/// <summary>Lists every page of the dashboard, on a network that has data for each of them.</summary>
 internal static class Site
 {
-    /// <summary>Fills the network, and lists the pages with a short name each.</summary>
+    /// <summary>Populates the network, and returns the pages with a short name for each.</summary>
     public static async Task<(string Name, string Path)[]> FillAsync(Network network)
     {
         StoredBlob blob = await StoreAsync(network);
@@ -30,7 +30,7 @@ internal static class Site
         ];
     }
 
-    /// <summary>Some blobs and two epochs that have ended, the second with a storage challenge in which a node cheats.</summary>
+    /// <summary>Stores some blobs and completes two epochs. The second has a storage challenge in which one node cheats.</summary>
     private static async Task<StoredBlob> StoreAsync(Network network)
     {
         WalrusTestClient client = new(network.Gateway);
@@ -51,7 +51,7 @@ internal static class Site
         return last!;
     }
 
-    /// <summary>The newest transaction that can be found by its digest, and who sent it.</summary>
+    /// <summary>Returns the digest and the sender of the newest transaction.</summary>
     private static async Task<(string Digest, string Sender)> FindTransactionAsync(Network network, ulong height)
     {
         for (; ; height--)

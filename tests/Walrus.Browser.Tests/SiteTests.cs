@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Published pages, each at its own origin.</summary>
+/// <summary>Tests published pages, each at its own origin.</summary>
 public sealed class SiteTests(Browser browser, Network network)
 {
     private const string Threads = """
@@ -51,7 +51,7 @@ public sealed class SiteTests(Browser browser, Network network)
             Assert.Equal("TypeError", await window.Page.EvaluateAsync<string>(Read, url));
         Assert.Contains("FILE_NOT_FOUND", await window.Page.EvaluateAsync<string>(Read, "/dev/v1/s3"), StringComparison.Ordinal);
 
-        // Its cookies stay with its own host name, under which the dashboard does not answer.
+        // The page's cookies are limited to its own host name, and the dashboard rejects requests for that name.
         await window.Page.EvaluateAsync("for (const domain of ['localhost', '127.0.0.1']) document.cookie = `planted=1; domain=${domain}`");
         Assert.Empty(await window.Page.Context.CookiesAsync([network.Dashboard.AbsoluteUri, $"http://localhost:{network.Dashboard.Port}"]));
         Assert.Equal(421, (await window.Page.GotoAsync($"http://{intruder.Host}:{network.Dashboard.Port}/walrus/"))!.Status);

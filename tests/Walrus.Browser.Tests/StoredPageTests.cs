@@ -3,7 +3,9 @@ using Microsoft.Playwright;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>A stored page runs its scripts on the gateway's origin, in the browser of the server's owner.</summary>
+/// <summary>
+/// Tests what a stored page can access when its scripts run on the gateway's origin, in the browser of the server's owner.
+/// </summary>
 public sealed class StoredPageTests(Browser browser, Network network)
 {
     private const string Secret = "AWS_SECRET_ACCESS_KEY";

@@ -4,13 +4,13 @@ using Microsoft.Playwright;
 namespace Walrus.Browser.Tests;
 
 /// <summary>
-/// A window of the browser. What its pages complain about is kept: a script that fails, a file that is missing, a broken security policy.
+/// A browser window. It records the errors of its pages, such as script failures, missing files and security policy violations.
 /// </summary>
 public sealed class Window : IAsyncDisposable
 {
     private const string Accessibility = "artifacts/axe/node_modules/axe-core/axe.min.js";
 
-    // Rules of WCAG 2.1, levels A and AA, and good practice; what counts is serious and worse.
+    // This applies the WCAG 2.1 level A and AA rules and best practices. Only serious and critical violations count.
     private const string Judge = """
         async () => (await axe.run(document, { resultTypes: ['violations'] })).violations
           .filter(found => ['serious', 'critical'].includes(found.impact))
@@ -72,7 +72,7 @@ public sealed class Window : IAsyncDisposable
         }
         """;
 
-    /// <summary>The sign of a page that follows the network.</summary>
+    /// <summary>The selector of the indicator that a page is receiving live updates.</summary>
     public const string Live = ".live";
 
     private readonly IBrowserContext _context;
@@ -84,7 +84,7 @@ public sealed class Window : IAsyncDisposable
         page.PageError += (_, error) => _complaints.Enqueue(error);
         page.Console += (_, message) =>
         {
-            // That there is no such page is what the page says.
+            // Ignore errors about the page's own URL, because a "not found" page is expected to return 404.
             if (message.Type == "error" && !forgivesNetwork && !message.Location.StartsWith($"{page.Url}:", StringComparison.Ordinal))
                 _complaints.Enqueue(message.Text);
         };
@@ -94,52 +94,51 @@ public sealed class Window : IAsyncDisposable
 
     public IReadOnlyCollection<string> Complaints => _complaints;
 
-    /// <summary>Goes to a page and waits until its connection lives.</summary>
+    /// <summary>Navigates to a page and waits for its live connection.</summary>
     public async Task GoAsync(string path)
     {
-        // The dashboard may lie below a path itself.
+        // Use a relative path, because the dashboard may be served under a base path.
         await Page.GotoAsync(path.TrimStart('/'));
         await Page.WaitForSelectorAsync(Live);
     }
 
-    /// <summary>Waits until the page shows the network as of a block, or a later one.</summary>
+    /// <summary>Waits until the page shows the given block or a later one.</summary>
     public Task WaitForBlockAsync(ulong height) => Page.WaitForFunctionAsync(
         "height => Number(document.querySelector('footer')?.textContent.match(/block ([\\d,]+)/)?.[1].replaceAll(',', '')) >= height",
         (long)height, new() { PollingInterval = 100 });
 
-    /// <summary>What makes the page hard to use for some people.</summary>
+    /// <summary>Returns the page's accessibility violations.</summary>
     public async Task<string[]> FindBarriersAsync()
     {
         await Page.EvaluateAsync(await File.ReadAllTextAsync(Repository.Find(Accessibility)));
         return await Page.EvaluateAsync<string[]>(Judge);
     }
 
-    /// <summary>Milliseconds from the call of the page until something of it was seen.</summary>
+    /// <summary>Returns the time from navigation to the first contentful paint, in milliseconds.</summary>
     public Task<double> FirstPaintAsync() =>
         Page.EvaluateAsync<double>("() => performance.getEntriesByName('first-contentful-paint')[0].startTime");
 
-    /// <summary>How many pixels of the page lie outside the window, to its right.</summary>
+    /// <summary>Returns the number of pixels by which the page overflows the window horizontally.</summary>
     public Task<int> OverflowAsync() =>
         Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - document.documentElement.clientWidth");
 
     /// <summary>
-    /// Words that lie outside their card, or are hidden by an element around them; numbers that are broken in the middle; and words of
-    /// pictures that lie over each other.
+    /// Finds text that overflows its card or is clipped by an ancestor, numbers that wrap across lines, and diagram labels that overlap.
     /// </summary>
     public Task<string[]> FindCutsAsync() => Page.EvaluateAsync<string[]>(Measure);
 
-    /// <summary>How many pixels of what the window shows are green.</summary>
+    /// <summary>Returns the number of green pixels in the window.</summary>
     public async Task<int> CountGreenAsync()
     {
         string picture = Convert.ToBase64String(await Page.ScreenshotAsync());
-        // The page's own policy would not let it look.
+        // Decode the screenshot in a blank page, because this page's security policy would block it.
         IPage other = await _context.NewPageAsync();
         int green = await other.EvaluateAsync<int>(Greens, picture);
         await other.CloseAsync();
         return green;
     }
 
-    /// <summary>Gives something on the page another name, as if people had chosen it.</summary>
+    /// <summary>Replaces a name on the page, to simulate a name that a user has chosen.</summary>
     public Task RenameAsync(string from, string to) => Page.EvaluateAsync(
         """
         ([from, to]) => {

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The sample's network and chain, as others than its page reach them.</summary>
+/// <summary>Accesses the sample's network and chain directly, without going through its page.</summary>
 internal sealed class NftNetwork(JsonNode settings) : IDisposable
 {
     // The selectors of dropCount(), mint(uint256,bytes) and committees().
@@ -22,7 +22,7 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
 
     public async Task<JsonNode> GetAsync(string path) => await ReadAsync(await Gateway.GetAsync(new Uri(path, UriKind.Relative)));
 
-    /// <summary>Stores a permanent blob that nobody renews, and returns its id.</summary>
+    /// <summary>Stores a permanent blob that is never renewed, and returns its id.</summary>
     public async Task<string> StoreAsync()
     {
         using ByteArrayContent bytes = new(RandomNumberGenerator.GetBytes(100));
@@ -30,7 +30,7 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
         return $"{stored["newlyCreated"]!["blobObject"]!["blobId"]}";
     }
 
-    /// <summary>Moves the network's clock, and waits until the chain's has followed.</summary>
+    /// <summary>Advances the network's clock, and waits until the chain's clock has caught up.</summary>
     public async Task AdvanceAsync(int epochs)
     {
         await ReadAsync(await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { epochs }));
@@ -38,7 +38,7 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
         await Until("the chain's clock has followed", async () => await ChainTimeAsync() > now - 60);
     }
 
-    /// <summary>Adds half to a node's stake, which gives it more shards in the next committee.</summary>
+    /// <summary>Increases a node's stake by half, which gives it more shards in the next committee.</summary>
     public async Task StakeAsync(int node)
     {
         JsonNode member = (await GetAsync("/v1/ledger/info"))["committee"]!["members"]![node]!;

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The sample, started with its one command, from a package of this build.</summary>
+/// <summary>Starts the sample with its single command, using a package from this build.</summary>
 public sealed class NftSample : IAsyncLifetime
 {
     private const string Banner = "Open the collection: ", Version = "0.0.0-sample";
@@ -29,7 +29,7 @@ public sealed class NftSample : IAsyncLifetime
         await RunAsync("pack", "src/Walrus.Aspire.Hosting", "--output", feed, $"-p:PackageVersion={Version}");
         await File.WriteAllTextAsync(Path.Combine(feed, "version"), Version);
 
-        // A cache of its own, so that the package does not outlive the test.
+        // Use a separate package cache, so that the package does not outlive the test.
         (_environment["NUGET_PACKAGES"], _environment["NUGET_FALLBACK_PACKAGES"]) = (Path.Combine(_folder.Path, "cache"), machineCache);
         _environment["WalrusFeed"] = feed;
         foreach (string url in new[] { "ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL" })

@@ -99,7 +99,9 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
         Assert.InRange(await EtherAsync(page.Locator("#balance")), before - 0.003m, before);
     }
 
-    /// <summary>120 epochs, with a new committee after 30 and after 80. The clock waits for the keeper, as real time would.</summary>
+    /// <summary>
+    /// Advances 120 epochs, with committee changes after 30 and 80. Each step waits for the keeper, which would keep up in real time.
+    /// </summary>
     private async Task PassEpochsAsync(string[] images)
     {
         string proofs = $"/v1/evm/proofs?blobs={string.Join(',', images.Select(Path.GetFileName))}";

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>What real tools build, published with the command and read from the URLs that it prints.</summary>
+/// <summary>Publishes the output of real build tools with the CLI, and reads it from the URLs that the CLI prints.</summary>
 [Suite(Suite.Publishing), Needs(Tool.Nginx)]
 public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) : IClassFixture<ProxiedServer>
 {
@@ -60,7 +60,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
     }
 }
 
-/// <summary>A server with <c>--dev false</c>, behind the manual's nginx.</summary>
+/// <summary>A server with <c>--dev false</c>, behind nginx with the configuration from the manual.</summary>
 public sealed class ProxiedServer : IAsyncLifetime
 {
     private readonly DataFolder _folder = new();
@@ -69,7 +69,7 @@ public sealed class ProxiedServer : IAsyncLifetime
 
     private string Data => Path.Combine(_folder.Path, "data");
 
-    /// <summary>The code blocks of a page of the manual.</summary>
+    /// <summary>Returns the code blocks on a page of the manual.</summary>
     public static IEnumerable<string> CodeOf(string page, string language) =>
         Repository.Read(page).Split($"```{language}\n").Skip(1).Select(static rest => rest.Split("```")[0]);
 
@@ -78,12 +78,12 @@ public sealed class ProxiedServer : IAsyncLifetime
         _server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), Data, "--dev", "false", "--trusted-proxies", "127.0.0.1");
         IEnumerable<string> directives = CodeOf("docs/run/server.md", "nginx").First().Split('\n')
             .Where(static line => line.Contains(';', StringComparison.Ordinal) && !line.Contains("proxy_pass ", StringComparison.Ordinal));
-        // The workers may not write to the test's folder.
+        // nginx's workers cannot write to the test's folder.
         string location = string.Join('\n', directives.Append("proxy_max_temp_file_size 0;"));
         _nginx = await NginxServer.StartAsync(_server.Gateway.BaseAddress!, location);
     }
 
-    /// <summary>Requires that the command gives no warning, and that both URLs lead through the proxy.</summary>
+    /// <summary>Publishes a folder, and asserts that there are no warnings and that both URLs go through the proxy.</summary>
     public async Task<(Uri Url, Uri GatewayUrl)> PublishAsync(string folder, string site)
     {
         CommandRun run = await CommandRun.OfAsync(

@@ -80,7 +80,7 @@ public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)
         Assert.Single(found.Blocks);
     }
 
-    /// <summary>Writes blocks with so many transactions each. Every transaction has as many commands as it may.</summary>
+    /// <summary>Writes blocks with the given number of transactions. Each transaction has the maximum number of commands.</summary>
     private async Task<BlockSearch> FillAsync(MemoryLedgerJournal journal, ulong first, ulong last, Func<ulong, int> transactionsAt)
     {
         LedgerReplica replica = Live.Network.Services(0).GetRequiredService<LedgerReplica>();

@@ -7,10 +7,10 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Explorer;
 
-/// <summary>One record of every kind that the ledger has, with whatever its constructor takes.</summary>
+/// <summary>Creates one instance of every ledger record type, with placeholder constructor arguments.</summary>
 internal static class Samples
 {
-    /// <summary>A sample of each kind that derives from <typeparamref name="T"/>.</summary>
+    /// <summary>Returns a sample of each type that derives from <typeparamref name="T"/>.</summary>
     public static IEnumerable<T> Of<T>() => typeof(T).Assembly.GetTypes()
         .Where(static type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract)
         .Select(static type => (T)Create(type));
@@ -26,7 +26,7 @@ internal static class Samples
     {
         if (type == typeof(string))
             return "text";
-        // As many as a signature has.
+        // Byte arrays have the length of a signature.
         if (type == typeof(ReadOnlyMemory<byte>))
             return (ReadOnlyMemory<byte>)new byte[BlsSignature.Length];
         if (type == typeof(BlobAttributes))

@@ -6,7 +6,7 @@ using Walrus.Dashboard.Tests.Pages;
 
 namespace Walrus.Dashboard.Tests.Http;
 
-/// <summary>The dashboard behind a proxy that has it below a path.</summary>
+/// <summary>Tests the dashboard behind a proxy that serves it under a base path.</summary>
 public sealed class BasePathTests(LiveNetwork live)
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -36,7 +36,7 @@ public sealed class BasePathTests(LiveNetwork live)
     {
         await using WebApplication app = await StartAsync();
         HttpClient browser = app.GetTestClient();
-        // The first look at the network takes a moment, which pages of errors do not wait for.
+        // Load a page first, because the first view of the network takes a moment and error pages do not wait for it.
         await browser.GetStringAsync(new Uri("/walrus/nodes", UriKind.Relative), Test);
         using HttpRequestMessage request = new(HttpMethod.Get, "/walrus/some/where");
         request.Headers.Accept.ParseAdd("text/html");

@@ -20,7 +20,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(
             parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a.id");
-        // A quorum is enough; who came later is not in it.
+        // The certificate needs only a quorum, so nodes that confirmed later are not included.
         Assert.Matches("Confirmed by *([789]|10) nodes in epoch 1", page.Find("[aria-labelledby=proof]").TextContent);
         Assert.StartsWith("ledger/transactions/", page.Find("[aria-labelledby=proof] a.id").GetAttribute("href"), StringComparison.Ordinal);
     }

@@ -51,7 +51,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         string[] blobs = [.. page.FindAll("[aria-labelledby=then] tbody tr")
             .Single(static row => row.Children[0].TextContent == "Blobs").Children.Select(static cell => cell.TextContent)];
         Assert.Equal("0", blobs[1]);
-        // Other tests store in the same network.
+        // Other tests store blobs in the same network.
         Assert.InRange(int.Parse(blobs[2], CultureInfo.InvariantCulture), 1, int.MaxValue);
     }
 
@@ -119,7 +119,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         }
     }
 
-    /// <summary>The first block with a command of this kind.</summary>
+    /// <summary>Returns the first block that contains a command of this type.</summary>
     private async Task<Block> FindAsync<TCommand>() where TCommand : Command
     {
         Walrus.Grains.Ledger.LedgerArchive archive =

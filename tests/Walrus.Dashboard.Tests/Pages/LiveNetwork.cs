@@ -5,8 +5,8 @@ using Walrus.Testing;
 namespace Walrus.Dashboard.Tests.Pages;
 
 /// <summary>
-/// A network in this process, with a blob, an epoch that has ended, and a storage challenge that was held. All classes share one.
-/// A class that stops or wipes nodes takes it as a class fixture, and so gets its own.
+/// An in-process network with a blob, a completed epoch and a completed storage challenge. All test classes share one instance. A class
+/// that stops or wipes nodes uses it as a class fixture to get its own instance.
 /// </summary>
 public sealed class LiveNetwork : IAsyncLifetime
 {
@@ -14,7 +14,7 @@ public sealed class LiveNetwork : IAsyncLifetime
 
     public StoredBlob Blob { get; private set; } = null!;
 
-    /// <summary>A blob whose time is over.</summary>
+    /// <summary>A blob that has expired.</summary>
     public StoredBlob Ended { get; private set; } = null!;
 
     public async ValueTask InitializeAsync()

@@ -7,7 +7,7 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Tests.Pages;
 
-/// <summary>Shows pages of a live network as a viewer gets them.</summary>
+/// <summary>Renders the pages of a live network as a viewer would see them.</summary>
 public abstract class PageContext : BunitContext
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -24,10 +24,10 @@ public abstract class PageContext : BunitContext
 
     protected LiveNetwork Live { get; }
 
-    /// <summary>The network as it is now.</summary>
+    /// <summary>Returns the current view of the network.</summary>
     protected async Task<NetworkView> LookAsync() => await Services.GetRequiredService<NetworkWatch>().LookAsync().WaitAsync(Limit);
 
-    /// <summary>Shows a page, and waits until it has read what it wants.</summary>
+    /// <summary>Renders a page, and optionally waits for an element to appear.</summary>
     protected async Task<IRenderedComponent<TPage>> ShowAsync<TPage>(
         Action<ComponentParameterCollectionBuilder<TPage>>? parameters = null, string? until = null)
         where TPage : IComponent

@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Parts;
 
-/// <summary>The rounds of a storage challenge, and who disputes whom.</summary>
+/// <summary>Tests the components that show a storage challenge's rounds and disputes.</summary>
 public sealed class ChallengePartsTests : BunitContext
 {
     private readonly ChallengeBench _bench = new(nodes: 4, shards: 40);

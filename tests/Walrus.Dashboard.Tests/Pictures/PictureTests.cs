@@ -11,7 +11,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 
-/// <summary>What the pictures show, and what they say to those who do not see them.</summary>
+/// <summary>Tests what the diagrams draw, and their labels for screen readers.</summary>
 public sealed class PictureTests : BunitContext
 {
     private readonly TestLedger _ledger = new(nodes: 10, shards: 100, epochMs: 3_600_000);

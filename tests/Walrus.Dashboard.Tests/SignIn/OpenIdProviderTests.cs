@@ -11,7 +11,7 @@ using Walrus.Dashboard.Tests.Pages;
 
 namespace Walrus.Dashboard.Tests.SignIn;
 
-/// <summary>Signing in at providers that lack or refuse an optional part of OpenID Connect.</summary>
+/// <summary>Tests signing in through providers that omit or reject an optional part of OpenID Connect.</summary>
 public sealed class OpenIdProviderTests(LiveNetwork live) : IDisposable
 {
     private const string Secret = "0123456789abcdef";

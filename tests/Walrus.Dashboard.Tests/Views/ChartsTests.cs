@@ -120,7 +120,7 @@ public sealed class ChartsTests : BunitContext
         Assert.Equal("S3 PutObject, HTTP 503", errors.Find("tbody th").TextContent);
     }
 
-    /// <summary>Three reads a second until noon. The first node is down in every other sample.</summary>
+    /// <summary>Returns a moment with three reads per second until noon. The first node is down in every other sample.</summary>
     private NetworkMoment After(int samples) => _ledger.Take() with
     {
         HasGateway = true,

@@ -8,10 +8,10 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 
-/// <summary>Moments of a ledger whose clock tests move.</summary>
+/// <summary>Creates network snapshots from a test ledger with a manual clock.</summary>
 internal static class Moments
 {
-    /// <summary>Everything as the ledger has it now, while nodes with these numbers are away.</summary>
+    /// <summary>Takes a snapshot of the ledger's current state, with the given nodes marked as down.</summary>
     public static NetworkMoment Take(this TestLedger ledger, params int[] away)
     {
         HashSet<ObjectId> silent = [.. away.Select(ledger.IdOf)];
@@ -25,7 +25,7 @@ internal static class Moments
         };
     }
 
-    /// <summary>What the events say that the machine remembers.</summary>
+    /// <summary>Builds the history from the events that the ledger retains.</summary>
     private static EpochHistory Tell(LedgerMachine machine)
     {
         HistoryWriter writer = new();
@@ -34,7 +34,7 @@ internal static class Moments
         return writer.ToHistory(isWhole: true);
     }
 
-    /// <summary>The id of the node with this number.</summary>
+    /// <summary>Returns the id of the node with this index.</summary>
     public static ObjectId IdOf(this TestLedger ledger, int node) =>
         ledger.Machine.Nodes().Single((StorageNode item) => item.Name == $"node-{node}").Id;
 }

@@ -54,7 +54,7 @@ public sealed class NetworkWatchTests
         Task<string> AskAsync() => network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative));
     }
 
-    /// <summary>The services of a process, with itself as the probe.</summary>
+    /// <summary>A probe that can be made to fail. It also wraps the process's services to register itself as their probe.</summary>
     private sealed class BreakableProbe(IServiceProvider process) : INodeProbe, IServiceProvider
     {
         public bool IsBroken { get; set; }
@@ -66,7 +66,7 @@ public sealed class NetworkWatchTests
             : ActivatorUtilities.CreateInstance<NodeProbe>(process).AskAsync(cancellation);
     }
 
-    /// <summary>A viewer who waits for something to show.</summary>
+    /// <summary>A viewer that waits until the view meets a condition.</summary>
     private sealed class Signal : IDisposable
     {
         private readonly NetworkWatch _watch;
