@@ -8,7 +8,7 @@ namespace Walrus.Browser.Tests;
 public sealed class BlobTests(Browser browser, Network network)
 {
     [Fact]
-    public async Task A_file_is_stored_from_the_page_and_looked_into()
+    public async Task A_file_can_be_uploaded_and_previewed_from_the_page()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/blobs");
@@ -35,7 +35,7 @@ public sealed class BlobTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task A_token_goes_from_the_browser_to_the_gateway()
+    public async Task The_browser_sends_the_upload_token_to_the_gateway()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/blobs");

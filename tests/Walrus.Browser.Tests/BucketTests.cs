@@ -13,7 +13,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
     private const string OddFolder = "a//b/../c+d %2F&é", OddName = "<img src=x> é+%41 #?.txt";
 
     [Fact]
-    public async Task Files_are_uploaded_browsed_shared_and_deleted_with_the_rights_of_a_key()
+    public async Task Files_can_be_uploaded_browsed_shared_and_deleted_as_the_key_permits()
     {
         await OpenAsync("/buckets");
         await SignInAsync(new(Root) { ["AWS_SECRET_ACCESS_KEY"] = "wrong" });
@@ -40,7 +40,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
 
     [Theory, InlineData(390), InlineData(1440)]
     [Suite(Suite.Dashboard)]
-    public async Task A_folder_is_uploaded_previewed_restored_and_deleted_whatever_the_CORS_rules_say(int width)
+    public async Task A_folder_can_be_uploaded_previewed_restored_and_deleted_regardless_of_CORS_rules(int width)
     {
         string bucket = $"album-{width}", folder = Directory.CreateDirectory(Path.Combine(Server.Data, bucket, "trip")).FullName;
         File.Copy(Example("02-amber-dunes.webp"), Path.Combine(folder, "view.webp"));

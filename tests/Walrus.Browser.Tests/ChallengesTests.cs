@@ -9,7 +9,7 @@ public sealed class ChallengesTests(Browser browser, Network network)
 
     [Fact]
     [Suite(Suite.Dashboard)]
-    public async Task A_node_that_makes_up_answers_is_found_out_while_people_watch()
+    public async Task The_live_page_shows_that_a_node_with_fabricated_answers_is_refuted()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         await network.StoreAsync(3);

@@ -7,7 +7,7 @@ namespace Walrus.Browser.Tests;
 public sealed class DevelopmentTests(Browser browser, Network network)
 {
     [Fact]
-    public async Task A_node_is_stopped_and_started_and_the_clock_moved()
+    public async Task The_page_can_stop_and_start_a_node_and_advance_the_clock()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         await using Window window = await browser.OpenAsync(network.Dashboard);
@@ -27,7 +27,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task Pages_of_others_have_no_buttons()
+    public async Task A_request_with_a_foreign_host_gets_no_control_buttons()
     {
         using HttpClient client = new() { BaseAddress = network.Dashboard };
         using HttpRequestMessage request = new(HttpMethod.Get, "/development");
@@ -42,7 +42,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
     /// <summary>The buttons use a separate WebSocket connection, which the proxy also forwards.</summary>
     [Fact]
     [Needs(Tool.Nginx)]
-    public async Task A_browser_behind_a_proxy_follows_the_network_and_has_no_buttons()
+    public async Task A_browser_behind_a_proxy_gets_live_updates_but_no_control_buttons()
     {
         await using NginxServer nginx = await NginxServer.StartAsync(
             network.Dashboard,

@@ -6,7 +6,7 @@ namespace Walrus.Browser.Tests;
 public sealed class EconomyTests(Browser browser, Network network)
 {
     [Fact]
-    public async Task A_stake_is_weighed_and_a_figure_followed_to_its_block()
+    public async Task The_calculator_evaluates_a_stake_and_a_figure_links_to_its_block()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/economy");

@@ -63,7 +63,7 @@ public sealed class FileBrowserTests(Browser browser, Network network) : BucketW
     }
 
     [Fact]
-    public async Task Renaming_keeps_who_may_read_and_replaces_nothing()
+    public async Task Renaming_preserves_access_rights_and_never_overwrites_files()
     {
         await S3.CreateBucketAsync(_bucket = "site", isPublic: true, CancellationToken.None);
         await PutAsync("old/open", [1]);
@@ -96,7 +96,7 @@ public sealed class FileBrowserTests(Browser browser, Network network) : BucketW
     }
 
     [Fact]
-    public async Task Settings_take_effect_and_a_deleted_file_comes_back()
+    public async Task Settings_take_effect_and_a_deleted_file_can_be_restored()
     {
         await StartAsync("website", "?view=settings");
         await Button("Turn on versioning").ClickAsync();

@@ -7,7 +7,7 @@ namespace Walrus.Browser.Tests;
 public sealed class KeyboardTests(Browser browser, Network network)
 {
     [Fact]
-    public async Task The_first_key_leads_into_the_page_and_not_through_the_menu()
+    public async Task The_first_tab_press_moves_into_the_content_and_skips_the_menu()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/nodes");
@@ -19,7 +19,7 @@ public sealed class KeyboardTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task Light_and_dark_are_switched_and_remembered()
+    public async Task The_theme_can_be_switched_and_is_remembered()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/");

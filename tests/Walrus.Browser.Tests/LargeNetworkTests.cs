@@ -7,7 +7,7 @@ public sealed class LargeNetworkTests(Browser browser)
 
     [Fact]
     [Suite(Suite.Dashboard)]
-    public async Task Every_page_paints_and_viewers_are_cheap_with_a_million_events()
+    public async Task With_a_million_events_every_page_renders_and_viewers_use_little_memory()
     {
         await using LargeNetwork network = await LargeNetwork.StartAsync(FreePorts.Take(), blobs: 10_000);
         double each = await MeasureViewerAsync(network, viewersPerBatch: 7);

@@ -7,7 +7,7 @@ namespace Walrus.Browser.Tests;
 public sealed class LedgerTests(Browser browser, Network network)
 {
     [Fact]
-    public async Task Somebody_finds_the_way_from_the_newest_block_to_the_past()
+    public async Task A_user_can_navigate_from_the_newest_block_to_a_past_state()
     {
         await network.StoreAsync(11);
         await using Window window = await browser.OpenAsync(network.Dashboard);
@@ -28,7 +28,7 @@ public sealed class LedgerTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task New_blocks_come_by_themselves()
+    public async Task New_blocks_appear_automatically()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/ledger");

@@ -19,7 +19,7 @@ public sealed class PageTests(Browser browser, Network network)
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
     [Fact]
-    public async Task Every_page_is_whole_and_accessible()
+    public async Task Every_page_is_accessible_and_has_no_clipped_content()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         (string Name, string Path)[] pages = await Site.FillAsync(network);
@@ -56,7 +56,7 @@ public sealed class PageTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task Every_page_follows_while_nodes_stop_a_challenge_runs_and_epochs_change()
+    public async Task Every_page_stays_live_through_node_failures_challenges_and_epoch_changes()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         (string Name, string Path)[] pages = await Site.FillAsync(network);

@@ -22,7 +22,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
     }
 
     [Fact]
-    public async Task A_link_signs_in_over_TLS_and_signing_out_ends_every_tab()
+    public async Task A_link_signs_in_over_TLS_and_signing_out_applies_to_every_tab()
     {
         TestAuthority authority = new();
         await using ServerProcessHandle server = await StartAsync(
@@ -60,7 +60,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
     [Fact]
     [Suite(Suite.Dashboard)]
     [Needs(Tool.OpenIdProvider)]
-    public async Task An_OpenID_provider_signs_in_those_with_the_claim()
+    public async Task OpenID_sign_in_admits_only_users_with_the_required_claim()
     {
         Uri dashboard = new($"http://127.0.0.1:{_port}/walrus/");
         int providerPort = FreePorts.Take();

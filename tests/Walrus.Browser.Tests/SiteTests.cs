@@ -30,7 +30,7 @@ public sealed class SiteTests(Browser browser, Network network)
         + "0a0d010b004100412afe1e02001a0b";
 
     [Fact]
-    public async Task A_page_reaches_neither_another_site_nor_the_dashboard_nor_the_controls()
+    public async Task A_page_cannot_access_another_site_the_dashboard_or_the_controls()
     {
         using WalrusClient walrus = new(network.Gateway);
         Uri victim = await PublishAsync(walrus, "victim"), intruder = await PublishAsync(walrus, "intruder");
@@ -73,7 +73,7 @@ public sealed class SiteTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task The_sample_site_shows_its_network_and_leads_to_a_listing()
+    public async Task The_sample_site_shows_its_network_and_links_to_a_listing()
     {
         using WalrusClient walrus = new(network.Gateway);
         var published = await walrus.Collections.PublishAsync(Path.Combine(Repository.Root, "samples", "Welcome"));

@@ -26,7 +26,7 @@ public sealed class StoredPageTests(Browser browser, Network network)
         """;
 
     [Theory, InlineData("127.0.0.1"), InlineData("localhost"), InlineData("[::ffff:127.0.0.1]")]
-    public async Task It_gets_no_key_and_no_controls(string host)
+    public async Task A_stored_page_cannot_access_the_S3_key_or_the_controls(string host)
     {
         await using Window window = await OpenAsync(host);
 
@@ -37,7 +37,7 @@ public sealed class StoredPageTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task It_cannot_read_the_key_that_the_owner_has_opened()
+    public async Task A_stored_page_cannot_read_a_key_that_the_owner_opened_in_another_tab()
     {
         await using Window window = await OpenAsync("127.0.0.1");
         IPage tab = await window.Page.RunAndWaitForPopupAsync(() => window.Page.EvaluateAsync("() => { window.tab = open('/status'); }"));

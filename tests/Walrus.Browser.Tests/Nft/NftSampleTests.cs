@@ -75,7 +75,7 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
     }
 
     [Fact]
-    public async Task Another_browser_is_told_what_is_missing_and_takes_the_money_back_after_the_deadline()
+    public async Task A_second_browser_sees_the_missing_uploads_and_gets_a_refund_after_the_deadline()
     {
         await using Window first = await OpenAsync();
         decimal before = await EtherAsync(first.Page.Locator("#balance"));

@@ -45,7 +45,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
     }
 
     [Fact, Needs(Tool.Datasets)]
-    public async Task The_recipes_read_partitioned_Parquet_and_a_sparse_array_as_from_the_disk()
+    public async Task The_documented_recipes_read_partitioned_Parquet_and_a_sparse_array_correctly()
     {
         using DataFolder folder = new();
         string dataset = Path.Combine(folder.Path, "dataset");

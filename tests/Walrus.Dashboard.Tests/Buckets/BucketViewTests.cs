@@ -20,7 +20,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData(335ul, Level.Warning, "only 13 d 23 h")]
     [InlineData(336ul, Level.Good, "14 days")]
     [InlineData(ulong.MaxValue, Level.Good, "over 100 years")]
-    public void The_balance_warns_below_14_days(ulong? hours, Level level, string words)
+    public void A_balance_that_lasts_under_14_days_shows_a_warning(ulong? hours, Level level, string words)
     {
         BalanceOutlook outlook = BalanceOutlook.Of(
             new S3StatusBody(Key: null!, "", Balance: 1, CostPerEpoch: 1, hours, LastSnapshot: null, []), epochMs: 3_600_000);
@@ -32,7 +32,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData(7, Level.Good, "3/3 nodes")]
     [InlineData(1, Level.Warning, "2/3 nodes")]
     [InlineData(0, Level.Alarm, "2/3 nodes")]
-    public void Safety_counts_shards_and_not_just_nodes(int present, Level level, string label)
+    public void Object_health_counts_shards_and_not_just_nodes(int present, Level level, string label)
     {
         NodeSlivers[] nodes =
         [
@@ -45,7 +45,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public void Browsers_get_the_public_address_or_their_own_host()
+    public void Browsers_reach_S3_at_the_public_URL_or_at_the_dashboard_host()
     {
         Uri inside = new("http://127.0.0.1:9"), outside = new("https://s3.example");
         S3Location local = new() { FindLocal = () => inside }, proxied = local with { PublicUrl = outside };
@@ -59,7 +59,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData(null, null, "--s3-url")]
     [InlineData(null, "it needs PostgreSQL", "S3 is off: it needs PostgreSQL.")]
     [InlineData("https://s3.example", null, "could read your key")]
-    public async Task The_page_says_why_it_has_no_sign_in(string? url, string? obstacle, string words)
+    public async Task The_page_explains_why_sign_in_is_unavailable(string? url, string? obstacle, string words)
     {
         Use(new DashboardOptions(GatewayPort: null)
         {
@@ -72,7 +72,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_dashboard_without_S3_signs_in_at_the_named_one_and_shows_the_account_to_fund()
+    public async Task A_dashboard_without_local_S3_signs_in_remotely_and_shows_the_account_to_fund()
     {
         // The shared network funds its S3 account once another test has stored a file.
         await using WalrusNetwork unused = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });

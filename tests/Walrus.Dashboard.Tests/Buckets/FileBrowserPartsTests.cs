@@ -13,7 +13,7 @@ public sealed class FileBrowserPartsTests
     [InlineData("../../etc/x", "_/_/etc/x")]
     [InlineData("/a//x", "_/a/_/x")]
     [InlineData(@"C:\..\x", "C__.._x")]
-    public void An_entry_of_an_archive_stays_inside_it(string key, string name) => Assert.Equal(name, ZipDownloads.ToEntryName(key));
+    public void Zip_entry_names_cannot_escape_the_archive(string key, string name) => Assert.Equal(name, ZipDownloads.ToEntryName(key));
 
     [Theory]
     [InlineData("a.JPG", "binary/octet-stream", "image/jpeg")]
@@ -21,11 +21,11 @@ public sealed class FileBrowserPartsTests
     [InlineData("a.mp3", null, "audio/mpeg")]
     [InlineData("a.pdf", "text/html", null)]
     [InlineData("a.html", null, null)]
-    public void Only_media_load_in_the_browser(string key, string? stored, string? forced) =>
+    public void Only_media_types_are_previewed_in_the_browser(string key, string? stored, string? forced) =>
         Assert.Equal(forced, PreviewType.Of(key, stored).MediaType);
 
     [Fact]
-    public void Text_may_end_in_half_a_character()
+    public void A_text_preview_tolerates_a_truncated_last_character()
     {
         Assert.Equal("caf", PreviewType.ReadText("café"u8[..4].ToArray()));
         Assert.Null(PreviewType.ReadText([0xff, 0x41]));
@@ -37,7 +37,7 @@ public sealed class FileBrowserPartsTests
     [InlineData("""{"AWS": "someone"}""", "b/*", "", "Custom")]
     [InlineData("\"*\"", "b/public/*", "", "Custom")]
     [InlineData("\"*\"", "b/*", """, "Condition": {"Bool": {"aws:SecureTransport": true}}""", "Custom")]
-    public void A_policy_has_a_name_only_if_it_grants_exactly_that(string users, string resource, string more, string access)
+    public void A_policy_is_a_preset_only_if_its_grants_match_exactly(string users, string resource, string more, string access)
     {
         string statement = $$"""
             {"Effect": "Allow", "Principal": {{users}}, "Action": ["s3:GetObject"], "Resource": "arn:aws:s3:::{{resource}}"{{more}}}
@@ -46,7 +46,7 @@ public sealed class FileBrowserPartsTests
     }
 
     [Fact]
-    public void Rules_read_as_sentences_and_bad_ones_are_refused()
+    public void Rules_are_described_in_words_and_invalid_rules_are_rejected()
     {
         XElement rule = XElement.Parse("""
             <Rule><Status>Disabled</Status><Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>

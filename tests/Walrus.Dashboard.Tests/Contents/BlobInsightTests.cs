@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Tests.Contents;
 public sealed class BlobInsightTests
 {
     [Fact]
-    public void Text_that_was_cut_in_a_letter_is_text()
+    public void Text_that_is_truncated_inside_a_character_is_previewed_as_text()
     {
         byte[] text = Encoding.UTF8.GetBytes("Grüße");
         Assert.Equal(new BlobInsight.Text("Grüße", IsWhole: true), BlobInsight.Of(text, text.Length));
@@ -14,12 +14,12 @@ public sealed class BlobInsightTests
     }
 
     [Fact]
-    public void So_is_UTF_16() => Assert.All(
+    public void Text_is_previewed_in_every_Unicode_encoding() => Assert.All(
         SavedText.InEveryEncoding("Grüße"),
         static file => Assert.Equal(new BlobInsight.Text("Grüße", IsWhole: true), BlobInsight.Of(file, file.Length)));
 
     [Fact]
-    public void Pictures_are_known_by_their_first_bytes()
+    public void Images_are_recognized_by_their_first_bytes()
     {
         byte[] png = [0x89, (byte)'P', (byte)'N', (byte)'G', 13, 10, 26, 10];
         Assert.StartsWith(
@@ -28,5 +28,5 @@ public sealed class BlobInsightTests
     }
 
     [Fact]
-    public void Other_bytes_are_not_shown() => Assert.IsType<BlobInsight.Nothing>(BlobInsight.Of([1, 2, 0, 255], 4));
+    public void Binary_data_has_no_preview() => Assert.IsType<BlobInsight.Nothing>(BlobInsight.Of([1, 2, 0, 255], 4));
 }

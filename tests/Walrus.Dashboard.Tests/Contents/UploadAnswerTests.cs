@@ -9,14 +9,14 @@ public sealed class UploadAnswerTests
     [InlineData(400, """{"error":{"code":400,"message":"'epochs' is too large"}}""", "'epochs' is too large")]
     [InlineData(429, "try again later", "try again later")]
     [InlineData(502, "", "The gateway returned 502.")]
-    public void What_the_gateway_says_against_it_is_passed_on(int status, string body, string trouble) =>
+    public void A_failed_upload_reports_the_error_message(int status, string body, string trouble) =>
         Assert.Equal(new UploadAnswer(null, false, trouble), UploadAnswer.Read(status, body));
 
     [Theory]
     [InlineData(
         """{"newlyCreated":{"blobObject":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","storage":{"endEpoch":9}}}}""", false)]
     [InlineData("""{"alreadyCertified":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","endEpoch":9}}""", true)]
-    public void What_is_stored_has_an_end(string body, bool wasKnown)
+    public void A_successful_upload_reports_the_blob_id_and_end_epoch(string body, bool wasKnown)
     {
         UploadAnswer answer = UploadAnswer.Read(200, body);
         Assert.Equal((default(Core.Identifiers.BlobId), wasKnown, 9U), (answer.Blob!.Value, answer.WasKnown, answer.Ends!.Value));

@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Tests.Development;
 public sealed class FaultTests
 {
     [Fact]
-    public void They_are_those_of_the_development_controls() =>
+    public void The_fault_names_match_the_development_controls() =>
         Assert.Equal(
             NodeFault.Names.Order(StringComparer.Ordinal), Fault.All.Select(static fault => fault.Name).Order(StringComparer.Ordinal));
 }

@@ -17,7 +17,7 @@ public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)
     private BlockSearch Search => Services.GetRequiredService<BlockSearch>();
 
     [Fact]
-    public async Task Blocks_that_do_not_match_are_folded_into_runs()
+    public async Task Blocks_that_do_not_match_are_collapsed_into_ranges()
     {
         FoundBlocks found =
             await Search.FindAsync(9, static block => block.Header.Height is 2 or 4 or 5, known: null, CancellationToken.None);
@@ -28,7 +28,7 @@ public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_page_reads_only_new_blocks_and_hands_its_oldest_to_the_next_page()
+    public async Task A_refresh_reads_only_new_blocks_and_moves_the_oldest_to_the_next_page()
     {
         for (int i = 0; (await LookAsync()).Moment.Ledger.Head.Height < 25; i++)
             await Live.Network.Client.StoreAsync(new byte[] { (byte)i, 26 }, epochs: 1);
@@ -49,7 +49,7 @@ public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_search_that_meets_large_blocks_after_many_empty_ones_reads_only_a_few_of_them()
+    public async Task A_search_reads_only_a_few_large_blocks_after_many_empty_ones()
     {
         await using MemoryLedgerJournal journal = new();
         BlockSearch search = await FillAsync(journal, first: 1, last: 700, static height => height <= 350 ? 64 : 0);

@@ -10,7 +10,7 @@ public sealed class LedgerLookupTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void Whatever_the_ledger_names_is_found()
+    public void Every_kind_of_ledger_identifier_is_found()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         TransactionDigest digest = _ledger.Blocks[^1].Transactions[0].Digest;
@@ -27,7 +27,7 @@ public sealed class LedgerLookupTests
     [InlineData("")]
     [InlineData("-1")]
     [InlineData("<script>")]
-    public void Other_text_is_not(string text) => Assert.Null(Find(text));
+    public void Other_search_terms_return_null(string text) => Assert.Null(Find(text));
 
     private string? Find(string text) => LedgerLookup.Find(_ledger.Machine, text);
 }

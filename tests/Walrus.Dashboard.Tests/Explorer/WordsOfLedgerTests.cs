@@ -9,17 +9,17 @@ namespace Walrus.Dashboard.Tests.Explorer;
 public sealed class WordsOfLedgerTests
 {
     [Fact]
-    public void Every_command_has_words_of_its_own() =>
+    public void Every_command_has_a_specific_description() =>
         Assert.DoesNotContain(
             Samples.Of<Command>(), static command => CommandWords.Describe(command).ToString() == Names.Spaced(command.GetType().Name));
 
     [Fact]
-    public void Every_event_has_words_of_its_own() =>
+    public void Every_event_has_a_specific_description() =>
         Assert.DoesNotContain(
             Samples.Of<EventBody>(), static body => EventWords.Describe(body).ToString() == Names.Spaced(body.GetType().Name));
 
     [Fact]
-    public void Names_in_a_sentence_lead_somewhere()
+    public void Identifiers_in_a_description_become_links()
     {
         BlobId blob = Make.Blob(1, 1000);
         Phrase phrase = CommandWords.Describe(new RegisterBlob(Make.Id(7), blob, Make.Bytes(1), 1000, 1, Deletable: false));
@@ -30,5 +30,5 @@ public sealed class WordsOfLedgerTests
     [Theory]
     [InlineData("EInsufficientBalance", "insufficient balance")]
     [InlineData("ENameTaken", "name taken")]
-    public void Reasons_are_said_in_words(string reason, string words) => Assert.Equal(words, Names.OfReason(reason));
+    public void Reason_codes_are_converted_to_words(string reason, string words) => Assert.Equal(words, Names.OfReason(reason));
 }

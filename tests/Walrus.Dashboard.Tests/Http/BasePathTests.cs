@@ -12,7 +12,7 @@ public sealed class BasePathTests(LiveNetwork live)
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Pages_and_files_are_found_whether_or_not_the_proxy_cuts_its_path_off()
+    public async Task Pages_and_assets_are_served_whether_or_not_the_proxy_strips_the_base_path()
     {
         await using WebApplication app = await StartAsync();
         HttpClient browser = app.GetTestClient();
@@ -32,7 +32,7 @@ public sealed class BasePathTests(LiveNetwork live)
     }
 
     [Fact]
-    public async Task An_unknown_address_gets_a_page_that_says_so()
+    public async Task An_unknown_path_returns_the_not_found_page()
     {
         await using WebApplication app = await StartAsync();
         HttpClient browser = app.GetTestClient();

@@ -14,7 +14,7 @@ public sealed class BlobInsideTests(LiveNetwork live) : PageContext(live)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Text_is_shown_as_it_is()
+    public async Task Text_is_shown_verbatim()
     {
         BlobId blob = (await Live.Network.Client.StoreAsync("<b>bold</b>"u8.ToArray(), epochs: 3)).BlobId;
         IRenderedComponent<BlobInside> part = await OpenAsync(blob);
@@ -22,7 +22,7 @@ public sealed class BlobInsideTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_quilt_lists_its_files_and_gives_them_out()
+    public async Task The_files_of_a_quilt_are_listed_and_can_be_read()
     {
         Quilt quilt = Quilt.Build(
             new RedStuffParameters(10),

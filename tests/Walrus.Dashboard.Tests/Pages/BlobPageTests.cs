@@ -16,7 +16,7 @@ namespace Walrus.Dashboard.Tests.Pages;
 public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
 {
     [Fact]
-    public async Task The_certificate_leads_to_its_transaction()
+    public async Task The_certificate_links_to_its_transaction()
     {
         IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(
             parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a.id");
@@ -26,7 +26,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task It_names_its_owner_and_offers_its_id_for_copying()
+    public async Task The_page_shows_the_owner_and_has_copy_buttons_for_the_ids()
     {
         Address owner = Live.Network.Holder.Address;
         StoredBlob blob = await Live.Network.Client.StoreAsync("whose am I?"u8.ToArray(), epochs: 3, owner: owner);
@@ -39,7 +39,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Its_story_leads_to_the_blocks()
+    public async Task History_events_link_to_their_blocks()
     {
         IRenderedComponent<BlobPage> page =
             await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()));
@@ -52,7 +52,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Files_go_to_the_gateway()
+    public async Task The_upload_form_uses_the_gateway_URL()
     {
         IRenderedComponent<Blobs> page = await ShowAsync<Blobs>();
         Assert.Equal("http://localhost:31415", page.FindComponent<BlobUpload>().Instance.Gateway);
@@ -81,7 +81,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Lists_have_sizes_of_shared_blobs_and_find_files_in_quilts()
+    public async Task The_list_shows_the_sizes_of_shared_blobs_and_finds_files_in_quilts()
     {
         StoredFiles files = Services.GetRequiredService<StoredFiles>();
         string mark = $"{Guid.NewGuid()}";
@@ -119,7 +119,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task An_object_in_a_sentence_leads_to_its_blob()
+    public async Task An_object_in_a_description_links_to_its_blob()
     {
         Phrase phrase = $"certifies {Live.Blob.Object!.Value}";
         IRenderedComponent<Say> sentence = await ShowAsync<Say>(say => say.Add(it => it.Phrase, phrase));
@@ -137,7 +137,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_blob_whose_time_is_over_says_when_that_was()
+    public async Task An_expired_blob_shows_when_it_expired()
     {
         IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(
             parameters => parameters.Add(static page => page.Id, Live.Ended.BlobId.ToString()), until: ".empty h2");

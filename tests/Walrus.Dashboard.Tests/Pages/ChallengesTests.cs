@@ -22,7 +22,7 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task So_can_one_that_the_development_clock_has_passed()
+    public async Task A_challenge_that_the_development_clock_ran_through_can_be_verified()
     {
         CancellationToken stop = Xunit.TestContext.Current.CancellationToken;
         await using Stream json = await Live.Network.Gateway.GetStreamAsync("/v1/challenges/1", stop);
@@ -30,7 +30,7 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task An_epoch_to_come_has_none() =>
+    public async Task A_future_epoch_has_no_challenge() =>
         Assert.Contains(
             "has not started",
             (await ShowAsync<Challenges>(parameters => parameters.Add(static page => page.Number, 999))).Find("header").TextContent,

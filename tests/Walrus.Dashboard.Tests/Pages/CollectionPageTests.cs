@@ -9,7 +9,7 @@ namespace Walrus.Dashboard.Tests.Pages;
 public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
 {
     [Fact]
-    public async Task Sites_and_folders_are_listed_and_browsed_and_low_funds_stand_out()
+    public async Task Sites_and_folders_can_be_browsed_and_low_funds_are_flagged()
     {
         using WalrusAccount account = await Live.Network.CreateAccountAsync();
         using WalrusClient walrus = Live.Network.CreateClient(new() { Account = account });
@@ -30,7 +30,7 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Another_blob_is_not_shown_as_a_collection()
+    public async Task An_ordinary_blob_is_not_shown_as_a_collection()
     {
         IRenderedComponent<CollectionPage> page =
             await ShowAsync<CollectionPage>(parameters => parameters.Add(static page => page.Id, $"{Live.Blob.BlobId}"));

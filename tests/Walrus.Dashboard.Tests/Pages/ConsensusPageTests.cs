@@ -24,7 +24,7 @@ public sealed class ConsensusPageTests : BunitContext
         DoubleVotes: [new(_ledger.IdOf(2), "<b>node-2</b>", 1, 9, 0, "precommit", ["aa", "bb"])]);
 
     [Fact]
-    public void With_one_operator_it_is_one_sentence()
+    public void With_one_operator_the_page_shows_only_an_explanation()
     {
         IRenderedComponent<ConsensusPage> page = Show(_ledger.Take());
         Assert.StartsWith("One operator orders this ledger", page.Find("header p").TextContent, StringComparison.Ordinal);
@@ -32,7 +32,7 @@ public sealed class ConsensusPageTests : BunitContext
     }
 
     [Fact]
-    public void It_shows_proposers_voters_failed_rounds_and_evidence()
+    public void The_page_shows_proposers_voters_failed_rounds_and_evidence()
     {
         IRenderedComponent<ConsensusPage> page = Show(_ledger.Take() with { Consensus = Troubled });
 
@@ -48,7 +48,7 @@ public sealed class ConsensusPageTests : BunitContext
     }
 
     [Fact]
-    public void It_says_when_the_committee_cannot_decide()
+    public void The_page_reports_a_stalled_committee()
     {
         IRenderedComponent<ConsensusPage> page = Show(_ledger.Take() with { Consensus = Troubled with { IsStalled = true } });
         Assert.Contains("cannot decide block 12", page.Find("header p").TextContent, StringComparison.Ordinal);

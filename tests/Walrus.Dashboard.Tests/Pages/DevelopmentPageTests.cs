@@ -9,7 +9,7 @@ public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, i
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task A_node_is_stopped_and_fails_as_it_is_told()
+    public async Task The_page_can_stop_a_node_and_inject_a_fault()
     {
         IRenderedComponent<DevelopmentPage> page = await ShowAsync<DevelopmentPage>();
         await page.Find("button[aria-label='Stop node-7']").ClickAsync(new());
@@ -32,6 +32,6 @@ public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, i
 public sealed class DevelopmentPageOfOthersTests(LiveNetwork live) : PageContext(live)
 {
     [Fact]
-    public async Task Without_development_controls_there_is_no_button() =>
+    public async Task The_page_has_no_buttons_without_development_controls() =>
         Assert.Empty((await ShowAsync<DevelopmentPage>()).FindAll("button"));
 }

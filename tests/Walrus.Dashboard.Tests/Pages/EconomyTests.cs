@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Tests.Pages;
 public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
 {
     [Fact]
-    public async Task Figures_lead_to_the_blocks_that_changed_them()
+    public async Task Figures_link_to_the_blocks_that_changed_them()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.All(page.FindAll("a.source"), static link =>
@@ -15,7 +15,7 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_row_has_one_unit()
+    public async Task Amounts_in_the_same_row_use_the_same_unit()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.Equal(Enumerable.Repeat(" WAL", 5), page.FindAll(".figures b small").Select(static unit => unit.TextContent));
@@ -25,7 +25,7 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task The_calculator_answers_at_once_and_says_what_is_wrong()
+    public async Task The_calculator_shows_a_result_immediately_and_explains_invalid_input()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.Contains("Active from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);

@@ -17,7 +17,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task The_newest_blocks_come_first_and_lead_to_older_ones()
+    public async Task The_newest_blocks_are_listed_first_with_a_link_to_older_blocks()
     {
         for (int i = 0; (await LookAsync()).Moment.Ledger.Head.Height < 25; i++)
             await Live.Network.Client.StoreAsync(new byte[] { (byte)i, 25 }, epochs: 1);
@@ -30,7 +30,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_block_says_what_was_asked_and_what_changed()
+    public async Task A_block_page_shows_its_commands_and_events()
     {
         Block block = await FindAsync<CertifyBlob>();
         IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(
@@ -41,7 +41,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_past_block_shows_the_network_as_it_was()
+    public async Task A_block_page_can_show_the_network_state_at_that_block()
     {
         Block block = await FindAsync<CertifyBlob>();
         IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(
@@ -81,7 +81,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task An_account_lists_what_it_sent_and_received()
+    public async Task An_account_lists_its_sent_and_received_transactions()
     {
         Address stranger = Address.Parse($"0x{new string('7', 64)}");
         await Live.Network.Holder.PayAsync(stranger, 2_000_000_000);
@@ -101,7 +101,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Known_accounts_have_names_that_the_search_finds()
+    public async Task Known_accounts_can_be_searched_for_by_name()
     {
         IRenderedComponent<LedgerPage> page = await ShowAsync<LedgerPage>();
         IRenderedComponent<LedgerSearch> search = await ShowAsync<LedgerSearch>();

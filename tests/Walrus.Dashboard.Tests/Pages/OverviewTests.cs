@@ -28,7 +28,7 @@ public sealed class OverviewTests : BunitContext
     }
 
     [Fact]
-    public async Task Wiped_nodes_do_not_count_although_they_answer()
+    public async Task Wiped_nodes_do_not_count_as_holding_data_although_they_respond()
     {
         await using WalrusNetwork network = await StartAsync();
         await network.Client.StoreAsync(new byte[1000], epochs: 5);

@@ -9,7 +9,7 @@ public sealed class SliverMapTests(LiveNetwork live) : PageContext(live), IClass
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Every_node_says_what_it_holds()
+    public async Task The_map_shows_the_slivers_of_every_node()
     {
         IRenderedComponent<SliverMap> map = await OpenAsync();
         Assert.Contains("10 of 10 sliver pairs are present", map.Find("p").TextContent, StringComparison.Ordinal);
@@ -18,7 +18,7 @@ public sealed class SliverMapTests(LiveNetwork live) : PageContext(live), IClass
     }
 
     [Fact]
-    public async Task A_node_that_is_stopped_is_away()
+    public async Task A_stopped_node_is_shown_as_down()
     {
         await Live.Network.Nodes[6].StopAsync();
         try

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Tests.Pages;
 public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
 {
     [Fact]
-    public async Task It_shows_the_nodes_the_processes_and_the_funds()
+    public async Task The_page_shows_nodes_processes_and_funds()
     {
         IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
         Assert.Equal(10, page.FindAll("[aria-labelledby=storage] tbody tr").Count);
@@ -18,7 +18,7 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task It_has_the_warnings_about_shards()
+    public async Task The_page_shows_warnings_about_shards()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, Shards = 10, OpenNetwork = true });
         Services.AddParts(network.Services(0), new DashboardOptions(GatewayPort: 31415));

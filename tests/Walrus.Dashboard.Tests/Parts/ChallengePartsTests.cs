@@ -14,7 +14,7 @@ public sealed class ChallengePartsTests : BunitContext
     public ChallengePartsTests() => _bench.Store(5);
 
     [Fact]
-    public void A_round_goes_on_step_by_step()
+    public void A_round_card_marks_each_completed_step()
     {
         _bench.PauseFor(0);
         _bench.Ok(Node(0), _bench.Nonce(Node(0), 0));
@@ -29,7 +29,7 @@ public sealed class ChallengePartsTests : BunitContext
     }
 
     [Fact]
-    public void Disputes_stand_where_both_sides_meet()
+    public void The_dispute_table_has_a_cell_for_each_pair_of_nodes()
     {
         _bench.Hold(0);
         Assert.Contains("No answer is disputed", ShowDisputes().Markup, StringComparison.Ordinal);

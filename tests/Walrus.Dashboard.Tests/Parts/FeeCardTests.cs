@@ -14,14 +14,14 @@ public sealed class FeeCardTests : BunitContext
     private readonly TestLedger _ledger = new(Make.Genesis().With(GovernedParameter.CommitteeOrdering, 1));
 
     [Fact]
-    public void A_network_without_fees_shows_neither_them_nor_their_rules()
+    public void A_network_without_fees_shows_no_fees_or_fee_parameters()
     {
         Assert.Empty(Show().Markup.Trim());
         Assert.DoesNotContain(Rules.Of(LedgerFacts.Of(_ledger.Machine)), static rule => rule.Name == "Default maximum fee");
     }
 
     [Fact]
-    public void It_shows_the_fee_and_how_full_blocks_are()
+    public void The_card_shows_the_fee_and_block_utilization()
     {
         _ledger.SwitchOnOpenNetwork();
         for (int i = 0; i < 40; i++)
@@ -34,7 +34,7 @@ public sealed class FeeCardTests : BunitContext
     }
 
     [Fact]
-    public void A_transaction_that_only_uses_up_a_nonce_has_a_summary()
+    public void An_empty_transaction_has_a_summary()
     {
         Phrase summary = CommandWords.Summarize(_ledger.Sign(_ledger.Developer).Transaction);
 

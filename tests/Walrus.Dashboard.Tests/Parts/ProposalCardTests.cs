@@ -13,7 +13,7 @@ public sealed class ProposalCardTests : BunitContext
     private readonly TestLedger _ledger = new(nodes: 10, shards: 100);
 
     [Fact]
-    public void It_shows_who_voted_and_whether_that_is_enough()
+    public void The_card_shows_the_voters_and_whether_the_proposal_passes()
     {
         _ledger.Sync();
         ObjectId proposal = _ledger.Propose(0, new GovernedChange.SetParameter(GovernedParameter.ChallengeWindows, 64));

@@ -19,7 +19,7 @@ public sealed class PictureTests : BunitContext
     public PictureTests() => _ledger.Sync();
 
     [Fact]
-    public void The_ring_has_an_arc_for_each_stage_and_a_hand()
+    public void The_ring_has_an_arc_for_each_stage_and_a_position_marker()
     {
         NetworkMoment moment = _ledger.Take();
         IElement ring = Render(EpochClock.Of(moment with { Now = moment.Now + TimeSpan.FromMinutes(36) }));
@@ -32,7 +32,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void The_gauge_shows_how_far_it_is_to_the_limits()
+    public void The_gauge_shows_the_read_and_write_thresholds()
     {
         NetworkHealth health = NetworkHealth.Of(_ledger.Take(1, 2));
         IElement gauge = Render<ShardGauge>(parameters => parameters.Add(static picture => picture.Health, health)).Find("svg");
@@ -52,7 +52,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void The_life_line_ends_where_the_blob_does()
+    public void The_timeline_spans_the_lifetime_of_the_blob()
     {
         IElement line = Render<LifeLine>(parameters =>
             parameters.Add(static line => line.First, 2u).Add(static line => line.Now, 4.5).Add(static line => line.Last, 7u)).Find("svg");
@@ -61,7 +61,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void The_sliver_map_tells_what_is_there_from_what_is_missing()
+    public void The_sliver_map_distinguishes_present_missing_and_unreachable_slivers()
     {
         NodeSlivers[] nodes =
             [new(default, "whole", [0, 1], [0, 1]), new(default, "lacks one", [2, 3], [3]), new(default, "away", [4], null)];
@@ -74,7 +74,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void Bars_show_what_epochs_earned_and_burned()
+    public void Bars_show_the_earned_and_burned_amounts_of_each_epoch()
     {
         PastEpoch[] epochs = [Past(2, bucket: 100, burned: 50), Past(1, bucket: 200, burned: 0)];
         IRenderedComponent<EarningBars> bars = Render<EarningBars>(parameters => parameters.Add(static bars => bars.History, epochs));
@@ -87,7 +87,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void The_proof_bar_has_a_part_for_what_was_refuted()
+    public void The_proof_bar_has_a_segment_for_refuted_shards()
     {
         NodeProof proof = new(default, "node", Round: 1, Proven: 7, Refuted: [1, 2], Silent: [3], Lost: null);
         IElement bar = Render<ProofBar>(parameters => parameters.Add(static bar => bar.Proof, proof)).Find("svg");
@@ -95,7 +95,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void The_vote_bar_says_how_the_votes_are()
+    public void The_vote_bar_shows_the_tally_and_the_threshold()
     {
         IRenderedComponent<VoteBar> bar = Render<VoteBar>(parameters =>
             parameters.Add(static bar => bar.Title, "Nodes").Add(static bar => bar.For, 30).Add(static bar => bar.Against, 10)
@@ -114,7 +114,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void What_operators_call_their_nodes_is_never_markup()
+    public void Node_names_in_notices_are_escaped()
     {
         Notice notice = new(Level.Warning, "<script>alert(1)</script> does not answer.", "nodes/1");
         IRenderedComponent<NoticeList> list = Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [notice]));
@@ -123,7 +123,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void Nothing_to_do_is_said_as_well() =>
+    public void An_empty_notice_list_shows_no_alerts() =>
         Assert.Equal(
             "No alerts.", Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [])).Find("p").TextContent.Trim());
 }

@@ -32,7 +32,7 @@ public sealed class OpenIdProviderTests(LiveNetwork live) : IDisposable
     [InlineData("none", "email=ann@example.com", "error=NotAllowed")]
     [InlineData("user info is down", "email=ann@example.com", "error=Failed")]
     [InlineData("user info of another user", "groups=of-user-info", "error=Failed")]
-    public async Task Viewers_with_the_claim_get_in_and_no_others(string quirk, string rule, string end)
+    public async Task Only_viewers_with_an_allowed_claim_can_sign_in(string quirk, string rule, string end)
     {
         await using WebApplication provider = await StartProviderAsync(quirk);
         await using WebApplication dashboard = await StartDashboardAsync(provider.Urls.Single(), rule.Split('='));

@@ -22,7 +22,7 @@ public sealed class SignInOptionsTests
     }
 
     [Fact]
-    public void Sessions_are_shared_by_equal_options_and_end_when_they_change()
+    public void Sessions_work_with_identical_options_and_end_when_the_options_change()
     {
         using SessionKeys first = new(Allow("groups=ops")), same = new(Allow("groups=ops")), stricter = new(Allow("groups=admins"));
         string session = first.Provider.CreateProtector("test").Protect("ann");

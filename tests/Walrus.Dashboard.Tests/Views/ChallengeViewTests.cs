@@ -11,7 +11,7 @@ public sealed class ChallengeViewTests
     public ChallengeViewTests() => _bench.Store(5);
 
     [Fact]
-    public void Rounds_show_as_they_happen()
+    public void Rounds_are_shown_as_they_happen()
     {
         _bench.Ledger.Sync();
         ChallengeView before = See(1);
@@ -32,7 +32,7 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
-    public void Who_stays_silent_is_named_and_loses()
+    public void A_node_that_does_not_answer_is_reported_and_loses_its_reward()
     {
         _bench.Hold(0, Node(0), Node(1), Node(2));
         Assert.Equal("did not answer", ProofOf(3).Reason);
@@ -45,7 +45,7 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
-    public void After_an_outage_the_silent_are_shown_as_paid()
+    public void After_an_outage_nodes_that_did_not_answer_are_shown_as_paid()
     {
         _bench.PauseFor(0);
         foreach (int node in Enumerable.Range(0, 4))
@@ -57,7 +57,7 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
-    public void Disputes_have_two_sides_and_refute_only_together()
+    public void A_single_dispute_is_listed_but_only_several_disputes_refute_an_answer()
     {
         _bench.Hold(0);
         _bench.Ok(Node(0), _bench.Dispute(Node(0), Node(3)));
@@ -73,7 +73,7 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
-    public void Nothing_is_said_of_epochs_without_one() => Assert.Null(ChallengeView.Of(_bench.Ledger.Take(), 7));
+    public void An_epoch_without_a_challenge_has_no_view() => Assert.Null(ChallengeView.Of(_bench.Ledger.Take(), 7));
 
     private ObjectId Node(int index) => _bench.Ledger.IdOf(index);
 

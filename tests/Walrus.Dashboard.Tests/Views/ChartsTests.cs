@@ -49,7 +49,7 @@ public sealed class ChartsTests : BunitContext
     [InlineData(null, 720, "1h", 121)]
     [InlineData("5m", 720, "5m", 61)]
     [InlineData("nonsense", 100, "15m", 67)]
-    public void A_range_keeps_the_rate_however_many_samples_it_merges(string? name, int samples, string chosen, int points)
+    public void Merging_samples_preserves_the_rate(string? name, int samples, string chosen, int points)
     {
         NetworkMoment moment = After(samples);
         TimeRange range = TimeRange.Find(name, moment);
@@ -79,7 +79,7 @@ public sealed class ChartsTests : BunitContext
     }
 
     [Fact]
-    public void Errors_of_the_gateway_and_of_S3_are_told_apart_by_who_caused_them()
+    public void Gateway_and_S3_errors_are_split_into_client_and_server_errors()
     {
         using ServiceProvider process = new ServiceCollection().AddMetrics().BuildServiceProvider();
         IMeterFactory meters = process.GetRequiredService<IMeterFactory>();
@@ -94,7 +94,7 @@ public sealed class ChartsTests : BunitContext
     }
 
     [Fact]
-    public void S3_counts_in_the_tiles_and_the_latency_and_its_errors_are_named()
+    public void S3_requests_count_toward_traffic_and_latency_and_their_errors_are_listed()
     {
         using ServiceProvider process = new ServiceCollection().AddMetrics().BuildServiceProvider();
         IMeterFactory meters = process.GetRequiredService<IMeterFactory>();

@@ -10,7 +10,7 @@ public sealed class EpochClockTests
     private readonly TestLedger _ledger = new(nodes: 10, shards: 100, epochMs: Hour);
 
     [Fact]
-    public void Its_time_begins_when_the_shards_are_confirmed()
+    public void The_epoch_clock_starts_when_the_shards_are_confirmed()
     {
         EpochClock moving = EpochClock.Of(_ledger.Take());
         Assert.Equal(("Moving shards", null), (moving.Title, moving.Ends));
@@ -23,7 +23,7 @@ public sealed class EpochClockTests
     }
 
     [Fact]
-    public void It_goes_through_the_stages_in_their_order()
+    public void The_clock_passes_through_the_stages_in_order()
     {
         _ledger.Sync();
         Assert.Equal(
@@ -42,7 +42,7 @@ public sealed class EpochClockTests
     }
 
     [Fact]
-    public void What_comes_next_ends_with_the_next_epoch()
+    public void The_upcoming_steps_end_with_the_next_epoch()
     {
         _ledger.Sync();
         EpochClock clock = At(0.6);

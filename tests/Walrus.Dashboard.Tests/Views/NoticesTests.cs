@@ -13,10 +13,10 @@ public sealed class NoticesTests
     public NoticesTests() => _ledger.Sync();
 
     [Fact]
-    public void A_network_that_is_well_needs_nobody() => Assert.Empty(Notices.Of(_ledger.Take()));
+    public void A_healthy_network_has_no_notices() => Assert.Empty(Notices.Of(_ledger.Take()));
 
     [Fact]
-    public void The_worst_comes_first_and_leads_to_its_node()
+    public void Notices_are_sorted_by_severity_and_link_to_their_nodes()
     {
         NetworkMoment moment = _ledger.Take(away: 4);
         ObjectId damaged = _ledger.IdOf(2), behind = _ledger.IdOf(1);
@@ -35,7 +35,7 @@ public sealed class NoticesTests
     }
 
     [Fact]
-    public void An_epoch_that_does_not_end_is_noticed()
+    public void An_overdue_epoch_raises_a_notice()
     {
         NetworkMoment moment = _ledger.Take();
         Assert.StartsWith(

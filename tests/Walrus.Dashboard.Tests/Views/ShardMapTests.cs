@@ -21,7 +21,7 @@ public sealed class ShardMapTests
     }
 
     [Fact]
-    public void Stake_that_was_added_shows_which_shards_will_move()
+    public void Adding_stake_shows_which_shards_will_move()
     {
         _ledger.Sync();
         _ledger.Stake(_ledger.Treasury, _ledger.IdOf(3), _ledger.Machine.StakeOf(_ledger.IdOf(3)));
@@ -40,7 +40,7 @@ public sealed class ShardMapTests
     }
 
     [Fact]
-    public void The_time_left_follows_from_the_pace_so_far()
+    public void The_remaining_time_is_estimated_from_the_transfer_rate()
     {
         _ledger.Sync();
         _ledger.Stake(_ledger.Treasury, _ledger.IdOf(3), _ledger.Machine.StakeOf(_ledger.IdOf(3)));

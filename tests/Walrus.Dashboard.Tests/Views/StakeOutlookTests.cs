@@ -12,7 +12,7 @@ public sealed class StakeOutlookTests
     private readonly TestLedger _ledger = new(nodes: 10, shards: 100);
 
     [Fact]
-    public void It_says_what_the_same_stake_would_have_earned()
+    public void The_outlook_reports_what_the_same_stake_would_have_earned()
     {
         _ledger.Register(_ledger.Developer, root: 1, epochs: 10, size: 1_000_000);
         _ledger.NextEpoch();
@@ -26,7 +26,7 @@ public sealed class StakeOutlookTests
     }
 
     [Fact]
-    public void Refusals_of_the_ledger_are_said_in_words()
+    public void A_rejected_stake_gets_a_readable_explanation()
     {
         LedgerException refusal = Assert.Throws<LedgerException>(() => StakeOutlook.Of(_ledger.Machine, _ledger.IdOf(3), Wal - 1));
         Assert.Equal("A stake must be at least 1 WAL.", StakeOutlook.Explain(refusal));

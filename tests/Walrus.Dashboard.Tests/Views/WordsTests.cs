@@ -10,7 +10,7 @@ public sealed class WordsTests
     [InlineData(1536UL, "1.5 KiB")]
     [InlineData(1UL << 50, "1 PiB")]
     [InlineData(ulong.MaxValue, "16 EiB")]
-    public void Bytes_have_the_unit_that_keeps_them_short(ulong bytes, string text) => Assert.Equal(text, Words.Bytes(bytes));
+    public void Sizes_use_the_largest_fitting_unit(ulong bytes, string text) => Assert.Equal(text, Words.Bytes(bytes));
 
     [Theory]
     [InlineData(0UL, "0 WAL")]
@@ -18,7 +18,7 @@ public sealed class WordsTests
     [InlineData(1_000_000UL, "0.001 WAL")]
     [InlineData(1_500_000_000UL, "1.5 WAL")]
     [InlineData(5_000_000_000_000_000_000UL, "5,000,000,000 WAL")]
-    public void Amounts_are_in_WAL_however_tiny(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
+    public void Even_tiny_amounts_are_formatted_in_WAL(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
 
     [Theory]
     [InlineData(-5, "0 s")]
@@ -26,24 +26,24 @@ public sealed class WordsTests
     [InlineData(61, "1 min 1 s")]
     [InlineData(7500, "2 h 5 min")]
     [InlineData(100_000, "1 d 3 h")]
-    public void Times_have_two_units_at_most(int seconds, string text) => Assert.Equal(text, Words.Span(TimeSpan.FromSeconds(seconds)));
+    public void Durations_have_at_most_two_units(int seconds, string text) => Assert.Equal(text, Words.Span(TimeSpan.FromSeconds(seconds)));
 
     [Theory]
     [InlineData(0.84, "0.8 ms")]
     [InlineData(12.3, "12.3 ms")]
     [InlineData(999, "999 ms")]
     [InlineData(1250, "1.25 s")]
-    public void Short_times_are_in_milliseconds(double milliseconds, string text) =>
+    public void Short_durations_use_milliseconds(double milliseconds, string text) =>
         Assert.Equal(text, Words.Moment(TimeSpan.FromMilliseconds(milliseconds)));
 
     [Fact]
-    public void Lists_end_with_how_many_there_are_more()
+    public void Long_lists_end_with_the_number_of_omitted_items()
     {
         Assert.Equal("a, b and c", Words.List(["a", "b", "c"]));
         Assert.Equal("a, b and 2 more", Words.List(["a", "b", "c", "d"]));
     }
 
     [Fact]
-    public void Names_are_ordered_as_people_do() =>
+    public void Names_are_sorted_in_natural_order() =>
         Assert.Equal(["node-2", "Node-10", "other"], new[] { "other", "Node-10", "node-2" }.Order(NaturalOrder.Comparer));
 }

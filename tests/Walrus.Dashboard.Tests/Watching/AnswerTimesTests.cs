@@ -5,7 +5,7 @@ namespace Walrus.Dashboard.Tests;
 public sealed class AnswerTimesTests
 {
     [Fact]
-    public void Half_of_the_answers_and_ninety_nine_in_a_hundred_took_no_longer()
+    public void The_median_and_99th_percentile_are_computed()
     {
         AnswerTimes times = Take(Enumerable.Range(1, 100).Reverse());
         Assert.Equal((50, 99), (times.Median.Milliseconds, times.Slowest.Milliseconds));
@@ -13,7 +13,7 @@ public sealed class AnswerTimesTests
     }
 
     [Fact]
-    public void Old_answers_are_forgotten()
+    public void Only_the_last_hundred_response_times_are_retained()
     {
         AnswerTimes times = Take(Enumerable.Repeat(900, 50).Concat(Enumerable.Repeat(2, 100)));
         Assert.Equal((2, 100), (times.Slowest.Milliseconds, times.Last.Length));

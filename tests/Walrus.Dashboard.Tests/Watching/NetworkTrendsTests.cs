@@ -12,7 +12,7 @@ public sealed class NetworkTrendsTests
     [InlineData(100, 100)]
     [InlineData(10_000, 180)]
     [InlineData(100_000, 180)]
-    public void A_day_at_most_is_kept_in_few_points(int steps, int most)
+    public void At_most_a_day_is_retained_in_a_bounded_number_of_points(int steps, int most)
     {
         ImmutableArray<TrendPoint> points = [];
         for (int i = 1; i <= steps; i++)

@@ -12,7 +12,7 @@ public sealed class NetworkWatchTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Viewers_see_blobs_nodes_and_epochs_as_they_come()
+    public async Task Viewers_see_changes_to_blobs_nodes_and_epochs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 7 });
         IServiceProvider services = network.Services(0);
@@ -34,7 +34,7 @@ public sealed class NetworkWatchTests
     }
 
     [Fact]
-    public async Task A_page_that_cannot_be_updated_says_so_and_shows_in_the_health()
+    public async Task A_failed_refresh_is_reported_in_the_view_and_in_the_health_check()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
         BreakableProbe probe = new(network.Services(0));
