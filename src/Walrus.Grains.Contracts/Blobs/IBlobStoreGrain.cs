@@ -5,25 +5,28 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Blobs;
 
 /// <summary>
-/// Coordinates the stores of one blob across all gateways: one leads at a time, and equal ones share its result. Every call may be
-/// repeated. No bytes of the blob pass through it.
+/// Coordinates the store operations for one blob across all gateways. One operation is the leader at a time, and identical operations share
+/// its result. Every call is idempotent. The blob's content never passes through this grain.
 /// </summary>
 /// <remarks>
-/// The blob grain of some releases implements only <see cref="IBlobGrain"/>. The version keeps activations off their silos, and
-/// <see cref="KeyPrefix"/> keeps calls away from the activations that their gateways create.
+/// In some releases, the blob grain implements only <see cref="IBlobGrain"/>. The interface version keeps activations off the silos of
+/// those releases, and <see cref="KeyPrefix"/> keeps calls away from the activations that their gateways create.
 /// </remarks>
 [Alias("walrus.blob-store"), Version(1)]
 public interface IBlobStoreGrain : IGrainWithStringKey
 {
-    /// <summary>The key is this prefix followed by the blob id's text form.</summary>
+    /// <summary>The grain key is this prefix followed by the blob id as a string.</summary>
     const string KeyPrefix = "stores/";
 
-    /// <summary>Seconds after which a silent leader is replaced.</summary>
+    /// <summary>The number of seconds after which an unresponsive leader is replaced.</summary>
     const int LeaseSeconds = 10;
 
-    /// <summary>Returns the result of an equal store, or the lead, or neither while another store leads.</summary>
-    /// <param name="claim">The store.</param>
-    /// <param name="wait">Waits up to two seconds for a result or the lead.</param>
+    /// <summary>
+    /// Returns the result of an identical store operation, or makes the caller the leader. Does neither while another operation is the
+    /// leader.
+    /// </summary>
+    /// <param name="claim">The store request.</param>
+    /// <param name="wait">Whether to wait up to two seconds for a result or for leadership.</param>
     [Alias("join"), AlwaysInterleave, ResponseTimeout(IBlobGrain.LostAfter)]
     Task<StoreTurn> JoinAsync(StoreClaim claim, bool wait);
 
@@ -31,21 +34,24 @@ public interface IBlobStoreGrain : IGrainWithStringKey
     [Alias("renew"), AlwaysInterleave, ResponseTimeout(IBlobGrain.LostAfter)]
     Task RenewAsync(Guid operation);
 
-    /// <summary>Gives up the lead.</summary>
-    /// <param name="claim">The store.</param>
-    /// <param name="result">The answer for equal stores; null lets the next one try.</param>
+    /// <summary>Releases leadership.</summary>
+    /// <param name="claim">The store request.</param>
+    /// <param name="result">The result to share with identical requests, or null to let the next request try.</param>
     [Alias("finish"), AlwaysInterleave, ResponseTimeout(IBlobGrain.LostAfter)]
     Task FinishAsync(StoreClaim claim, SharedResult? result);
 }
 
 /// <summary>One request to store the blob.</summary>
-/// <param name="Operation">Identifies the request, so that a repeated call finds the lead it was given.</param>
-/// <param name="Fingerprint">Equal for stores with the same account, epoch and parameters.</param>
+/// <param name="Operation">Identifies the request, so that a retried call keeps its leadership.</param>
+/// <param name="Fingerprint">A value that is the same for requests with the same account, epoch and parameters.</param>
 /// <param name="Age">
-/// Time since the request arrived. It shares the results of this period; the clocks of two machines are never compared.
+/// The time since the request arrived. The request shares any result from this period. A duration is used so that the clocks of two
+/// machines are never compared.
 /// </param>
-/// <param name="HasKey">It has an idempotency key, so it also shares an object that was created before it arrived.</param>
-/// <param name="Deleted">The object of a result that the request was given and that no longer exists.</param>
+/// <param name="HasKey">
+/// Whether the request has an idempotency key. If so, it also shares an object that was created before it arrived.
+/// </param>
+/// <param name="Deleted">An object that was returned to this request as a shared result, but no longer exists.</param>
 [GenerateSerializer, Immutable, Alias("walrus.store-claim")]
 public sealed record StoreClaim(
     [property: Id(0)] Guid Operation,
@@ -54,14 +60,16 @@ public sealed record StoreClaim(
     [property: Id(3)] bool HasKey,
     [property: Id(4)] ObjectId? Deleted = null);
 
-/// <summary>Answer to a <see cref="StoreClaim"/>.</summary>
-/// <param name="Leads">The caller carries out its store now.</param>
-/// <param name="Result">The result of an equal store.</param>
-/// <param name="Taken">Objects of recently finished stores, which a leader must not mistake for a dead leader's work.</param>
+/// <summary>The response to a <see cref="StoreClaim"/>.</summary>
+/// <param name="Leads">Whether the caller is now the leader and should store the blob.</param>
+/// <param name="Result">The result of an identical store operation.</param>
+/// <param name="Taken">
+/// The objects of recently finished operations, which a leader must not mistake for the unfinished work of a dead leader.
+/// </param>
 [GenerateSerializer, Immutable, Alias("walrus.store-turn")]
 public sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] SharedResult? Result, [property: Id(2)] ObjectId[] Taken);
 
-/// <summary>The end of a store: an object, or a failure that equal stores would only repeat.</summary>
+/// <summary>The result of a store operation: either an object, or a failure that identical operations would also hit.</summary>
 /// <param name="Created">The certified object.</param>
 /// <param name="FailureReason">The failure's reason in the HTTP API.</param>
 /// <param name="FailureMessage">The failure's message.</param>
@@ -70,18 +78,18 @@ public sealed record SharedResult(
     [property: Id(0)] CreatedBlob? Created, [property: Id(1)] string? FailureReason = null,
     [property: Id(2)] string? FailureMessage = null);
 
-/// <summary>A certified blob object as its store reported it. The ledger may have changed or burned it since.</summary>
-/// <param name="Id">The object.</param>
-/// <param name="RegisteredEpoch">Epoch of its registration.</param>
-/// <param name="CertifiedEpoch">Epoch of its certificate.</param>
-/// <param name="Storage">Its reservation.</param>
-/// <param name="Start">First epoch of the reservation.</param>
-/// <param name="End">First epoch after the reservation.</param>
-/// <param name="StorageSize">Bytes of the reservation.</param>
+/// <summary>A certified blob object as the store operation reported it. It may have been changed or burned on the ledger since.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="RegisteredEpoch">The epoch in which the object was registered.</param>
+/// <param name="CertifiedEpoch">The epoch in which the object was certified.</param>
+/// <param name="Storage">The id of the object's reservation.</param>
+/// <param name="Start">The first epoch of the reservation.</param>
+/// <param name="End">The first epoch after the reservation.</param>
+/// <param name="StorageSize">The size of the reservation, in bytes.</param>
 /// <param name="Operation">The resource operation's name in the HTTP API.</param>
-/// <param name="EpochsExtended">Epochs that the operation added to a reused object.</param>
-/// <param name="Cost">FROST paid.</param>
-/// <param name="SharedBlob">The shared object that wraps it, if any.</param>
+/// <param name="EpochsExtended">The number of epochs that the operation added to a reused object.</param>
+/// <param name="Cost">The amount paid, in FROST.</param>
+/// <param name="SharedBlob">The shared object that wraps the blob object, if any.</param>
 [GenerateSerializer, Immutable, Alias("walrus.created-blob")]
 public sealed record CreatedBlob(
     [property: Id(0)] ObjectId Id,

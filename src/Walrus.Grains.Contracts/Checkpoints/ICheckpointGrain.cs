@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Checkpoints;
 
 /// <summary>
-/// Gathers the committee's signatures under blocks, key 0, so that all processes share one gathering. It decides nothing: the caller
-/// verifies what comes back, and a second activation would gather as good a certificate.
+/// Collects the committee's signatures for blocks once, on behalf of all processes. The grain key is 0. The grain has no authority: the
+/// caller verifies the result, and a duplicate activation would produce an equally valid certificate.
 /// </summary>
 [Alias("walrus.checkpoints")]
 public interface ICheckpointGrain : IGrainWithIntegerKey
@@ -17,19 +17,20 @@ public interface ICheckpointGrain : IGrainWithIntegerKey
     const string LostAfter = "00:00:10";
 
     /// <summary>
-    /// BCS of the checkpoint of the block at this height; null when too few members signed in time, or the block is neither recent nor one
-    /// that changes the epoch.
+    /// Returns the BCS-encoded checkpoint of the block at this height. Returns null if too few members signed in time, or if the block is
+    /// not recent and does not change the epoch.
     /// </summary>
     [Alias("certify"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> CertifyAsync(ulong height);
 
     /// <summary>
-    /// BCS of the newest checkpoint, gathered again when it is older than a second and there are blocks since; null when there is none.
+    /// Returns the newest BCS-encoded checkpoint, or null if there is none. A new checkpoint is collected if the last one is at least 600
+    /// ms old and there are newer blocks.
     /// </summary>
     [Alias("latest"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> LatestAsync();
 
-    /// <summary>BCS of the hand-over of an epoch's committee, if the process that hosts this grain has it.</summary>
+    /// <summary>Returns the BCS-encoded hand-over of an epoch's committee, if the process that hosts this grain has it.</summary>
     [Alias("handover"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> FindHandoverAsync(Epoch epoch);
 }

@@ -1,38 +1,38 @@
 namespace Walrus.Grains.Contracts.Epochs;
 
 /// <summary>
-/// Drives one epoch of the network; the key is its number. It submits the permissionless steps when they are due and hands
-/// over to the next epoch. It holds no authority and no clock: the ledger checks and decides.
+/// Drives one epoch of the network. The grain key is the epoch number. The grain submits the permissionless steps when they are due,
+/// including the change to the next epoch. It has no authority and no clock of its own; the ledger validates each step.
 /// </summary>
 [Alias("walrus.epoch")]
 public interface IEpochGrain : IGrainWithIntegerKey
 {
-    /// <summary>Looks at the ledger and does what is due. Safe to call at any time and from anywhere.</summary>
+    /// <summary>Reads the ledger and submits any step that is due. It is safe to call at any time and from any process.</summary>
     [Alias("wake")]
     Task<EpochReport> WakeAsync();
 }
 
 /// <summary>The state of an epoch after its grain's last step.</summary>
-/// <param name="Stage">The stage of its epoch.</param>
-/// <param name="Due">When its next step is due on the network's clock, or null if it has none.</param>
+/// <param name="Stage">The stage of the epoch.</param>
+/// <param name="Due">When the next step is due on the network's clock, or null if there is no next step.</param>
 [GenerateSerializer, Immutable, Alias("walrus.epoch-report")]
 public sealed record EpochReport([property: Id(0)] EpochStage Stage, [property: Id(1)] DateTimeOffset? Due);
 
-/// <summary>Stage of an epoch as its grain sees it.</summary>
+/// <summary>The stage of an epoch, as seen by its grain.</summary>
 public enum EpochStage
 {
-    /// <summary>The network has not reached it.</summary>
+    /// <summary>The network has not reached the epoch yet.</summary>
     Future,
 
-    /// <summary>Shards move, and nodes report when they have theirs.</summary>
+    /// <summary>Shards are being transferred, and each node reports when it has received its shards.</summary>
     Syncing,
 
-    /// <summary>Stable; the next committee is not chosen yet (ChangeDone).</summary>
+    /// <summary>The epoch is stable, and the next committee has not been selected yet (ChangeDone).</summary>
     Open,
 
-    /// <summary>The next committee is chosen (NextSelected).</summary>
+    /// <summary>The next committee has been selected (NextSelected).</summary>
     Closing,
 
-    /// <summary>The network is past it.</summary>
+    /// <summary>The epoch has ended.</summary>
     Over,
 }

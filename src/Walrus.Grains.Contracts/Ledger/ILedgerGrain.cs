@@ -4,51 +4,53 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Ledger;
 
 /// <summary>
-/// The one orderer of signed transactions, key 0. It applies the pure state machine and journals with group commit;
-/// reads are answered by each process's own replica, never here.
+/// The single orderer of signed transactions. The grain key is 0. The grain runs the pure state machine and writes the journal with group
+/// commit. It never serves reads; each process reads from its own replica.
 /// </summary>
 [Alias("walrus.ledger")]
 public interface ILedgerGrain : IGrainWithIntegerKey
 {
     /// <summary>
-    /// Orders, applies and journals one signed transaction; the reply comes once it is durable. The same bytes sent
-    /// again are answered the same and applied once, so that an unknown outcome is resolved by sending again. A call may be lost with the
-    /// process that it was on its way to; the timeout lets the caller send again before transactions with later nonces are refused.
+    /// Orders, applies and journals one signed transaction, and replies once it is durable. Resending the same bytes returns the same reply
+    /// and applies the transaction only once, so a caller resolves an unknown outcome by resending. A call can be lost when its target
+    /// process dies. The timeout lets the caller resend before transactions with later nonces are rejected.
     /// </summary>
     [Alias("submit"), AlwaysInterleave, ResponseTimeout("00:00:04")]
     Task<SubmissionReply> SubmitAsync(LedgerSubmission submission);
 
-    /// <summary>Number of durable journal entries: a replica that has applied as many is up to date.</summary>
+    /// <summary>Returns the number of durable journal entries. A replica that has applied this many entries is up to date.</summary>
     [Alias("head"), AlwaysInterleave]
     Task<long> GetHeadAsync();
 
-    /// <summary>Moves the network's clock forward, durably (development only). Returns the journal head afterwards.</summary>
+    /// <summary>Durably advances the network's clock, and returns the new journal head. For development networks only.</summary>
     [Alias("advance-clock"), AlwaysInterleave]
     Task<long> AdvanceClockAsync(TimeSpan by);
 }
 
-/// <summary>A signed transaction in the bytes of the ledger format.</summary>
-/// <param name="SignedTransaction">Transaction, scheme, signature and public key; not to be changed after sending.</param>
+/// <summary>A signed transaction, serialized in the ledger format.</summary>
+/// <param name="SignedTransaction">The transaction, scheme, signature and public key. Do not modify the array after sending it.</param>
 [GenerateSerializer, Immutable, Alias("walrus.submission")]
 public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction)
 {
-    /// <summary>A condition for ordering it. Orderers of other clusters, and of releases without this field, ignore it.</summary>
+    /// <summary>
+    /// A precondition for ordering the transaction. Orderers in other clusters, and releases without this field, ignore it.
+    /// </summary>
     [Id(1)]
     public PaymentFence? Fence { get; init; }
 }
 
 /// <summary>
-/// Makes the ledger refuse a payment for a blob if the sender has made another fenced payment for that blob since this one was planned.
+/// Makes the ledger reject a payment for a blob if the sender has made another fenced payment for that blob since this one was planned.
 /// </summary>
 /// <param name="Blob">The blob.</param>
-/// <param name="PlannedAt">Journal entries that the sender had applied when it decided to pay.</param>
+/// <param name="PlannedAt">The number of journal entries that the sender had applied when it decided to pay.</param>
 [GenerateSerializer, Immutable, Alias("walrus.payment-fence")]
 public sealed record PaymentFence([property: Id(0)] BlobId Blob, [property: Id(1)] long PlannedAt);
 
 /// <summary>The outcome of a submitted transaction.</summary>
-/// <param name="Refusal">Reason name when the transaction was refused and is in no block; otherwise null.</param>
-/// <param name="Effects">BCS of the effects when it is in a block, whether it succeeded or aborted.</param>
-/// <param name="Head">Journal entries that include it.</param>
+/// <param name="Refusal">The name of the reason if the transaction was rejected and is not in any block; otherwise null.</param>
+/// <param name="Effects">The BCS-encoded effects if the transaction is in a block, whether it succeeded or aborted.</param>
+/// <param name="Head">The number of journal entries that a replica must apply to see the outcome.</param>
 [GenerateSerializer, Immutable, Alias("walrus.submission-reply")]
 public sealed record SubmissionReply(
     [property: Id(0)] string? Refusal,

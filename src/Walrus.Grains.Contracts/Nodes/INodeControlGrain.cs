@@ -3,36 +3,36 @@ using Orleans.Concurrency;
 namespace Walrus.Grains.Contracts.Nodes;
 
 /// <summary>
-/// Controls of one storage node, on the silo of that node; the key is the node's name. Those for development (stop, start, inject) are
-/// refused with a <see cref="NotSupportedException"/> where the process was not started for it.
+/// Controls one storage node, and runs on that node's silo. The grain key is the node's name. The development controls (stop, start and
+/// inject) throw a <see cref="NotSupportedException"/> unless the process was started with them enabled.
 /// </summary>
 [Alias("walrus.node-control")]
 public interface INodeControlGrain : IGrainWithStringKey
 {
-    /// <summary>Whether the node answers, or was stopped.</summary>
+    /// <summary>Returns true if the node is serving requests, or false if it was stopped.</summary>
     [Alias("is-running")]
     Task<bool> IsRunningAsync();
 
-    /// <summary>The node answers nothing from now on; its process keeps running.</summary>
+    /// <summary>Stops the node from responding to requests. Its process keeps running.</summary>
     [Alias("stop")]
     Task StopAsync();
 
-    /// <summary>The node answers again.</summary>
+    /// <summary>Makes a stopped node respond to requests again.</summary>
     [Alias("start")]
     Task StartAsync();
 
-    /// <summary>Damages what the node stores, or how it answers.</summary>
-    /// <param name="fault">See the development controls.</param>
-    /// <param name="rate">How often, from 0 to 1.</param>
-    /// <param name="seed">Draws when and where.</param>
+    /// <summary>Injects a fault into the node's stored data or its responses.</summary>
+    /// <param name="fault">The name of the fault. See the development controls.</param>
+    /// <param name="rate">How often the fault occurs, from 0 to 1.</param>
+    /// <param name="seed">The random seed that determines when and where the fault occurs.</param>
     [Alias("inject")]
     Task InjectAsync(string fault, double rate, int seed);
 
-    /// <summary>The node finishes the requests that it has, and takes no more.</summary>
+    /// <summary>Lets the node finish its current requests, and makes it reject new ones.</summary>
     [Alias("drain")]
     Task DrainAsync();
 
-    /// <summary>A drained node takes requests again.</summary>
+    /// <summary>Makes a drained node accept requests again.</summary>
     [Alias("resume")]
     Task ResumeAsync();
 
@@ -46,7 +46,7 @@ public interface INodeControlGrain : IGrainWithStringKey
     [Alias("rehearse"), AlwaysInterleave, ResponseTimeout("00:10:00")]
     Task<RehearsalReport> RehearseAsync();
 
-    /// <summary>How far it is in that.</summary>
+    /// <summary>Returns the state of the node's scrub.</summary>
     [Alias("read-scrub")]
     Task<ScrubState> ReadScrubAsync();
 }

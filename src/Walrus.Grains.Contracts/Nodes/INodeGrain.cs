@@ -5,38 +5,41 @@ using Walrus.Grains.Contracts.Slivers;
 namespace Walrus.Grains.Contracts.Nodes;
 
 /// <summary>
-/// A storage node's part in the committee, on the silo of that node; the key is the node's name. It follows the ledger,
-/// signs one confirmation per blob object once all its shards hold their pairs durably, and heals what it lacks.
+/// Performs a storage node's committee duties, and runs on that node's silo. The grain key is the node's name. The grain follows the
+/// ledger, signs one confirmation per blob object once all its shards have durably stored their sliver pairs, and repairs missing data.
 /// </summary>
 [Alias("walrus.node")]
 public interface INodeGrain : IGrainWithStringKey
 {
     /// <summary>
-    /// Signs that every shard of the node holds its pair of the blob, durably, for a permanent blob
-    /// (<paramref name="deletableObject"/> null) or for one deletable blob object.
+    /// Signs a confirmation that every shard of the node has durably stored its sliver pair of the blob. The confirmation is for a
+    /// permanent blob if <paramref name="deletableObject"/> is null, and for that deletable blob object otherwise.
     /// </summary>
     [Alias("confirm"), ReadOnly]
     Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject);
 
     /// <summary>
-    /// Signs the block at this height, which the node's process executed itself. Returns BCS of the signed
-    /// message; null when the block did not arrive in time, or is neither recent nor one that changes the epoch.
+    /// Signs the block at this height, which the node's process executed itself, and returns the BCS-encoded signed message. Returns null
+    /// if the block did not arrive in time, or if it is not recent and does not change the epoch.
     /// </summary>
     [Alias("sign-checkpoint"), AlwaysInterleave]
     Task<byte[]?> SignCheckpointAsync(ulong height);
 
-    /// <summary>The ledger moved, the node was started, or a blob was certified without it: follow, attest, heal.</summary>
+    /// <summary>
+    /// Makes the node catch up with the ledger, attest and repair. Called when the ledger advances, the node starts, or a blob is certified
+    /// without the node.
+    /// </summary>
     [Alias("wake"), AlwaysInterleave]
     Task WakeAsync();
 
     /// <summary>
-    /// Does what is due in the storage challenge as of this position of the journal. Completes when only time or the ledger can bring more;
-    /// returns whether it waits for time. For development networks, whose clock is moved.
+    /// Performs the storage challenge steps that are due at this journal position. Completes when further progress depends on the clock or
+    /// the ledger, and returns whether the node is waiting for the clock. Used on development networks, whose clock can be advanced.
     /// </summary>
     [Alias("settle-challenge"), AlwaysInterleave]
     Task<bool> SettleChallengeAsync(long position);
 
-    /// <summary>How the node is.</summary>
+    /// <summary>Returns the node's current state.</summary>
     [Alias("report"), ReadOnly]
     Task<NodeReport> ReportAsync();
 }
@@ -44,10 +47,10 @@ public interface INodeGrain : IGrainWithStringKey
 /// <summary>Why a confirmation was not signed.</summary>
 public enum ConfirmationRefusal
 {
-    /// <summary>It was signed.</summary>
+    /// <summary>The confirmation was signed.</summary>
     None,
 
-    /// <summary>No live registration of this blob and kind is known.</summary>
+    /// <summary>The node knows of no live registration for this blob and kind.</summary>
     NotRegistered,
 
     /// <summary>The metadata or a sliver of some shard is missing.</summary>
@@ -57,23 +60,23 @@ public enum ConfirmationRefusal
     Invalid,
 }
 
-/// <summary>A signed storage confirmation, or why there is none.</summary>
-/// <param name="Refusal">Why not.</param>
-/// <param name="Message">Serialized protocol message.</param>
-/// <param name="Signature">BLS signature over it, 96 bytes.</param>
+/// <summary>A signed storage confirmation, or the reason why the node refused to sign.</summary>
+/// <param name="Refusal">The reason for the refusal, if any.</param>
+/// <param name="Message">The serialized protocol message.</param>
+/// <param name="Signature">The 96-byte BLS signature of the message.</param>
 [GenerateSerializer, Immutable, Alias("walrus.confirmation-reply")]
 public sealed record ConfirmationReply(
     [property: Id(0)] ConfirmationRefusal Refusal,
     [property: Id(1)] byte[]? Message,
     [property: Id(2)] byte[]? Signature);
 
-/// <summary>State of a storage node.</summary>
-/// <param name="Status">In the words of HTTP API 7.7: Standby, Active, RecoveryInProgress (3) ….</param>
-/// <param name="Epoch">Epoch the node follows.</param>
-/// <param name="Shards">Its shards in the current committee.</param>
-/// <param name="Backlog">Certified blobs of which it lacks metadata or slivers.</param>
-/// <param name="EventCursor">Ledger events it has dealt with.</param>
-/// <param name="ReadOnly">Shards of other nodes that it still serves.</param>
+/// <summary>The state of a storage node.</summary>
+/// <param name="Status">The status as named in HTTP API 7.7, such as Standby, Active or RecoveryInProgress (3).</param>
+/// <param name="Epoch">The node's current epoch.</param>
+/// <param name="Shards">The node's shards in the current committee.</param>
+/// <param name="Backlog">The number of certified blobs for which the node is missing metadata or slivers.</param>
+/// <param name="EventCursor">The number of ledger events that the node has processed.</param>
+/// <param name="ReadOnly">The shards that now belong to other nodes, but that this node still serves.</param>
 [GenerateSerializer, Immutable, Alias("walrus.node-report")]
 public sealed record NodeReport(
     [property: Id(0)] string Status,
@@ -83,6 +86,6 @@ public sealed record NodeReport(
     [property: Id(4)] ulong EventCursor,
     [property: Id(5)] ShardIndex[] ReadOnly)
 {
-    /// <summary>Bytes that its store takes.</summary>
+    /// <summary>The size of the node's store, in bytes.</summary>
     [Id(6)] public long StoredBytes { get; init; }
 }

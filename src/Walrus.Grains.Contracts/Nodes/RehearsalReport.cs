@@ -3,10 +3,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Nodes;
 
 /// <summary>The result that a node would get in a storage challenge held now.</summary>
-/// <param name="Blobs">How many blobs it would ask for.</param>
+/// <param name="Blobs">The number of blobs that the challenge would sample.</param>
 /// <param name="Shards">How many shards the node has to prove.</param>
-/// <param name="Failing">Shards that it could not prove, ascending.</param>
-/// <param name="Lacking">Blobs of which they lack something; the first thousand.</param>
+/// <param name="Failing">The shards that the node could not prove, in ascending order.</param>
+/// <param name="Lacking">The first thousand blobs for which those shards are missing data.</param>
 [GenerateSerializer, Immutable, Alias("walrus.rehearsal-report")]
 public sealed record RehearsalReport(
     [property: Id(0)] int Blobs,
@@ -18,7 +18,7 @@ public sealed record RehearsalReport(
     [Id(4)]
     public long? NeededMs { get; init; }
 
-    /// <summary>The time that the ledger would allow; null if the network has no challenges, or the node does not say.</summary>
+    /// <summary>The time that the ledger would allow, or null if the network has no challenges or the node does not report it.</summary>
     [Id(5)]
     public long? AllowedMs { get; init; }
 }

@@ -1,10 +1,10 @@
 namespace Walrus.Grains.Contracts.Nodes;
 
-/// <summary>How far a storage node is in reading over what it holds.</summary>
-/// <param name="IsRunning">Whether it reads now.</param>
-/// <param name="Ended">When it last came to the end; null: not since its process started.</param>
-/// <param name="Entries">Slivers and metadata that it read then.</param>
-/// <param name="Damaged">How many of them were damaged.</param>
+/// <summary>The progress of a storage node's scrub, which verifies its stored data.</summary>
+/// <param name="IsRunning">Whether a scrub is running.</param>
+/// <param name="Ended">When the last scrub finished, or null if none has finished since the process started.</param>
+/// <param name="Entries">The number of slivers and metadata entries that the last scrub read.</param>
+/// <param name="Damaged">The number of those entries that were damaged.</param>
 [GenerateSerializer, Immutable, Alias("walrus.scrub-state")]
 public sealed record ScrubState(
     [property: Id(0)] bool IsRunning,

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Contracts.Serialization;
 
-/// <summary>Thirty-two bytes as they travel between silos.</summary>
+/// <summary>The serialization surrogate for a 32-byte value in grain messages.</summary>
 [GenerateSerializer, Immutable, Alias("walrus.bytes32")]
 public struct Bytes32Surrogate
 {
@@ -51,7 +51,7 @@ public sealed class ObjectIdConverter : IConverter<ObjectId, Bytes32Surrogate>
     public Bytes32Surrogate ConvertToSurrogate(in ObjectId value) => Bytes32Surrogate.Of(value.Bytes);
 }
 
-/// <summary>A small number as it travels between silos.</summary>
+/// <summary>The serialization surrogate for a 32-bit number in grain messages.</summary>
 [GenerateSerializer, Immutable, Alias("walrus.u32")]
 public struct NumberSurrogate
 {

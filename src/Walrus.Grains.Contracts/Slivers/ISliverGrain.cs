@@ -4,77 +4,81 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Slivers;
 
 /// <summary>
-/// One shard at one storage node, on the silo of that node; the key is <c>node-name/shard</c> (<see cref="SliverGrainKey"/>). It owns the
-/// shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory without calling it.
+/// Represents one shard at one storage node, and runs on that node's silo. The grain key is <c>node-name/shard</c>
+/// (<see cref="SliverGrainKey"/>). The grain owns the shard's transfer, recovery, challenge answers and deletion. Requests read the shard's
+/// state from the node's memory without calling the grain.
 /// </summary>
 [Alias("walrus.sliver")]
 public interface ISliverGrain : IGrainWithStringKey
 {
     /// <summary>
-    /// Whether this shard takes slivers now. Throws <see cref="Nodes.NodeUnavailableException"/> when the node has no silo.
+    /// Returns whether this shard currently accepts slivers. Throws <see cref="Nodes.NodeUnavailableException"/> if no silo hosts the node.
     /// </summary>
     [Alias("admit"), ReadOnly]
     Task<SliverAdmission> AdmitAsync();
 
     /// <summary>
-    /// The blob's pair was recovered: it counts as backlog no longer. Slivers that come with a write or a shard need not be told.
+    /// Removes a blob from the backlog after its sliver pair was recovered. Slivers that arrive through a write or a shard transfer do not
+    /// need to be reported.
     /// </summary>
     [Alias("held")]
     Task MarkHeldAsync(BlobId blob);
 
-    /// <summary>The blob is certified and its pair is not here: the shard has it recovered, and counts it as backlog until then.</summary>
+    /// <summary>
+    /// Reports that a certified blob's sliver pair is missing. The shard schedules its recovery, and counts the blob as backlog until then.
+    /// </summary>
     [Alias("lacks")]
     Task MarkMissingAsync(BlobId blob);
 
-    /// <summary>The blob is gone from the ledger: forget it.</summary>
+    /// <summary>Stops tracking a blob that has been removed from the ledger.</summary>
     [Alias("forget")]
     Task ForgetAsync(BlobId blob);
 
-    /// <summary>State of the shard.</summary>
+    /// <summary>Returns the state of the shard.</summary>
     [Alias("report"), ReadOnly]
     Task<ShardReport> ReportAsync();
 }
 
-/// <summary>Answer of a shard to a write.</summary>
+/// <summary>Indicates whether a shard accepts a write.</summary>
 public enum SliverAdmission
 {
     /// <summary>The shard belongs to the node in the current committee.</summary>
     Admitted,
 
-    /// <summary>The shard is not the node's.</summary>
+    /// <summary>The shard is not assigned to the node.</summary>
     NotAssigned,
 }
 
 /// <summary>The state of a shard.</summary>
 public enum ShardStatus
 {
-    /// <summary>Not known to the node.</summary>
+    /// <summary>The node does not know the shard.</summary>
     Unknown,
 
-    /// <summary>Holds what it should.</summary>
+    /// <summary>The shard has all its data.</summary>
     Ready,
 
-    /// <summary>Being copied from its previous owner.</summary>
+    /// <summary>The shard is being copied from its previous owner.</summary>
     InTransfer,
 
     /// <summary>Slivers are being rebuilt from other nodes.</summary>
     InRecovery,
 }
 
-/// <summary>State of one shard at one node.</summary>
-/// <param name="Shard">Which shard.</param>
-/// <param name="Status">Its status.</param>
-/// <param name="Missing">Certified blobs whose pair is not held.</param>
+/// <summary>The state of one shard at one node.</summary>
+/// <param name="Shard">The shard's index.</param>
+/// <param name="Status">The shard's status.</param>
+/// <param name="Missing">The number of certified blobs whose sliver pair is missing.</param>
 [GenerateSerializer, Immutable, Alias("walrus.shard-report")]
 public sealed record ShardReport([property: Id(0)] ShardIndex Shard, [property: Id(1)] ShardStatus Status, [property: Id(2)] int Missing);
 
-/// <summary>Key of a <see cref="ISliverGrain"/>: the node's name, a slash, the shard.</summary>
+/// <summary>Formats and parses the key of an <see cref="ISliverGrain"/>, which is the node's name, a slash and the shard index.</summary>
 public static class SliverGrainKey
 {
-    /// <summary>Key for a shard at a node.</summary>
+    /// <summary>Returns the grain key for a shard at a node.</summary>
     public static string Of(string node, ShardIndex shard) => $"{node}/{shard}";
 
-    /// <summary>Node name and shard of a key.</summary>
+    /// <summary>Parses a grain key into the node's name and the shard index.</summary>
     /// <exception cref="FormatException">The key is not of this form.</exception>
     public static (string Node, ShardIndex Shard) Parse(string key)
     {
