@@ -30,43 +30,43 @@ namespace Walrus.Grains;
 /// <summary>The dependencies of one process's actors.</summary>
 public sealed record ActorParts
 {
-    /// <summary>The network.</summary>
+    /// <summary>The network's founding configuration.</summary>
     public required LedgerFounding Founding { get; init; }
 
-    /// <summary>Journal of the ledger.</summary>
+    /// <summary>The ledger's journal.</summary>
     public required ILedgerJournal Journal { get; init; }
 
-    /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
+    /// <summary>The store for ledger snapshots, which avoid replaying the whole history at startup, or null to disable snapshots.</summary>
     public ILedgerSnapshots? Snapshots { get; init; }
 
-    /// <summary>Where the ledger's state is kept; null to keep it in memory. The caller closes it.</summary>
+    /// <summary>The folder for the ledger's state, or null to keep the state in memory. The caller must close it.</summary>
     internal IStateFolder? State { get; init; }
 
     /// <summary>Why the state is in memory although the process has a data folder.</summary>
     internal string? StateObstacle { get; init; }
 
-    /// <summary>Keeps the progress of the journal's scrub.</summary>
+    /// <summary>Persists the progress of the journal scrub.</summary>
     internal ILedgerBookmark JournalScrubNote { get; init; } = new MemoryLedgerBookmark();
 
-    /// <summary>Where events of any age are kept; by default, only the newest are kept, in memory. The caller closes it.</summary>
+    /// <summary>The event log. By default, only the newest events are kept, in memory. The caller must close it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
-    /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
+    /// <summary>A client for a gateway of the cluster that orders the ledger, or null if this cluster orders it.</summary>
     public LedgerClient? RemoteLedger { get; init; }
 
-    /// <summary>Keeps the highest header that a node of this process has signed.</summary>
+    /// <summary>Persists the highest header that a node in this process has signed.</summary>
     internal ILedgerBookmark SignedNote { get; init; } = new MemoryLedgerBookmark();
 
-    /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
+    /// <summary>Persists the time of this process's last confirmation in each epoch.</summary>
     internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
-    /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
+    /// <summary>The stores for the snapshots that new operators join from, or null to offer no snapshots.</summary>
     internal EpochSnapshotStores? EpochSnapshots { get; init; }
 
-    /// <summary>How long <see cref="LedgerWakeUps"/> collects blocks that only store blobs.</summary>
+    /// <summary>How long <see cref="LedgerWakeUps"/> batches blocks that only store blobs.</summary>
     internal TimeSpan WakeUpPause { get; init; }
 
-    /// <summary>The surroundings for ordering by the committee.</summary>
+    /// <summary>The dependencies that are needed when the committee orders the ledger.</summary>
     internal ConsensusParts Consensus { get; init; } = new();
 
     /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
@@ -78,35 +78,35 @@ public sealed record ActorParts
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
 
-    /// <summary>Where this process keeps the committee's signatures. The caller closes it.</summary>
+    /// <summary>The store for the committee's signatures. The caller must close it.</summary>
     public required ICheckpointStore Checkpoints { get; init; }
 
-    /// <summary>The network's time.</summary>
+    /// <summary>The network's clock.</summary>
     public required NetworkClock Clock { get; init; }
 
-    /// <summary>Account of this process.</summary>
+    /// <summary>The account of this process.</summary>
     public required Ed25519Account Account { get; init; }
 
-    /// <summary>Storage nodes of this process.</summary>
+    /// <summary>The storage nodes in this process.</summary>
     public required IReadOnlyList<LocalNode> Nodes { get; init; }
 
     /// <summary>
-    /// Whether nodes sign a block that this process's orderer made only after its bytes were executed once more.
-    /// Otherwise the checkpoint of such a block relies on the one execution that made it.
+    /// Whether a block produced by this process's orderer is executed again from its bytes before the nodes sign it. Otherwise, the block's
+    /// checkpoint relies only on the execution that produced it.
     /// </summary>
     public bool ReplayBeforeSigning { get; init; } = true;
 
-    /// <summary>Bytes that reads may hold at once: windows of slivers, and blobs that have to be decoded.</summary>
+    /// <summary>The memory limit for concurrent reads, in bytes. It covers sliver windows and blobs that must be decoded.</summary>
     public long ReadMemory { get; init; } = 2L << 30;
 
-    /// <summary>Where blobs are spooled while a node rebuilds its part of them.</summary>
+    /// <summary>The folder where blobs are spooled while a node rebuilds its slivers.</summary>
     public required string SpoolFolder { get; init; }
 }
 
-/// <summary>Registers the actors' surroundings.</summary>
+/// <summary>Extension methods that register the services that the actors depend on.</summary>
 public static class ActorExtensions
 {
-    /// <summary>Adds placement, clock, replica and drivers of one silo.</summary>
+    /// <summary>Adds a silo's placement, clock, replica and driver services.</summary>
     public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
     {
         // Hosted services start in the order in which these steps add them.
@@ -127,7 +127,7 @@ public static class ActorExtensions
         return services;
     }
 
-    /// <summary>Where grains run, and how their failures travel between silos.</summary>
+    /// <summary>Configures grain placement and the serialization of exceptions between silos.</summary>
     private static void AddGrainCalls(this IServiceCollection services)
     {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
@@ -156,7 +156,7 @@ public static class ActorExtensions
             services.AddSingleton(snapshots);
     }
 
-    /// <summary>Where this process sends its transactions.</summary>
+    /// <summary>Registers the orderer that this process submits its transactions to.</summary>
     private static void AddOrderer(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(new LedgerSequencerOptions());
@@ -179,7 +179,7 @@ public static class ActorExtensions
         return replica;
     }
 
-    /// <summary>This process's copy of the ledger, and the views of it.</summary>
+    /// <summary>Registers this process's ledger replica and the views on it.</summary>
     private static void AddReplica(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(provider => CreateReplica(provider, parts));
@@ -195,7 +195,7 @@ public static class ActorExtensions
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
     }
 
-    /// <summary>The background services that watch the ledger and the clock, and advance epochs and challenges.</summary>
+    /// <summary>Registers the background services that monitor the ledger and the clock, and advance epochs and challenges.</summary>
     private static void AddDrivers(this IServiceCollection services)
     {
         services.AddHostedService<LedgerGauges>();
@@ -238,14 +238,14 @@ public static class ActorExtensions
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthBoard>(provider, parts.Clock.Underlying));
         services.AddHostedService(static provider => provider.GetRequiredService<HealthBoard>());
         services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
-        // A host that knows the roles replaces this.
+        // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
         services.AddSingleton<ProcessReporter>();
         services.AddSingleton<CommitteeProbe>();
         services.AddSingleton<NetworkSurvey>();
     }
 
-    /// <summary>Every role reads from storage nodes.</summary>
+    /// <summary>Registers the storage node clients, which every role needs.</summary>
     private static void AddNodeClients(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(new BoundedWork());
@@ -275,7 +275,8 @@ public static class ActorExtensions
     }
 
     /// <summary>
-    /// Callers expect their nodes to run. Walrus.Node references this project, so its services can only be found by name.
+    /// Registers the storage node services, so that the configured nodes run. Walrus.Node references this project, so its services must be
+    /// located by reflection.
     /// </summary>
     private static void AddStorageNodes(this IServiceCollection services, ActorParts parts)
     {
@@ -285,15 +286,15 @@ public static class ActorExtensions
             throw new InvalidOperationException("A program that hosts storage nodes must reference Walrus.Node.");
     }
 
-    /// <summary>Orleans takes its time from here. Clock skew between machines must not evict a joining silo.</summary>
+    /// <summary>Gives Orleans a steady clock, so that clock skew between machines cannot evict a joining silo.</summary>
     private static void AddSteadyTime(this IServiceCollection services, TimeProvider machine)
     {
         services.AddSingleton<TimeProvider>(new SteadyClock(machine));
-        // This check compares the wall clocks of two machines. A silo that crashes while joining fails its probes, and is evicted for that.
+        // This check compares two machines' wall clocks. A silo that crashes while joining is still evicted when its probes fail.
         services.Configure<ClusterMembershipOptions>(static membership => membership.EvictWhenMaxJoinAttemptTimeExceeded = false);
     }
 
-    /// <summary>The parts of a storage challenge that every process has, whether or not it hosts a node.</summary>
+    /// <summary>Registers the storage challenge services that every process needs, whether or not it hosts a node.</summary>
     private static void AddChallenges(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(provider =>

@@ -5,7 +5,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Holds an account's nonce leases in memory. It activates at its first caller, so an account that one process uses costs no network call.
+/// Holds an account's nonce leases in memory. The grain activates on its first caller's silo, so an account that only one process uses
+/// needs no network calls.
 /// </summary>
 [PreferLocalPlacement]
 internal sealed class AccountGrain(NetworkClock clock) : Grain, IAccountGrain
@@ -22,12 +23,15 @@ internal sealed class AccountGrain(NetworkClock clock) : Grain, IAccountGrain
 }
 
 /// <summary>
-/// The nonces of one account that are on their way to the ledger. The ledger accepts no gaps, so a lease expires: a process that dies with
-/// a nonce must not block the transactions behind it.
+/// Tracks the nonces of an account's in-flight transactions. Leases expire because the ledger accepts no gaps, and a process that dies
+/// while holding a nonce must not block later transactions.
 /// </summary>
 internal sealed class NonceLeases(TimeProvider time)
 {
-    /// <summary>Shorter than the orderer waits for a missing nonce, so the transactions that it then refuses find the gap free.</summary>
+    /// <summary>
+    /// The lease duration. It is shorter than the orderer's wait for a missing nonce, so the nonce is free again when the rejected
+    /// transactions are retried.
+    /// </summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();

@@ -12,9 +12,9 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>Refills S3's account from the founder's treasury, in installments, up to a cap for each calendar year.</summary>
 /// <remarks>
-/// The ledger is the only record, so the cap holds across restarts and processes. Each installment's transaction also sends 1 FROST to a
-/// receipt: an address that derives from the treasury's key, the year and the installment's number. The receipts that exist are the
-/// installments that were paid. Nobody else can predict their addresses, or remove them.
+/// The ledger is the only record, so the cap applies across restarts and processes. Each installment's transaction also sends 1 FROST to a
+/// receipt, which is an address derived from the treasury's key, the year and the installment's number. An installment has been paid if its
+/// receipt exists. Nobody else can predict these addresses or remove the receipts.
 /// </remarks>
 internal sealed partial class AccountRefill(
     SpendingParts parts, LedgerReplica replica, AccountSubmitters submitters, ILogger<AccountRefill> logger)
@@ -24,13 +24,15 @@ internal sealed partial class AccountRefill(
     private const ulong Installment = InstallmentWal * SpendingParts.Wal;
     private const int MaxLostRaces = 5, ForecastYears = 10;
 
-    // `walrus node add` needs 100,000 WAL in the treasury. One more pays for receipts and ordinary fees.
+    // `walrus node add` needs 100,000 WAL in the treasury. The extra WAL pays for receipts and ordinary fees.
     private const ulong TreasuryReserve = 100_001 * SpendingParts.Wal;
 
-    // Saves looking up the same receipts again.
+    // Avoids looking up the same receipts again.
     private volatile Tally _known = new(Year: 0, Paid: 0);
 
-    /// <summary>Why refills are on, but cannot pay; otherwise null. Anybody may see it.</summary>
+    /// <summary>
+    /// The reason why refills are enabled but cannot be paid, or null if there is no problem. The message is safe to show publicly.
+    /// </summary>
     public string? Obstacle => replica.Read(ReadAllowance) switch
     {
         { PerYear: 0 } => null,
@@ -43,7 +45,7 @@ internal sealed partial class AccountRefill(
 
     /// <summary>Brings an account up to this balance, or as close as the cap and the treasury allow.</summary>
     /// <exception cref="LedgerRefusedException">The ledger refused the transfer.</exception>
-    /// <exception cref="LedgerSilentException">Its outcome is unknown. Calling again is safe.</exception>
+    /// <exception cref="LedgerSilentException">The outcome of the transfer is unknown. It is safe to retry.</exception>
     public async Task TopUpAsync(Address account, ulong balance, CancellationToken cancellationToken)
     {
         int lostRaces = 0;
@@ -51,7 +53,7 @@ internal sealed partial class AccountRefill(
         {
             try
             {
-                // The nonce is from the same state as the plan, so the ledger refuses a plan that another process has overtaken.
+                // The nonce comes from the same state as the plan, so the ledger rejects the plan if another process got there first.
                 await submitters.For(parts.Treasury!).SubmitWithNonceAsync(refill.Commands, refill.Nonce, cancellationToken);
                 LogRefilled(refill.Installments * InstallmentWal, account, refill.LeftAfter * InstallmentWal);
             }
@@ -62,7 +64,9 @@ internal sealed partial class AccountRefill(
         }
     }
 
-    /// <summary>When a balance runs out at this rate, counting all refills until then; null if it lasts for ten years.</summary>
+    /// <summary>
+    /// Returns when a balance will run out at this rate, including all refills until then, or null if it lasts ten years.
+    /// </summary>
     public DateTimeOffset? RunsOut(ulong balance, double frostPerDay)
     {
         Allowance allowance = replica.Read(ReadAllowance);
@@ -103,7 +107,7 @@ internal sealed partial class AccountRefill(
     private Allowance ReadAllowance(LedgerMachine machine)
     {
         DateTimeOffset now = EpochDeadlines.At(machine.Head.Header.TimestampMs);
-        // Where the committee orders, storage is bought from other operators, so the founder must opt in.
+        // When the committee orders the ledger, storage is bought from other operators, so the founder must opt in.
         int cap = parts.RefillWalPerYear ?? (machine.OrdersByCommittee ? 0 : SpendingParts.DefaultRefillWalPerYear);
         if (parts.Treasury is not { } treasury || cap == 0)
             return new Allowance(now, PerYear: 0, Paid: 0, Funded: 0);
@@ -132,7 +136,7 @@ internal sealed partial class AccountRefill(
 
     private sealed record Refill(TransactionBuilder Commands, ulong Nonce, int Installments, int LeftAfter);
 
-    /// <summary>In installments: the cap, what was paid this year, and what the treasury can spare.</summary>
+    /// <summary>The yearly cap, the amount paid this year and the amount that the treasury can spare, all in installments.</summary>
     private sealed record Allowance(DateTimeOffset Now, int PerYear, int Paid, int Funded)
     {
         public int Left => Math.Max(PerYear - Paid, 0);

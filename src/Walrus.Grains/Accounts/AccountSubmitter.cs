@@ -15,8 +15,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Signs and submits the transactions of one account, with nonces from the account's grain. Several may be in flight. One whose outcome is
-/// unknown is sent again byte for byte; one that was refused for its nonce, for lack of room or for a high fee is signed again.
+/// Signs and submits the transactions of one account, with nonces from the account's grain. Several transactions can be in flight. If a
+/// transaction's outcome is unknown, the same bytes are resent. If it is rejected because of its nonce, a lack of capacity or high fees, it
+/// is signed again.
 /// </summary>
 public sealed class AccountSubmitter
 {
@@ -25,10 +26,10 @@ public sealed class AccountSubmitter
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    // A process that ends is replaced within this time; one that is frozen is not.
+    // A process that exits is replaced within this time, but a frozen process is not.
     private static readonly TimeSpan NormalPause = TimeSpan.FromSeconds(3);
 
-    // A grain that takes longer to answer is on a distant host.
+    // A grain that takes longer than this to respond is assumed to be on a distant host.
     private static readonly TimeSpan NearbyAnswer = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PauseAfterWrongGuess = TimeSpan.FromSeconds(10);
 
@@ -44,7 +45,7 @@ public sealed class AccountSubmitter
     private int _submitting;
     private long? _guessedWrongAt;
 
-    /// <summary>A submitter for <paramref name="account"/>.</summary>
+    /// <summary>Creates a submitter for <paramref name="account"/>.</summary>
     public AccountSubmitter(Ed25519Account account, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
     {
         _account = account;
@@ -64,30 +65,30 @@ public sealed class AccountSubmitter
 
     private string Orderer => _ledger.Host is { } host ? $"its orderer, last seen on {host}," : "its orderer";
 
-    /// <summary>The account.</summary>
+    /// <summary>The account's address.</summary>
     public Address Address => _account.Address;
 
-    /// <summary>Submits a transaction of these commands to the ledger and waits until the local replica has it.</summary>
-    /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
-    /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
+    /// <summary>Submits these commands to the ledger as one transaction, and waits until the local replica has applied it.</summary>
+    /// <exception cref="LedgerRefusedException">The transaction was rejected or aborted.</exception>
+    /// <exception cref="LedgerSilentException">It is unknown whether the transaction was applied.</exception>
     public Task<TransactionEffects> SubmitAsync(TransactionBuilder commands, CancellationToken cancellation = default) =>
         SubmitAsync(commands, _ledger.SubmitAsync, cancellation);
 
-    /// <summary>As the other overload, through a function that must pass the submission on to the ledger.</summary>
-    /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
-    /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
+    /// <summary>Submits these commands through a delegate, which must forward the submission to the ledger.</summary>
+    /// <exception cref="LedgerRefusedException">The transaction was rejected or aborted.</exception>
+    /// <exception cref="LedgerSilentException">It is unknown whether the transaction was applied.</exception>
     public Task<TransactionEffects> SubmitAsync(
         TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation = default) =>
         SubmitAsync(commands, by, isStore: false, cancellation);
 
     /// <summary>
-    /// Submits commands that should apply only once even if another process submits equal ones, as those of a store. That allows a guess at
-    /// the nonce, which saves the round trip to a distant grain.
+    /// Submits commands that should be applied only once even if another process submits identical ones, such as the commands that store a
+    /// blob. This makes it safe to guess the nonce, which saves the round trip to a distant grain.
     /// </summary>
-    /// <remarks>A client waits for these, so they fail early if the ledger is known to have stopped.</remarks>
+    /// <remarks>A client is waiting for the result, so the call fails early if the ledger is known to have halted.</remarks>
     internal async Task<TransactionEffects> SubmitOnceAsync(TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by)
     {
-        // The missing members may just have come back.
+        // Wait briefly, because the missing members may have just come back online.
         for (long started = _time.GetTimestamp(); _replica.Contact?.Halt is not null && _time.GetElapsedTime(started) < NormalPause;)
             await Task.Delay(RetryPause, _time);
         return await SubmitAsync(commands, SendUnlessHaltedAsync, isStore: true, CancellationToken.None);
@@ -131,13 +132,13 @@ public sealed class AccountSubmitter
         long started = _time.GetTimestamp();
         for (bool mayGuess = isStore; ; mayGuess = false)
         {
-            // The wait for a lower fee comes before the nonce, so that it holds up no other transaction of the account.
+            // Wait for a lower fee before leasing a nonce, so that the wait does not block the account's other transactions.
             FeeOffer? offer = await OfferAsync(commands, isStore, cancellationToken);
             SubmissionReply reply = await SignAndSendAsync(commands, offer, by, mayGuess, cancellationToken);
             if (reply.Refusal is not { } refusal)
                 return RequireSuccess(reply);
 
-            // Refused means in no block, now or later: signing again cannot apply it twice.
+            // A rejected transaction never enters a block, so signing it again cannot apply it twice.
             bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted or Reason.EFeeTooLow or Reason.EBlockFull;
             if (!mayPass || _time.GetElapsedTime(started) > Limit)
                 throw new LedgerRefusedException(refusal);
@@ -156,7 +157,7 @@ public sealed class AccountSubmitter
         {
             signed = await SignAsync(commands, offer, mayGuess && isAlone);
             reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
-            // A nonce is free again when the replica knows whether it was used.
+            // Release the nonce only after the replica knows whether it was used.
             await WaitForReplicaAsync(reply.Head, cancellationToken);
             return reply;
         }
@@ -184,7 +185,9 @@ public sealed class AccountSubmitter
             Fees.Budget.Settle(offer, FeeQuotes.PaidBy(signed.Transaction, BcsFormat.FromBytes<TransactionEffects>(reply.Effects)));
     }
 
-    /// <summary>The transaction that has taken a nonce may still be in the pool. Until its block, a retry would lose again.</summary>
+    /// <summary>
+    /// Waits for the next block if the competing transaction with this nonce may still be in the pool. An earlier retry would fail again.
+    /// </summary>
     private async Task WaitForRivalAsync(ulong nonce, CancellationToken cancellationToken)
     {
         Task moved = _replica.NextMove();
@@ -192,7 +195,7 @@ public sealed class AccountSubmitter
             await moved.WaitAsync(NormalPause, _time, cancellationToken).ConfigureAwait(Quietly);
     }
 
-    /// <summary>A replica that is catching up is waited for. One that is cut off from the journal is not.</summary>
+    /// <summary>Waits for the replica to reach this position. The wait times out only if the replica cannot read the journal.</summary>
     private async Task WaitForReplicaAsync(long position, CancellationToken cancellationToken)
     {
         Task applied = _replica.WaitForPositionAsync(position, cancellationToken);
@@ -222,7 +225,7 @@ public sealed class AccountSubmitter
             SignedTransaction signed = Sign(commands, nonce, offer);
             lock (_lock)
             {
-                // An expired lease is handed out again, and the ledger would take equal commands with one nonce for one transaction.
+                // An expired lease can be reissued, and the ledger would treat identical commands with the same nonce as one transaction.
                 if (nonce >= LedgerNonce && _inFlight.Add(signed.Digest))
                     return signed;
             }
@@ -238,13 +241,16 @@ public sealed class AccountSubmitter
         }
         catch (Exception lost) when (LostActor.IsLost(lost))
         {
-            // Guessing is safe: the ledger refuses a nonce that another process took, and the transaction is signed again.
+            // Guessing is safe. If another process took the nonce, the ledger rejects the transaction and it is signed again.
         }
 
         return _localNonces.Lease(LedgerNonce);
     }
 
-    /// <summary>An idle account's next nonce is the ledger's. The grain still gets the request, so that others skip that nonce.</summary>
+    /// <summary>
+    /// Leases a nonce, or guesses the ledger's next nonce if the grain is slow to respond. The guess is correct for an idle account. The
+    /// grain still receives the request, so that other processes skip that nonce.
+    /// </summary>
     private async Task<ulong> LeaseOrGuessAsync(IAccountGrain grain)
     {
         ulong guess = LedgerNonce;
@@ -252,7 +258,7 @@ public sealed class AccountSubmitter
         await ((Task)leasing).WaitAsync(NearbyAnswer, _time).ConfigureAwait(Quietly);
         if (leasing.IsCompleted)
             return await leasing;
-        // If the grain is lost, its leases are too.
+        // Failures can be ignored, because a lost grain also loses its leases.
         CheckGuessAsync().Ignore();
         return guess;
 
@@ -288,7 +294,7 @@ public sealed class AccountSubmitter
         }
         catch (Exception lost) when (LostActor.IsLost(lost))
         {
-            // The lease expires by itself.
+            // The lease will expire anyway.
         }
     }
 
@@ -321,25 +327,26 @@ public sealed class AccountSubmitter
     }
 }
 
-/// <summary>One submitter per account of this process.</summary>
+/// <summary>Provides one submitter for each account that this process uses.</summary>
 public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
 {
     private readonly ConcurrentDictionary<Address, AccountSubmitter> _submitters = new();
     private readonly IGrainFactory? _grains;
 
     /// <summary>
-    /// Submitters that get their nonces from the accounts' grains, so that other processes of the cluster may use the same accounts.
+    /// Creates submitters that get their nonces from the accounts' grains, so that other processes in the cluster can use the same
+    /// accounts.
     /// </summary>
     public AccountSubmitters(
         ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock, IGrainFactory grains)
         : this(operatorAccount, ledger, replica, clock) => _grains = grains;
 
-    /// <summary>Submits the permissionless steps that this process takes.</summary>
+    /// <summary>The submitter for this process's permissionless steps.</summary>
     public AccountSubmitter Operator => For(operatorAccount.Account);
 
     /// <summary>
-    /// Submits the steps of epochs and challenges. Where fees are charged they need no balance, and come from a key of their own: they
-    /// must not wait behind an underpriced store, and one that loses the race leaves its nonce unused, which would hold up the stores.
+    /// The submitter for epoch and challenge steps. If the network charges fees, these steps need no balance and use a separate key.
+    /// Otherwise, a step could wait behind an underpriced store, and a step that loses a race would block stores with its unused nonce.
     /// </summary>
     internal AccountSubmitter Steps => replica.Read(static machine => machine.Fees.IsCharged) ? For(StepAccount) : Operator;
 
@@ -349,7 +356,7 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     private Ed25519Account StepAccount =>
         field ??= Ed25519Account.FromSeed(SHA256.HashData(operatorAccount.Account.SignBytes("walrus-cloud/step-account/1"u8)));
 
-    /// <summary>The submitter of an account.</summary>
+    /// <summary>Returns the submitter for an account.</summary>
     public AccountSubmitter For(Ed25519Account account) =>
         _submitters.GetOrAdd(account.Address, address => new AccountSubmitter(account, ledger, replica, clock)
         {
@@ -358,19 +365,23 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
         });
 }
 
-/// <summary>The account in whose name this process takes permissionless steps.</summary>
+/// <summary>The account that this process uses to submit permissionless steps.</summary>
 public sealed record ProcessAccount(Ed25519Account Account);
 
-/// <summary>The ledger did not apply a transaction.</summary>
+/// <summary>Thrown when the ledger rejects or aborts a transaction.</summary>
 public sealed class LedgerRefusedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
 {
-    /// <summary>Reason name as in the specification.</summary>
+    /// <summary>The name of the reason, as defined in the specification.</summary>
     public string Reason { get; } = reason;
 }
 
-/// <summary>The ledger did not say in time what became of a transaction: it may still be applied until it expires, or never.</summary>
+/// <summary>
+/// Thrown when the ledger does not report a transaction's outcome in time. The transaction may still be applied until it expires.
+/// </summary>
 public sealed class LedgerSilentException(Exception lastFailure)
     : Exception(lastFailure is LedgerHaltedException ? lastFailure.Message : "The ledger is unreachable.", lastFailure);
 
-/// <summary>The committee decides no blocks. The message says why, and any caller may see it.</summary>
+/// <summary>
+/// Thrown when the committee has stopped deciding blocks. The message gives the cause, and is safe to show to any caller.
+/// </summary>
 internal sealed class LedgerHaltedException(string cause) : Exception(cause);

@@ -1,35 +1,37 @@
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Who gets the last of the budget. Each level leaves a share to those above it.</summary>
+/// <summary>The priority of a transaction when the budget runs low. Each level leaves part of the budget for higher levels.</summary>
 internal enum FeePriority
 {
     NewWork,
 
-    /// <summary>The certificate of a store whose registration is paid.</summary>
+    /// <summary>The certification of a blob whose registration has already been paid for.</summary>
     Certificate,
 
-    /// <summary>An extension that the server itself has decided on, so that no caller can claim this level.</summary>
+    /// <summary>An extension that the server itself initiated. Callers cannot request this priority.</summary>
     Renewal,
 }
 
-/// <summary>What a transaction would pay in the next block. Amounts are FROST.</summary>
-/// <param name="Fee">Its fee at the current prices.</param>
-/// <param name="FloorFee">Its fee on a quiet network.</param>
-/// <param name="Ceiling">The most that it may offer, whatever the budget.</param>
+/// <summary>The fee that a transaction would pay in the next block. Amounts are in FROST.</summary>
+/// <param name="Fee">The fee at the current prices.</param>
+/// <param name="FloorFee">The fee on an idle network.</param>
+/// <param name="Ceiling">The maximum offer, regardless of the budget.</param>
 internal sealed record FeeQuote(ulong Fee, ulong FloorFee, ulong Ceiling)
 {
-    /// <summary>How long the ledger's targets take to absorb what it uses of expensive resources; zero if none is expensive.</summary>
+    /// <summary>
+    /// The time that the transaction's use of expensive resources takes at the ledger's target rate, or zero if no resource is expensive.
+    /// </summary>
     public TimeSpan TargetTime { get; init; }
 
     public FeePriority Priority { get; init; }
 
-    /// <summary>The transaction without which this one is wasted: a registration's certificate.</summary>
+    /// <summary>The quote for a required follow-up transaction, such as the certification after a registration.</summary>
     public FeeQuote? Next { get; init; }
 }
 
-/// <summary>The highest fee of one transaction. Amounts are FROST.</summary>
-/// <param name="Exempt">The part that needs no budget.</param>
-/// <param name="Reserved">The part that the budget holds back until the real fee is known.</param>
+/// <summary>The maximum fee offered for one transaction. Amounts are in FROST.</summary>
+/// <param name="Exempt">The part that does not count against the budget.</param>
+/// <param name="Reserved">The part that is reserved in the budget until the actual fee is known.</param>
 /// <param name="Delay">How long the transaction must wait before it is sent.</param>
 internal sealed record FeeOffer(ulong Exempt, ulong Reserved, TimeSpan Delay)
 {
@@ -37,8 +39,8 @@ internal sealed record FeeOffer(ulong Exempt, ulong Reserved, TimeSpan Delay)
 }
 
 /// <summary>
-/// Decides what a process offers in fees. Whatever exceeds 100 times the floor comes from a token bucket. The bucket holds a quarter of
-/// the daily budget and refills three times a day, so no 24 hours cost more than the budget. Thread-safe.
+/// Decides how much a process offers in fees. Any amount above 100 times the floor comes from a token bucket. The bucket holds a quarter of
+/// the daily budget and refills three times a day, so spending in any 24 hours stays within the budget. This class is thread-safe.
 /// </summary>
 /// <remarks>
 /// Prices rise for as long as use exceeds the ledger's target, so no budget can buy a higher rate for long. Expensive transactions are
@@ -59,7 +61,7 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
     private DateTimeOffset _fullAt, _pacedUntil;
     private ulong _reserved;
 
-    /// <summary>When the bucket will be full again. It is all that a restart needs to know.</summary>
+    /// <summary>The time when the bucket will be full again. This is the only state that must survive a restart.</summary>
     public DateTimeOffset FullAt
     {
         get
@@ -76,7 +78,7 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
         }
     }
 
-    /// <summary>The FROST in the bucket that are not reserved.</summary>
+    /// <summary>The unreserved amount in the bucket, in FROST.</summary>
     public ulong Available
     {
         get
@@ -108,7 +110,7 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
         }
     }
 
-    /// <summary>Ends an offer with the fee that was paid; 0 if the transaction is in no block.</summary>
+    /// <summary>Settles an offer with the fee that was paid, which is 0 if the transaction did not enter a block.</summary>
     public void Settle(FeeOffer offer, ulong fee)
     {
         ulong spent = Math.Min(Less(fee, offer.Exempt), offer.Reserved);

@@ -15,8 +15,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Holds all transactions of this process to one <see cref="FeeBudget"/>. As a job, it settles the offers whose outcome was unknown,
-/// and saves the budget, so that a restart does not refill it.
+/// Applies one <see cref="FeeBudget"/> to all transactions of this process. It also runs as a job that settles offers with an unknown
+/// outcome and saves the budget, so that a restart does not refill it.
 /// </summary>
 internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, HealthBoard health, NetworkClock clock) : IJob, IHostedService
 {
@@ -38,7 +38,9 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
         ? string.Create(CultureInfo.InvariantCulture, $"{(double)Budget.Available / SpendingParts.Wal:N2} WAL available")
         : null;
 
-    /// <summary>Waits until the transaction may be sent. Returns its offer, which must be settled; null if it needs none.</summary>
+    /// <summary>
+    /// Waits until the transaction may be sent. Returns an offer that the caller must settle, or null if no offer is needed.
+    /// </summary>
     /// <exception cref="LedgerRefusedException">The fee stayed too high.</exception>
     public async ValueTask<FeeOffer?> OfferAsync(
         Address sender, TransactionBuilder commands, bool isStore, CancellationToken cancellationToken)
@@ -51,7 +53,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
             if (Budget.TryOffer(quote, left) is { } offer)
                 return await DelayAsync(offer, cancellationToken);
             NoteHoldup();
-            // A waiting store holds one of a few slots. If each waited in vain, those in the queue would get no response for minutes.
+            // A waiting store occupies one of a few slots. If each one waited for the full timeout, queued requests would hang for minutes.
             if (quote.Priority == FeePriority.NewWork && _refusal is { } last && _time.GetElapsedTime(last.Timestamp) < MaxWait)
                 break;
             await Task.Delay(RetryPause, _time, cancellationToken);
@@ -61,7 +63,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
         throw new LedgerRefusedException(Reason.EFeeTooLow);
     }
 
-    /// <summary>Keeps an offer reserved until the ledger shows what became of its transaction.</summary>
+    /// <summary>Keeps an offer reserved until the ledger shows the outcome of its transaction.</summary>
     public void SettleLater(FeeOffer offer, Transaction sent) => _undecided.Enqueue((offer, sent));
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -87,13 +89,13 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
 
     public Task StopAsync(CancellationToken cancellationToken) => SaveAsync(CancellationToken.None);
 
-    /// <summary>Null while the transaction may still enter a block.</summary>
+    /// <summary>Returns the fee that the transaction paid, or null if it may still enter a block.</summary>
     private static ulong? FindFee(LedgerMachine machine, Transaction sent)
     {
         if (machine.FindEffects(sent.Digest) is { } effects)
             return FeeQuotes.PaidBy(sent, effects);
         bool isNonceUsed = machine.FindAccount(sent.Sender)?.Nonce > sent.Nonce;
-        // The ledger forgets the effects of an expired transaction, so it may have paid all that it offered.
+        // The ledger discards the effects of an expired transaction, so assume that it paid its full offer.
         if (sent.Expiry < machine.Epoch)
             return isNonceUsed ? sent.MaxFee : 0;
         return isNonceUsed ? 0 : null;

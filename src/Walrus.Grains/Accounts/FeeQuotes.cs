@@ -6,16 +6,18 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Reads from the ledger what a transaction will pay, and what it has paid.</summary>
+/// <summary>Calculates expected and actual transaction fees from the ledger's state.</summary>
 internal static class FeeQuotes
 {
-    // Pacing starts early enough that a lone bulk upload needs no budget.
+    // Pacing starts early enough that a single bulk upload never needs the budget.
     private const ulong PacedFloors = FeeBudget.ExemptFloors / 4;
 
-    // About what the certificate of a store without attributes uses.
+    // The approximate number of units needed to certify a blob without attributes.
     private const ulong CertificateUnits = 2500;
 
-    /// <summary>Null if the transaction needs no limit: it is free, or its sender has too little to overpay.</summary>
+    /// <summary>
+    /// Returns a quote, or null if no limit is needed because the transaction is free or the sender's balance is too low to overpay.
+    /// </summary>
     public static FeeQuote? Of(LedgerMachine machine, Address sender, TransactionBuilder commands, bool isStore)
     {
         if (machine.Fees is not { IsCharged: true } fees)
@@ -44,7 +46,10 @@ internal static class FeeQuotes
         double DaysOf(ulong used, ulong price, Load load) => price / PacedFloors < fees.FloorPrice ? 0 : (double)used / load.TargetPerDay;
     }
 
-    /// <summary>Effects lump the fee together with WAL that was given away. A server gives WAL away only by these two commands.</summary>
+    /// <summary>
+    /// Returns the fee that a transaction paid. The effects combine the fee with transferred WAL, so this subtracts the only two kinds of
+    /// transfer that a server makes.
+    /// </summary>
     public static ulong PaidBy(Transaction transaction, TransactionEffects effects)
     {
         if (!effects.Status.IsOk)

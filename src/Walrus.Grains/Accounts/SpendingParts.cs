@@ -6,7 +6,7 @@ using Walrus.Storage.Bookmarks;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The limits on what a process spends by itself, with the key and the file that they need.</summary>
+/// <summary>The limits on a process's automatic spending, and the key and file that they depend on.</summary>
 internal sealed record SpendingParts
 {
     /// <summary>One WAL in FROST.</summary>
@@ -18,7 +18,7 @@ internal sealed record SpendingParts
     /// <summary>The size of the <see cref="FeeBudget"/>.</summary>
     public ulong FeeWalPerDay { get; init; } = DefaultFeeWalPerDay;
 
-    /// <summary>Keeps the state of the fee budget over a restart.</summary>
+    /// <summary>Persists the state of the fee budget across restarts.</summary>
     public ILedgerBookmark FeeNote { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>The cap of the <see cref="AccountRefill"/>; null for the default, which depends on who orders the ledger.</summary>
@@ -27,10 +27,10 @@ internal sealed record SpendingParts
     /// <summary>The founder's account; null if this process does not have its key.</summary>
     public Ed25519Account? Treasury { get; init; }
 
-    /// <summary>Why the treasury's key file cannot be used; null if it can, or if there is none.</summary>
+    /// <summary>The reason why the treasury's key file cannot be used, or null if the file is usable or does not exist.</summary>
     public string? TreasuryFault { get; init; }
 
-    /// <summary>Registers the submitters of a process, within these limits.</summary>
+    /// <summary>Registers the process's submitters with these limits.</summary>
     public void AddTo(IServiceCollection services)
     {
         services.AddSingleton(this);

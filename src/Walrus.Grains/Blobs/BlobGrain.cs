@@ -9,9 +9,9 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Grains.Blobs;
 
 /// <summary>
-/// Knows which store of a blob leads, at whichever gateway, and how the last ones ended. It keeps this in memory only: after its loss the
-/// next leader reads from the ledger how far its predecessor got, and the orderer's <see cref="PaymentFences"/> stop a second payment.
-/// It activates at the first gateway that stores the blob, so an uncontended store makes two local calls.
+/// Tracks which store operation is the leader for a blob, across all gateways, and the results of recent operations. This state is only in
+/// memory. If it is lost, the next leader reads its predecessor's progress from the ledger, and the orderer's <see cref="PaymentFences"/>
+/// prevent a second payment. The grain activates on the first gateway that stores the blob, so an uncontended store makes two local calls.
 /// </summary>
 [PreferLocalPlacement]
 internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock) : Grain, IBlobStoreGrain, IBlobGrain
@@ -34,7 +34,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
         if (claim.Deleted is { } deleted)
             _finished.RemoveAll(store => store.Result.Created?.Id == deleted);
         Task? timeout = null;
-        // Calls interleave at the await, so each round decides from the current state.
+        // Calls interleave at the await, so each iteration checks the current state again.
         while (true)
         {
             if (FindResult(claim, joinedAt) is { } result)
@@ -56,7 +56,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
 
     public Task FinishAsync(StoreClaim claim, SharedResult? result)
     {
-        // A leader that was replaced may still report an object. Its failure says nothing about its successor.
+        // A replaced leader may still report an object, but its failure is ignored because its successor may succeed.
         if (result is not null && (result.Created is not null || _leader == claim.Operation))
             _finished.Add(new FinishedStore(claim.Fingerprint, result, _time.GetTimestamp()));
         if (_finished.Count > MaxResults)
@@ -71,7 +71,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
     private SharedResult? FindResult(StoreClaim claim, long joinedAt) => _finished.FindLast(store =>
     {
         TimeSpan ago = _time.GetElapsedTime(store.FinishedAt, joinedAt);
-        // An object also serves a client that was still sending its body. A failure only reaches stores that were waiting.
+        // A created object is also shared with a client that was still uploading. A failure is shared only with waiting requests.
         return store.Fingerprint == claim.Fingerprint
             && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
     })?.Result;
@@ -84,7 +84,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
         return true;
     }
 
-    // IBlobGrain: the calls of a gateway of an earlier release arrive here while its own silo shuts down.
+    // IBlobGrain members. A gateway from an earlier release calls these while its own silo shuts down.
     public async Task<StorePlan> PlanAsync(StoreIntent intent)
     {
         await replica.RequireCaughtUpAsync();
@@ -99,7 +99,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
 
     public Task<SubmissionReply> RegisterAsync(Guid operation, LedgerSubmission registration) => ledger.SubmitAsync(registration);
 
-    // Lagging nodes find the certificate on the ledger, which they follow.
+    // Lagging nodes need no notification, because they see the certificate on the ledger.
     public Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging) =>
         ledger.SubmitAsync(certification);
 

@@ -8,13 +8,13 @@ using Walrus.Grains.Contracts.Blobs;
 namespace Walrus.Grains.Blobs;
 
 /// <summary>
-/// Finds the grains of blobs that are being stored. Orleans would first ask the directory where such a grain lives, and then register it
-/// there: two round trips, although nearly every blob is new. An entry in the directory's cache skips the question. If the grain does
-/// live elsewhere, the registration says so, and Orleans forwards the call.
+/// Resolves the grains of blobs that are being stored. By default, Orleans looks a grain up in the directory and then registers it, which
+/// takes two round trips even though nearly every blob is new. Adding an entry to the directory cache skips the lookup. If the grain is
+/// already active elsewhere, the registration detects that and Orleans forwards the call.
 /// </summary>
 internal sealed class BlobGrains(IGrainFactory grains, ILocalSiloDetails silo, IGrainDirectoryCache? cache = null)
 {
-    /// <summary>Has Orleans use its usual cache, but one that this class can reach.</summary>
+    /// <summary>Registers Orleans' default directory cache as a service, so that this class can access it.</summary>
     public static void ShareDirectoryCache(IServiceCollection services)
     {
         services.Configure<GrainDirectoryOptions>(

@@ -8,16 +8,16 @@ using Walrus.Ledger.Challenges;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Lets a storage challenge take its course while the clock of a development network is moved.</summary>
+/// <summary>Lets a storage challenge run to completion while the clock of a development network is being advanced.</summary>
 public sealed class ChallengePace(
     LedgerReplica replica, CommitteeDirectory committees, ClusterNodes nodes, IGrainFactory grains, NetworkClock clock)
 {
     private const ulong SecondMs = 1000;
 
-    // Users' blocks may never stop, so the nodes are also done when they leave the challenge unchanged so many times in a row.
+    // User traffic may never stop, so the nodes also count as finished after this many passes that leave the challenge unchanged.
     private const int QuietPasses = 3;
 
-    // Other processes may be down, and then the clock must go on without them. Other operators also have to compute their answers.
+    // The clock must advance even if other processes are down. Other operators also need time to compute their answers.
     private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(5), AnswerLimit = TimeSpan.FromSeconds(15);
 
     private bool _isWaiting;
@@ -25,7 +25,7 @@ public sealed class ChallengePace(
     /// <summary>Whether this process is about to open the next round, however long that takes.</summary>
     internal bool OpensHere { get; set; }
 
-    /// <summary>When something can happen in the challenge after <paramref name="now"/>; null if nothing will.</summary>
+    /// <summary>Returns the time of the next challenge event after <paramref name="now"/>, or null if there is none.</summary>
     internal DateTimeOffset? FindNext(DateTimeOffset now)
     {
         ulong nowMs = (ulong)now.ToUnixTimeMilliseconds();
@@ -33,7 +33,7 @@ public sealed class ChallengePace(
         return next < long.MaxValue ? DateTimeOffset.FromUnixTimeMilliseconds((long)next) : null;
     }
 
-    /// <summary>Waits until the nodes have done what is due.</summary>
+    /// <summary>Waits until the nodes have completed all steps that are due.</summary>
     internal async Task SettleAsync(CancellationToken cancellationToken)
     {
         long position;
@@ -69,7 +69,9 @@ public sealed class ChallengePace(
         }
     }
 
-    /// <summary>A round that has its nonces is opened in a moment, unless the process that can open it is down.</summary>
+    /// <summary>
+    /// Waits for a round that has enough nonces to be opened. That happens promptly unless the process that can open it is down.
+    /// </summary>
     private async Task WaitForOpeningAsync(CancellationToken cancellationToken)
     {
         do
@@ -77,7 +79,9 @@ public sealed class ChallengePace(
         while (OpensHere && replica.Read(HasNonces));
     }
 
-    /// <summary>The nodes of other operators cannot be asked whether they are done, but the ledger shows it.</summary>
+    /// <summary>
+    /// Returns whether the ledger shows that other operators' nodes are still working. Those nodes cannot be queried directly.
+    /// </summary>
     private bool AwaitsOthers(LedgerMachine machine) => machine.RunningRound is { } round
         && clock.GetUnixMilliseconds() >= machine.ChallengeSchedule!.RevealMs(round.Number);
 

@@ -10,12 +10,12 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Asks both sides of a dispute what their answers were computed from, and the disputed one for its proofs.</summary>
+/// <summary>Requests the values behind the answers from both sides of a dispute, and the proofs from the disputed node.</summary>
 public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients)
 {
-    /// <summary>The values that were compared; null when the shards of the disputing node agree by now, or it shows nothing.</summary>
-    /// <param name="question">What was asked.</param>
-    /// <param name="answers">Answers that were shown.</param>
+    /// <summary>Returns the compared values, or null if the disputing node's shards now agree or the node provides no values.</summary>
+    /// <param name="question">The challenge question.</param>
+    /// <param name="answers">The answers that the nodes revealed.</param>
     /// <param name="by">The disputing node.</param>
     /// <param name="disputed">The disputed answers.</param>
     /// <param name="cancellation">Cancels the call.</param>
@@ -79,7 +79,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
         }
         catch (Exception nothing) when (nothing is StorageNodeException or BcsException)
         {
-            // Bytes that do not decode as a symbol prove nothing either.
+            // Treat a malformed symbol like a missing one, because it proves nothing.
             return null;
         }
     }

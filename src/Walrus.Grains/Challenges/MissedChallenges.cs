@@ -5,8 +5,9 @@ using Walrus.Ledger;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Notices a storage challenge that was due and not held. That is no node's fault, and costs none its reward, but nothing was proven.
-/// The ledger forgets it with the epoch, so this remembers it until a challenge is held. Call it under the replica's lock.
+/// Detects a storage challenge that was due but was not held. No node is blamed or loses its reward, but no data was proven. The ledger
+/// discards this information when the epoch ends, so this class remembers it until a challenge is held. Callers must hold the replica's
+/// lock.
 /// </summary>
 internal sealed class MissedChallenges(NetworkClock clock)
 {
@@ -31,7 +32,10 @@ internal sealed class MissedChallenges(NetworkClock clock)
             : null;
     }
 
-    /// <summary>A network that was switched off until its epoch had ended never began the challenge.</summary>
+    /// <summary>
+    /// Returns whether the time for the challenge has passed. This excludes a network that was offline until the epoch ended, because it
+    /// never started the challenge.
+    /// </summary>
     private bool IsOver(LedgerMachine machine) => machine is { ChallengeSchedule: { } schedule, RunningRound: null, EligibleBlobs: > 0 }
         && machine.Head.Header.TimestampMs >= schedule.OpenUntilMs(schedule.Rounds - 1)
         && (!machine.Challenge.Rounds.IsEmpty || clock.GetUnixMilliseconds() < machine.EpochStatus.EndMs);

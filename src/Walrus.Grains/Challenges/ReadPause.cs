@@ -8,35 +8,37 @@ using Walrus.Ledger.Challenges;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Reads are paused for a storage challenge, and the caller has waited long enough.</summary>
+/// <summary>Thrown when a read times out while reads are paused for a storage challenge.</summary>
 public sealed class ReadsPausedException() : Exception(HeldRead.Message);
 
 /// <summary>
-/// Keeps stored blobs from being read while a storage challenge asks for them, so that no node can answer with the slivers of others.
-/// Before a round is opened that is every eligible blob, and after it those that are asked for.
+/// Pauses reads of the blobs that a storage challenge samples, so that no node can answer with other nodes' slivers. Before a round is
+/// opened, this affects every eligible blob. Afterwards, it affects only the sampled blobs.
 /// </summary>
 public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
-    // Nothing is paused before this time, whatever the ledger says until then.
+    // No reads are paused before this time, regardless of the ledger's state.
     private ulong _quietUntilMs;
     private Challenged? _challenged;
 
-    /// <summary>Nodes of one operator could share their slivers anyway. So where they are the whole committee, no blob is held.</summary>
+    /// <summary>
+    /// Disables the pause if one operator runs the whole committee, because that operator's nodes could share slivers anyway.
+    /// </summary>
     internal SoleOperator? Operator { get; init; }
 
-    /// <summary>Whether a round runs, as far as is known here. Background work leaves the disks alone meanwhile.</summary>
+    /// <summary>Whether a round is running, as far as this process knows. Background work avoids the disks during a round.</summary>
     public bool IsOn => Find(clock.GetUnixMilliseconds()) is not null;
 
-    /// <summary>Completes at once, or when the blob may be read again.</summary>
-    /// <exception cref="ReadsPausedException">That takes more than ten seconds.</exception>
+    /// <summary>Waits until the blob can be read. Completes immediately if reads of the blob are not paused.</summary>
+    /// <exception cref="ReadsPausedException">The wait takes more than ten seconds.</exception>
     public ValueTask WaitAsync(BlobId blob, CancellationToken cancellation) =>
         IsHeld(blob) ? new ValueTask(WaitWhileAsync(() => IsHeld(blob), cancellation)) : ValueTask.CompletedTask;
 
-    /// <summary>Completes at once, or when no round runs.</summary>
-    /// <exception cref="ReadsPausedException">That takes more than ten seconds.</exception>
+    /// <summary>Waits until no round is running.</summary>
+    /// <exception cref="ReadsPausedException">The wait takes more than ten seconds.</exception>
     public ValueTask WaitForAllAsync(CancellationToken cancellation) =>
         IsOn ? new ValueTask(WaitWhileAsync(() => IsOn, cancellation)) : ValueTask.CompletedTask;
 
@@ -57,13 +59,13 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
         {
             if (time.GetElapsedTime(started) >= MaxWait)
                 throw new ReadsPausedException();
-            // A block ends the pause, or the clock does if none comes.
+            // The pause ends with a new block, or on a deadline if no block arrives.
             await moved.WaitAsync(Recheck, time, cancellationToken).ConfigureAwait(Quietly);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    /// <summary>The round that reads wait for, or null.</summary>
+    /// <summary>Returns the round that is pausing reads, or null.</summary>
     private ChallengeRound? Find(ulong nowMs)
     {
         if (nowMs < Volatile.Read(ref _quietUntilMs))
@@ -77,7 +79,7 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     {
         if (machine.ChallengeSchedule is not { } schedule)
             return (null, 0);
-        // A silent ledger pauses reads once: for the round that ran at its last block, or else for the first that became due after it.
+        // A stalled ledger pauses reads only once: for the round that was running at its last block, or else for the next round due.
         if ((machine.RunningRound ?? FindDueRound(machine, schedule, nowMs)) is { } round)
             return (nowMs < LatestEndMs(round, schedule) ? round : null, 0);
         int next = schedule.RoundAt(nowMs) + 1 ?? 0;
@@ -89,11 +91,11 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
             ? new ChallengeRound((byte)number)
             : null;
 
-    /// <summary>The time by which the round, as it stands, is over on every correct clock.</summary>
+    /// <summary>Returns the time by which the round, in its current state, has ended on every correct clock.</summary>
     private static ulong LatestEndMs(ChallengeRound round, ChallengeSchedule schedule) =>
         (round.Opening?.CommitByMs ?? schedule.OpenUntilMs(round.Number)) + 2 * schedule.Settings.SkewMs;
 
-    /// <summary>The blobs that a round asks for, looked up once.</summary>
+    /// <summary>Returns the blobs that a round samples. The result is cached.</summary>
     private FrozenSet<BlobId> BlobsOf(ChallengeRound round, ChallengeOpening opening)
     {
         if (Volatile.Read(ref _challenged) is { } known && known.Seed == opening.Seed)

@@ -3,12 +3,12 @@ using Walrus.Ledger;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Ledger queries about the blobs that a storage challenge asks for.</summary>
+/// <summary>Ledger queries for the blobs that a storage challenge samples.</summary>
 public static class ShownBlobs
 {
     /// <summary>
-    /// Whether a blob was asked for in this epoch and has been deleted or found invalid since:
-    /// its symbols are still served until disputes are closed.
+    /// Returns whether a blob was challenged in this epoch and has since been deleted or found invalid. The symbols of such a blob are
+    /// still served until the dispute period ends.
     /// </summary>
     public static bool IsShown(this LedgerMachine machine, BlobId blob)
     {
@@ -18,7 +18,9 @@ public static class ShownBlobs
             && machine.Challenge.Rounds.Any(round => round.Opening?.Gone.Contains(blob) == true);
     }
 
-    /// <summary>Unencoded bytes of a blob; 0 when no object of it is left, in a storage pool or outside.</summary>
+    /// <summary>
+    /// Returns the unencoded size of a blob in bytes, or 0 if it has no objects left, either inside or outside a storage pool.
+    /// </summary>
     public static long LengthOf(this LedgerMachine machine, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(machine);

@@ -7,10 +7,12 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Finds out whether this process's operator has the keys of all members of the committee.</summary>
-/// <param name="replica">Says who the members are.</param>
-/// <param name="cluster">A node that runs in this cluster is the operator's. Null in a process without a silo.</param>
-/// <param name="keys">Also recognizes nodes that are down.</param>
+/// <summary>Determines whether this process's operator has the keys of all committee members.</summary>
+/// <param name="replica">Provides the committee members.</param>
+/// <param name="cluster">
+/// Identifies the nodes that run in this cluster, which belong to the operator. Null in a process without a silo.
+/// </param>
+/// <param name="keys">Identifies the operator's nodes even when they are down.</param>
 internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes? cluster, KeyRing? keys)
 {
     private readonly ConcurrentDictionary<ObjectId, bool> _isOwn = new();
@@ -24,7 +26,7 @@ internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes? cluster,
         if (isOwn)
             return true;
 
-        // Requests lead here, so a key file is looked for only once.
+        // This is on the request path, so check for a key file only once.
         StorageNode node = replica.Read(machine => machine.FindNode(id))!;
         isOwn = cluster?.Hosts(node.Name) == true || (!wasChecked && keys?.HasAccount(node.Name, node.Account) == true);
         return _isOwn.AddOrUpdate(id, isOwn, (_, known) => known || isOwn);

@@ -13,7 +13,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Puts together what the storage challenge of the current epoch left behind on the ledger and at the nodes.</summary>
+/// <summary>Assembles the transcript of the current epoch's storage challenge from the ledger and the nodes.</summary>
 public sealed class TranscriptGatherer(
     LedgerReplica replica, LedgerHistory history, LedgerArchive archive, CommitteeDirectory committees,
     StorageNodeClients clients, DisputeEvidence evidence)
@@ -21,7 +21,8 @@ public sealed class TranscriptGatherer(
     private const int EventPage = 1000;
 
     /// <summary>
-    /// The transcript; null while no round was opened, and when the epoch has ended, because nodes no longer show its answers.
+    /// Returns the transcript. Returns null if no round has been opened, or if the epoch has ended and the nodes no longer serve its
+    /// answers.
     /// </summary>
     /// <exception cref="EventsNotKeptException">This process does not have the epoch's events.</exception>
     public async Task<ChallengeTranscript?> GatherAsync(CancellationToken cancellation)
@@ -42,7 +43,7 @@ public sealed class TranscriptGatherer(
             [.. commands], [.. events.Select(static entry => Describe(entry.Body)).OfType<TranscriptEvent>()], rounds.ToImmutable()));
     }
 
-    /// <summary>An event about the challenge, as transcripts have it; null for others.</summary>
+    /// <summary>Converts a challenge event to its transcript form. Returns null for other events.</summary>
     public static TranscriptEvent? Describe(EventBody body) => body switch
     {
         ChallengeOpened opened => new TranscriptOpening(opened.Round, opened.Seed.Bytes, opened.Eligible, opened.Windows),
@@ -133,7 +134,7 @@ public sealed class TranscriptGatherer(
             [.. disputes]);
     }
 
-    /// <summary>The answers that a shard committed to; null when its node does not show them.</summary>
+    /// <summary>Returns the answers that a shard committed to, or null if its node does not provide them.</summary>
     private async Task<ShardAnswers?> FindAnswersAsync(
         Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellationToken)
     {
@@ -144,7 +145,7 @@ public sealed class TranscriptGatherer(
         }
         catch (StorageNodeException)
         {
-            // The transcript then records that the node showed nothing.
+            // The transcript then records that the node provided no answers.
             return null;
         }
     }

@@ -12,8 +12,8 @@ using Walrus.Ledger.Events;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Gathers the transcript of each epoch's storage challenge when nothing can be disputed any more, and keeps the last ten: nodes show their
-/// answers only until the epoch ends.
+/// Collects the transcript of each epoch's storage challenge after the dispute period, and stores the last ten. This is necessary because
+/// nodes serve their answers only until the epoch ends.
 /// </summary>
 public sealed partial class TranscriptKeeper(
     TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
@@ -25,7 +25,7 @@ public sealed partial class TranscriptKeeper(
     private readonly SemaphoreSlim _turn = new(1, 1);
     private ChallengeTranscript? _last;
 
-    /// <summary>Opens the JSON of an epoch's transcript; null when there is none here.</summary>
+    /// <summary>Opens an epoch's transcript as a JSON stream, or returns null if this process does not have it.</summary>
     public async Task<Stream?> FindAsync(Epoch epoch, CancellationToken cancellation)
     {
         await TryGatherAsync(cancellation);
@@ -51,7 +51,7 @@ public sealed partial class TranscriptKeeper(
         }
     }
 
-    /// <summary>The end of a challenge that has opened a round, if it is still to come.</summary>
+    /// <summary>Returns the end time of a challenge that has opened a round, if that time is in the future.</summary>
     internal DateTimeOffset? FindNext()
     {
         ulong? endMs = replica.Read(static machine =>
@@ -59,7 +59,7 @@ public sealed partial class TranscriptKeeper(
         return endMs > clock.GetUnixMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds((long)endMs) : null;
     }
 
-    /// <summary>Gathers what is due, logs a failure, and says how long to wait.</summary>
+    /// <summary>Collects the transcript if it is due, and returns how long to wait before the next call. Failures are logged.</summary>
     internal async Task<TimeSpan> GatherAsync(CancellationToken cancellationToken)
     {
         try
@@ -73,7 +73,9 @@ public sealed partial class TranscriptKeeper(
         }
     }
 
-    /// <summary>Gathers what is due, and says when there is more; null: when the ledger moves.</summary>
+    /// <summary>
+    /// Collects the transcript if it is due. Returns the delay until the next attempt, or null to wait for the next block.
+    /// </summary>
     private async Task<TimeSpan?> TryGatherAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -97,7 +99,7 @@ public sealed partial class TranscriptKeeper(
         }
     }
 
-    /// <summary>Adds what the ledger paid by.</summary>
+    /// <summary>Adds the ledger's settlement, which determined the rewards, to the transcript.</summary>
     private void Settle(ChallengeTranscript transcript)
     {
         _last = null;
@@ -116,19 +118,19 @@ public sealed partial class TranscriptKeeper(
     }
 }
 
-/// <summary>Transcripts of storage challenges as files, those of the last ten epochs. Not every epoch has one.</summary>
+/// <summary>Stores the storage challenge transcripts of the last ten epochs as files. Not every epoch has a transcript.</summary>
 internal sealed class TranscriptFiles(string folder)
 {
     private const int Kept = 10;
     private const string Prefix = "epoch-";
 
-    /// <summary>Whether there is one of this epoch.</summary>
+    /// <summary>Returns whether a transcript exists for this epoch.</summary>
     public bool Contains(Epoch epoch) => File.Exists(PathOf(epoch));
 
-    /// <summary>Opens the one of an epoch; null when there is none.</summary>
+    /// <summary>Opens an epoch's transcript, or returns null if there is none.</summary>
     public Stream? Open(Epoch epoch) => Contains(epoch) ? File.OpenRead(PathOf(epoch)) : null;
 
-    /// <summary>Keeps one, whole or not at all, and removes those that are too old.</summary>
+    /// <summary>Writes a transcript atomically, and deletes transcripts that are too old.</summary>
     public void Write(ChallengeTranscript transcript)
     {
         ArgumentNullException.ThrowIfNull(transcript);
@@ -141,7 +143,7 @@ internal sealed class TranscriptFiles(string folder)
             File.Delete(old);
     }
 
-    /// <summary>The epoch of a file, finished or not; null when it is something else.</summary>
+    /// <summary>Parses the epoch from the name of a complete or partial transcript file. Returns null for other files.</summary>
     private static long? EpochOf(string path) =>
         uint.TryParse(
             Path.GetFileName(path)[Prefix.Length..].Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out uint epoch)

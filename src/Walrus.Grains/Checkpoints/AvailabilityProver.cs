@@ -12,12 +12,14 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>There is no proof at present: the committee does not sign, or too many requests are waiting.</summary>
+/// <summary>
+/// Thrown when a proof is temporarily unavailable, because the committee is not signing or too many requests are waiting.
+/// </summary>
 public sealed class ProofUnavailableException(string message) : Exception(message);
 
 /// <summary>
-/// Makes availability proofs as of the head. All who ask at one time share one checkpoint, and between two of them there is a pause, so
-/// that however many ask, the nodes sign a few times a second at most. Where another cluster orders the ledger, that cluster makes them.
+/// Creates availability proofs for the head block. Concurrent requests share one checkpoint, and there is a delay between checkpoints, so
+/// the nodes sign at most a few times a second regardless of load. If another cluster orders the ledger, that cluster creates the proofs.
 /// </summary>
 public sealed class AvailabilityProver(
     LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService
@@ -27,7 +29,7 @@ public sealed class AvailabilityProver(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(8);
 
-    // Proofs may read from the disk, and blocks wait meanwhile.
+    // Creating a proof may read from disk, and new blocks cannot be applied during that time.
     private static readonly TimeSpan MaxLockTime = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<Request> _requests =
@@ -36,15 +38,15 @@ public sealed class AvailabilityProver(
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
 
     /// <summary>
-    /// A proof as of a head that is at least at the replica's present height, with the hand-overs from the committee of
-    /// <paramref name="from"/> on.
+    /// Returns a proof for a block at or above the replica's current height. The proof includes the hand-overs starting with the committee
+    /// of epoch <paramref name="from"/>.
     /// </summary>
     /// <exception cref="ProofUnavailableException">
     /// Too few nodes signed in time, a hand-over is not signed yet, or too many requests are waiting.
     /// </exception>
     public async Task<AvailabilityProof> ProveAsync(BlobId blob, Epoch from, CancellationToken cancellation = default)
     {
-        // The first block that a committee answers for comes after block 0.
+        // No committee signs block 0, so wait for block 1.
         if (!await replica.WaitForHeightAsync(1, ProofTimeout, clock.Underlying, cancellation))
             throw new ProofUnavailableException("the ledger has no block yet that a committee signs");
         if (remote is not null)
@@ -120,7 +122,8 @@ public sealed class AvailabilityProver(
     }
 
     /// <summary>
-    /// The orderer may have vanished before its last blocks were signed. If those changed no blob, the last checkpoint proves the same.
+    /// Returns the last checkpoint if no blob has changed since, in which case it proves the same facts as the head. This helps when the
+    /// orderer disappeared before its last blocks were signed.
     /// </summary>
     private Checkpoint? FindEquivalent(BlockHeader head) =>
         replica.Retention is not null && (keeper.Newest ?? keeper.Earlier) is { } last

@@ -13,8 +13,8 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Asks members of a header's committee for their signatures until they are a quorum. Those asked first are just enough, others each
-/// time; the rest are asked only when some of them do not answer.
+/// Requests signatures from the members of a header's committee until it has a quorum. It starts with just enough members, rotating the
+/// selection each time, and contacts the rest only if some do not respond.
 /// </summary>
 public sealed partial class CheckpointGatherer(
     LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
@@ -25,7 +25,7 @@ public sealed partial class CheckpointGatherer(
 
     private sealed record Signers(CommitteeRoster Roster, ImmutableArray<StorageNodeClient?> Nodes);
 
-    /// <summary>The checkpoint of the block at <paramref name="height"/>; null when too few signed in time.</summary>
+    /// <summary>Returns the checkpoint of the block at <paramref name="height"/>, or null if too few members signed in time.</summary>
     public async Task<Checkpoint?> GatherAsync(ulong height)
     {
         if (await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) is not { } header
@@ -87,7 +87,7 @@ public sealed partial class CheckpointGatherer(
         }
         catch (Exception failure)
         {
-            // A node that is down, or sends an invalid answer, counts as one that did not sign.
+            // A node that is down or sends an invalid response is treated as not having signed.
             Log.NotSigned(logger, signers.Nodes[member]?.Url, height, failure);
             return new Answer((ushort)member, null);
         }
@@ -101,7 +101,7 @@ public sealed partial class CheckpointGatherer(
         }
         catch (ProtocolException)
         {
-            // It signed another header: its ledger is not ours.
+            // The node signed a different header, so its ledger differs from ours.
             return false;
         }
     }

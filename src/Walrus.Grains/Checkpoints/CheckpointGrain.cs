@@ -9,14 +9,16 @@ using Walrus.Storage.Checkpoints;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>One gathering for all who ask: several callers of a height share it, and the newest result is kept.</summary>
+/// <summary>
+/// Collects checkpoints for all processes. Callers for the same height share one operation, and the newest result is cached.
+/// </summary>
 internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica replica, ICheckpointStore store, NetworkClock clock)
     : Grain, ICheckpointGrain
 {
-    /// <summary>While blocks come there is a checkpoint this often (ledger format 5).</summary>
+    /// <summary>The interval between checkpoints while new blocks are arriving (ledger format 5).</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
 
-    // Several processes ask, each in its own rhythm: they share what was gathered a moment ago.
+    // Several processes poll on their own schedules, so they share a checkpoint that is newer than this.
     private static readonly TimeSpan Fresh = TimeSpan.FromMilliseconds(600);
 
     private readonly Dictionary<ulong, Task<byte[]?>> _gathering = [];

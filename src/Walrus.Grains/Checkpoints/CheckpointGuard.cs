@@ -9,8 +9,8 @@ using Walrus.Storage.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Holds the journal against what the committee signed before this process was started. A journal that lacks a signed block, or has
-/// another in its place, is not the one that was vouched for: nothing is signed on top of it.
+/// Verifies the journal against the blocks that the committee signed before this process started. If a signed block is missing from the
+/// journal or has been replaced, the process signs no further blocks.
 /// </summary>
 public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replica, LedgerArchive archive)
 {
@@ -19,28 +19,28 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
     private BlockHeader? _highest;
     private (ulong Height, Task Write) _recorded = (0, Task.CompletedTask);
 
-    /// <summary>Keeps the highest header that a node of this process has signed.</summary>
+    /// <summary>Persists the highest header that a node in this process has signed.</summary>
     internal ILedgerBookmark Signed { get; init; } = new MemoryLedgerBookmark();
 
     private ulong Height => replica.Read(static machine => machine.Head.Height);
 
     /// <summary>
-    /// Completes when the journal agrees with the newest checkpoint of earlier runs. Checked once; again only when the check
-    /// could not be made.
+    /// Verifies that the journal matches the newest checkpoint from earlier runs. The check runs once, and is repeated only if it could not
+    /// be completed.
     /// </summary>
-    /// <exception cref="LedgerDivergedException">It does not.</exception>
+    /// <exception cref="LedgerDivergedException">The journal does not match the checkpoint.</exception>
     public Task RequireAsync()
     {
         lock (_lock)
         {
-            // A check that could not be made says nothing.
+            // Retry a check that failed without reaching a result.
             if (_check is { IsFaulted: true } && _check.Exception.InnerException is not LedgerDivergedException)
                 _check = null;
             return _check ??= Task.Run(CheckAsync);
         }
     }
 
-    /// <summary>Completes when the disk has this header or a later one, whose hash covers it. Call it before a signature leaves.</summary>
+    /// <summary>Persists this header, or a later one whose hash covers it. Call this method before sending a signature.</summary>
     internal Task RecordAsync(BlockHeader header)
     {
         lock (_lock)
@@ -75,7 +75,7 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
     private async Task CheckAsync(BlockHeader signed, string signer)
     {
         await replica.CatchUpAsync();
-        // A follower's journal is filled again after it was lost, and at the first start of a release that keeps one.
+        // A follower downloads its journal again after losing it, and when it first starts on a release that keeps a journal.
         for (Task moved = replica.NextMove(); replica.IsRefilled && Height < signed.Height; moved = replica.NextMove())
             await moved;
         ulong head = Height;

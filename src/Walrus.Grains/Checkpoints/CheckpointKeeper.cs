@@ -11,8 +11,8 @@ using Walrus.Storage.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Sees to it that there are checkpoints, and keeps them for this process: of every block that changes the epoch, at once and for good, and
-/// of the head once a second while blocks come. What comes from the source is verified against what this process executed.
+/// Obtains and stores checkpoints for this process. A block that changes the epoch gets a permanent checkpoint immediately, and the head
+/// gets one every second while blocks are arriving. Checkpoints from the source are verified against the blocks that this process executed.
 /// </summary>
 public sealed partial class CheckpointKeeper(
     LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard,
@@ -21,7 +21,7 @@ public sealed partial class CheckpointKeeper(
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
-    // How often a hand-over could not be had: one that cannot be at all keeps no other from its turn.
+    // Counts the failed attempts for each hand-over, so that a permanently unavailable one does not starve the others.
     private readonly Dictionary<Epoch, int> _refusals = [];
     private volatile Checkpoint? _newest;
 
@@ -31,10 +31,10 @@ public sealed partial class CheckpointKeeper(
     /// <summary>The newest checkpoint of earlier runs.</summary>
     internal Checkpoint? Earlier { get; private set; }
 
-    /// <summary>Whether the journal is not the one that the committee signed, or is damaged where it is held against it.</summary>
+    /// <summary>Whether the journal differs from the one that the committee signed, or is damaged at the block being compared.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>The checkpoint of a header that this process executed; null when too few nodes sign in time.</summary>
+    /// <summary>Returns the checkpoint of a header that this process executed, or null if too few nodes sign in time.</summary>
     public async Task<Checkpoint?> CertifyAsync(BlockHeader header)
     {
         ArgumentNullException.ThrowIfNull(header);
@@ -43,18 +43,18 @@ public sealed partial class CheckpointKeeper(
         return await source.CertifyAsync(header.Height) is { } checkpoint ? await AcceptAsync(checkpoint) : null;
     }
 
-    /// <summary>The hand-over of an epoch's committee; null while it is not signed.</summary>
+    /// <summary>Returns the hand-over of an epoch's committee, or null if it has not been signed yet.</summary>
     public async Task<CommitteeHandover?> FindHandoverAsync(Epoch epoch, CancellationToken cancellation = default)
     {
-        // A process that joined later asks for what was signed before its time.
+        // A process that joined later requests older hand-overs from the source.
         return await store.FindHandoverAsync(epoch, cancellation) is { } bytes
             ? BcsFormat.FromBytes<CommitteeHandover>(bytes)
             : await source.FindHandoverAsync(epoch);
     }
 
     /// <summary>
-    /// The hand-over of an epoch's committee, waited for while it is being gathered; null when there is none before
-    /// <paramref name="limit"/> passes.
+    /// Waits for the hand-over of an epoch's committee while it is being collected. Returns null if it is not available within
+    /// <paramref name="limit"/>.
     /// </summary>
     public async Task<CommitteeHandover?> WaitForHandoverAsync(Epoch epoch, TimeSpan limit, CancellationToken cancellation = default)
     {
@@ -82,7 +82,7 @@ public sealed partial class CheckpointKeeper(
             Task pause = Task.Delay(CheckpointGrain.Interval, clock.Underlying, stoppingToken);
             if (await TryKeepUpAsync(stoppingToken))
                 await moved.WaitAsync(stoppingToken);
-            // Light clients wait for a hand-over: it waits for nothing.
+            // Light clients are waiting for the hand-over, so an epoch change skips the delay.
             await Task.WhenAny(pause, turned);
         }
     }
@@ -100,7 +100,7 @@ public sealed partial class CheckpointKeeper(
             }
             catch (IOException unreachable)
             {
-                // A journal that cannot be read now can be read later.
+                // The journal may become readable again, so retry.
                 Log.NotGathered(logger, unreachable);
                 await Task.Delay(CheckpointGrain.Interval, clock.Underlying, stopping);
             }
@@ -113,7 +113,7 @@ public sealed partial class CheckpointKeeper(
         }
     }
 
-    /// <summary>False when something is left to be gathered.</summary>
+    /// <summary>Collects missing hand-overs and the head's checkpoint. Returns false if any are still missing.</summary>
     private async Task<bool> TryKeepUpAsync(CancellationToken stopping)
     {
         try
@@ -127,7 +127,9 @@ public sealed partial class CheckpointKeeper(
         }
     }
 
-    /// <summary>Gathers what hand-overs are missing, until one cannot be had; that one comes last in the next attempt.</summary>
+    /// <summary>
+    /// Collects missing hand-overs, and stops at the first failure. The failed hand-over is tried last in the next attempt.
+    /// </summary>
     private async Task<bool> TryHandOverAsync()
     {
         foreach (EpochTurn turn in replica.Headers.OpenTurns().OrderBy(turn => _refusals.GetValueOrDefault(turn.Header.Epoch)))
@@ -172,7 +174,7 @@ public sealed partial class CheckpointKeeper(
     private async Task<CommitteeHandover?> GatherHandoverAsync(EpochTurn turn) =>
         await source.CertifyAsync(turn.Header.Height) is { } checkpoint ? new CommitteeHandover(checkpoint, turn.Next) : null;
 
-    /// <summary>Verifies a checkpoint against what this process executed, and keeps it if it is newer.</summary>
+    /// <summary>Verifies a checkpoint against the block that this process executed, and stores it if it is the newest.</summary>
     internal async Task<Checkpoint?> AcceptAsync(Checkpoint checkpoint)
     {
         BlockHeader? own = await replica.WaitForHeaderAsync(checkpoint.Header.Height, HeaderTimeout, clock.Underlying);

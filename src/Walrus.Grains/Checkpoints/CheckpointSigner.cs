@@ -10,8 +10,8 @@ using Walrus.Storage.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// A node's signature under a block. It signs what its own process computed when it executed the journal's bytes, and nothing that it is
-/// told; so it cannot sign two headers for one height.
+/// Signs blocks for a node. It signs only headers that its own process computed by executing the journal, never a header from a caller, so
+/// it cannot sign two headers for one height.
 /// </summary>
 public sealed class CheckpointSigner(
     LedgerReplica replica, LedgerArchive archive, ICheckpointStore store,
@@ -19,7 +19,7 @@ public sealed class CheckpointSigner(
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>BCS of the signed message; null when the block does not arrive in time.</summary>
+    /// <summary>Returns the BCS-encoded signed message, or null if the block does not arrive in time.</summary>
     public async Task<byte[]?> SignAsync(LocalNode node, ulong height)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -35,8 +35,8 @@ public sealed class CheckpointSigner(
     }
 
     /// <summary>
-    /// A block that changed the epoch before this process was started: with the hand-over that it keeps, it once verified that the block is
-    /// the one that it executed. A process that lost that hand-over may ask for it again.
+    /// Finds the header of a block that changed the epoch before this process started. The stored hand-over shows that this process has
+    /// already verified the block against its own execution. Another process that lost the hand-over may request the signature again.
     /// </summary>
     private async Task<BlockHeader?> FindHandedOverAsync(ulong height)
     {

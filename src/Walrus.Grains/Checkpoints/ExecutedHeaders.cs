@@ -7,8 +7,8 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Headers that this process computed by executing the blocks.
-/// The last few thousand are kept, and all of the blocks that changed the epoch. Thread-safe.
+/// Holds the headers that this process computed by executing blocks. It keeps the last few thousand headers, and every header that changed
+/// the epoch. This class is thread-safe.
 /// </summary>
 public sealed class ExecutedHeaders
 {
@@ -30,42 +30,44 @@ public sealed class ExecutedHeaders
             return _recent.GetValueOrDefault(height) ?? _turns.GetValueOrDefault(height);
     }
 
-    /// <summary>Whether the block at a height was made by this process, and not yet replayed here.</summary>
+    /// <summary>Returns whether the block at a height was produced by this process and has not been replayed here yet.</summary>
     internal bool IsMadeHere(ulong height)
     {
         lock (_lock)
             return _made.Contains(height);
     }
 
-    /// <summary>Changes of epoch whose hand-over is not kept yet, oldest first.</summary>
+    /// <summary>Returns the epoch changes whose hand-over has not been stored yet, oldest first.</summary>
     public IReadOnlyList<EpochTurn> OpenTurns()
     {
         lock (_lock)
             return [.. _open.Values.Select(static open => open.Turn)];
     }
 
-    /// <summary>The change out of an epoch, as long as its hand-over is not kept.</summary>
+    /// <summary>Returns the change that ended an epoch, or null once its hand-over has been stored.</summary>
     public EpochTurn? FindOpenTurn(Epoch epoch)
     {
         lock (_lock)
             return _open.GetValueOrDefault(epoch)?.Turn;
     }
 
-    /// <summary>Completes at the next change of epoch that is executed after this call.</summary>
+    /// <summary>Completes at the next epoch change that is executed after this call.</summary>
     public Task NextTurn()
     {
         lock (_lock)
             return _turned.Task;
     }
 
-    /// <summary>Completes when the hand-over out of an epoch is kept; at once when none is to be gathered here.</summary>
+    /// <summary>
+    /// Completes when an epoch's hand-over has been stored, or immediately if that hand-over is not pending in this process.
+    /// </summary>
     public Task WhenSettled(Epoch epoch)
     {
         lock (_lock)
             return _open.GetValueOrDefault(epoch)?.Settled.Task ?? Task.CompletedTask;
     }
 
-    /// <summary>The hand-over out of this epoch is kept.</summary>
+    /// <summary>Records that this epoch's hand-over has been stored.</summary>
     public void Settle(Epoch epoch)
     {
         lock (_lock)
@@ -88,7 +90,7 @@ public sealed class ExecutedHeaders
         }
     }
 
-    /// <summary>Takes the head that <paramref name="machine"/> has just reached.</summary>
+    /// <summary>Records the head that <paramref name="machine"/> has just reached.</summary>
     internal void Add(LedgerMachine machine, BlockOrigin origin)
     {
         BlockHeader header = machine.Head.Header;

@@ -3,11 +3,11 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>Waiting for blocks of the local replica.</summary>
+/// <summary>Extension methods that wait for the local replica to reach a block.</summary>
 public static class HeaderWaiting
 {
     /// <summary>
-    /// Completes when the replica's head is at <paramref name="height"/> or above; false when <paramref name="limit"/> passes first.
+    /// Waits until the replica's head is at or above <paramref name="height"/>. Returns false if <paramref name="limit"/> elapses first.
     /// </summary>
     public static async Task<bool> WaitForHeightAsync(
         this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellation = default)
@@ -27,7 +27,7 @@ public static class HeaderWaiting
     }
 
     /// <summary>
-    /// The header at <paramref name="height"/>, if this process has executed it when <paramref name="limit"/> has passed.
+    /// Returns the header at <paramref name="height"/>, or null if this process has not executed it within <paramref name="limit"/>.
     /// </summary>
     internal static async Task<BlockHeader?> WaitForHeaderAsync(
         this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken = default)

@@ -14,10 +14,12 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>A blob has no certified permanent copy, so no contract can be told that it stays.</summary>
+/// <summary>Thrown when a blob has no certified permanent copy, so its storage cannot be proven to a contract.</summary>
 internal sealed class BlobNotPermanentException(BlobId blob, string cause) : Exception($"the blob {blob} {cause}");
 
-/// <summary>Has the committee sign that some blobs are permanent, for smart contracts (contracts 1).</summary>
+/// <summary>
+/// Collects the committee's signatures on a statement that some blobs are permanent, for use by smart contracts (contracts 1).
+/// </summary>
 internal sealed partial class StorageProver(
     LedgerReplica replica, CommitteeDirectory committees, IStorageNodeConnector connector, NetworkClock clock,
     ILogger<StorageProver> logger)
@@ -25,7 +27,7 @@ internal sealed partial class StorageProver(
     private const int RememberedProofs = 1000;
     private const ulong ReuseMs = 5000;
 
-    // Each absent member costs gas, so a quorum waits for the others as long as answers keep coming.
+    // Each missing signer costs gas, so keep waiting after reaching a quorum as long as responses are still arriving.
     private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(500), Limit = TimeSpan.FromSeconds(10);
 
     private readonly LruCache<Bytes32, Recent> _recent = new(RememberedProofs);
@@ -37,14 +39,18 @@ internal sealed partial class StorageProver(
         public (StatementRequest Request, Task<StorageProof> Proof)? Last { get; set; }
     }
 
-    /// <summary>A proof that the blobs last until the first of them ends. Equal requests within a few seconds share one.</summary>
-    /// <exception cref="BlobNotPermanentException">One of them is not permanent.</exception>
+    /// <summary>
+    /// Returns a proof that the blobs are stored until the first of them expires. Identical requests within a few seconds share one proof.
+    /// </summary>
+    /// <exception cref="BlobNotPermanentException">One of the blobs is not permanent.</exception>
     /// <exception cref="ProofUnavailableException">Too few nodes signed.</exception>
-    /// <exception cref="LedgerBehindException">This process cannot know.</exception>
+    /// <exception cref="LedgerBehindException">This process's replica is not up to date.</exception>
     public Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken) =>
         ProveAsync(tree, admit: static () => Task.CompletedTask, cancellationToken);
 
-    /// <summary>The same, but calls <paramref name="admit"/> before the nodes are asked. That may wait, or throw.</summary>
+    /// <summary>
+    /// Returns a storage proof, and calls <paramref name="admit"/> before contacting the nodes. The callback may wait or throw.
+    /// </summary>
     public async Task<StorageProof> ProveAsync(BlobTree tree, Func<Task> admit, CancellationToken cancellationToken)
     {
         await replica.RequireCaughtUpAsync(cancellationToken);

@@ -14,8 +14,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Has this process's nodes vote for the clock offset that their operator has consented to (consensus 6): the one that the network had
-/// at the switch, or one from <c>clock/catch-up</c>. In development, they vote for any.
+/// Makes this process's nodes vote for the clock offset that their operator has consented to (consensus 6). That is either the network's
+/// offset at the switch to consensus, or an offset from <c>clock/catch-up</c>. In development, the nodes vote for any offset.
 /// </summary>
 internal sealed partial class ClockVoter(
     ConsensusParts parts, LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock,
@@ -75,7 +75,7 @@ internal sealed partial class ClockVoter(
         }
         catch (LedgerRefusedException refused) when (refused.Reason is Reason.EObjectNotFound or Reason.EInvalidParameterValue)
         {
-            // Usually the vote has passed without this node. If the step is still due, it must not be repeated at once.
+            // Usually the proposal has already passed without this node. If the step is still due, delay the retry.
             return !replica.Read(FindSteps).Contains((node, command));
         }
         catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)

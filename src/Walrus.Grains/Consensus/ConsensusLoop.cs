@@ -6,10 +6,10 @@ using Request = Walrus.Consensus.Request;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>What the consensus loop asks of the world. Messages may get lost, and results come back as events.</summary>
+/// <summary>The I/O operations of the consensus loop. Messages may be lost, and results are delivered as events.</summary>
 internal interface IConsensusIo
 {
-    /// <summary>Whether the last request to a peer got no answer, and nothing has come from it since.</summary>
+    /// <summary>Returns whether the last request to a peer got no response, and nothing has been received from the peer since.</summary>
     bool IsUnreachable(NodeId peer);
 
     void NoteHeard(NodeId peer);
@@ -18,21 +18,21 @@ internal interface IConsensusIo
 
     void SendTransaction(Voter? sender, NodeId to, byte[] framed);
 
-    /// <summary>Asks a peer for decisions, and always answers with <see cref="LoopEvent.Fetched"/>.</summary>
+    /// <summary>Requests decisions from a peer. This always results in a <see cref="LoopEvent.Fetched"/> event.</summary>
     void Fetch(Voter? asker, NodeId peer, ulong from, bool wait);
 
     void Schedule(LoopEvent due, TimeSpan delay);
 
-    /// <summary>Runs work beside the loop, one piece at a time and in order.</summary>
+    /// <summary>Runs work outside the loop, one item at a time and in order.</summary>
     void Compute(Func<LoopEvent> work);
 
-    /// <summary>Has this operator's writer append a decided block. Returns the journal's head.</summary>
+    /// <summary>Appends a decided block through this operator's journal writer, and returns the journal's head.</summary>
     Task<long> AppendDecidedAsync(ulong height, byte[] entry);
 }
 
 /// <summary>
-/// This process's part in ordering by the committee (consensus 2). A turn feeds events to all its voters, syncs their records together,
-/// and then carries out their outputs. The loop has no threads or timers of its own, so a simulator can run it.
+/// Runs consensus for this process (consensus 2). Each iteration passes events to all local voters, syncs their records together, and then
+/// executes their outputs. The loop has no threads or timers of its own, so a simulator can run it.
 /// </summary>
 internal sealed class ConsensusLoop(
     LoopEvents events, IConsensusIo io, LocalVoters voters, HeightKeeper heights, TransactionPool pool, TransactionForwarder forwarder,
@@ -44,7 +44,7 @@ internal sealed class ConsensusLoop(
     private readonly TimeProvider _time = clock.Underlying;
     private readonly Dictionary<NodeId, long> _rejectedAt = [];
 
-    // The proposals whose blocks are being executed: one for each voter and sender.
+    // The proposals whose blocks are being executed, at most one for each voter and sender.
     private readonly Dictionary<(Voter, NodeId From), Execution> _executions = [];
     private volatile HeightBlocks? _height;
     private long _tidiedAt;
@@ -53,7 +53,7 @@ internal sealed class ConsensusLoop(
 
     public HeightBlocks Height => _height!;
 
-    /// <summary>When the next turn is due if no event comes.</summary>
+    /// <summary>The delay until the next iteration if no event arrives.</summary>
     public TimeSpan Rest => heights.UntilEmptyBlock(atMost: pool.Count == 0 ? Second : BusyPoll) is { Ticks: > 0 } rest ? rest : BusyPoll;
 
     private HeightContext Context => Height.Context;
@@ -112,7 +112,7 @@ internal sealed class ConsensusLoop(
         events.Wake();
     }
 
-    /// <summary>Once a second: drops old transactions, restarts voters whose disk failed, and looks for permits.</summary>
+    /// <summary>Runs once a second to drop old transactions, restart voters whose disk failed, and check for permits.</summary>
     private void Tidy()
     {
         _tidiedAt = _time.GetTimestamp();
@@ -179,7 +179,7 @@ internal sealed class ConsensusLoop(
                 Fetch(voter, to);
                 break;
             case Output.Send(_, Request { Round: int round }) when FindExecution(voter, round) is not null:
-                // The block is here already.
+                // The block has already arrived.
                 break;
             case Output.Send(NodeId to, Message message):
                 Send(voter, [to], message);
@@ -188,7 +188,7 @@ internal sealed class ConsensusLoop(
                 Send(voter, Context.Validators.Members.Select(static member => member.Id), message);
                 break;
             case Output.SendDecisions(NodeId to, _, _):
-                // The peer fetches them when it sees this height.
+                // The peer fetches the decisions when it sees this height.
                 Send(voter, [to], new Request(Context.Height, Request.DecisionsOnly));
                 break;
             case Output.BuildBlock request when request.Height == Context.Height:
@@ -234,7 +234,7 @@ internal sealed class ConsensusLoop(
         }
     }
 
-    /// <summary>Executes a proposed block beside the loop, so that votes and timers go on.</summary>
+    /// <summary>Executes a proposed block outside the loop, so that votes and timers are not blocked.</summary>
     private void Execute(Voter voter, HeightBlocks height, Output.ExecuteBlock request)
     {
         if (!_executions.TryAdd((voter, request.From), new Execution(request.Proposal.Round)))
@@ -254,7 +254,10 @@ internal sealed class ConsensusLoop(
             Handle(timeout);
     }
 
-    /// <summary>A proposal that came in time does not fail because this node is slow to execute it.</summary>
+    /// <summary>
+    /// Handles a timer. The propose timeout is deferred while the block is being executed, so that slow execution does not fail a timely
+    /// proposal.
+    /// </summary>
     private void Fire(LoopEvent.TimerFired fired)
     {
         if (IsProposeTimeout(fired.Timer) && FindExecution(fired.Voter, fired.Timer.Round) is { } execution)
@@ -263,13 +266,13 @@ internal sealed class ConsensusLoop(
             fired.Voter.Handle(new Input.TimerFired(fired.Timer), Now);
     }
 
-    /// <summary>The running execution of the block that a round's proposer has sent.</summary>
+    /// <summary>Returns the running execution of the block from a round's proposer, if any.</summary>
     private Execution? FindExecution(Voter voter, int round) =>
         _executions.GetValueOrDefault((voter, ProposerOf(round))) is { } execution && execution.Round == round ? execution : null;
 
     /// <summary>
-    /// A storage challenge has only seconds to open, which a wait for a member that is down would use up. Once every member has had a
-    /// round, the full timeouts apply, so that a wrong guess cannot stall the ledger.
+    /// Returns whether the timer is waiting for an unreachable proposer. Such waits are shortened because a storage challenge has only
+    /// seconds to open. Once every member has had a round, the full timeouts apply, so that a wrong guess cannot stall the ledger.
     /// </summary>
     private bool AwaitsAbsentProposer(TimerId timer) =>
         IsProposeTimeout(timer) && timer.Round < Context.Validators.Count && io.IsUnreachable(ProposerOf(timer.Round));
@@ -279,7 +282,10 @@ internal sealed class ConsensusLoop(
 
     private NodeId ProposerOf(int round) => Context.Validators.Members[Context.Rotation.ProposerOf(round)].Id;
 
-    /// <summary>Without a member, only the process that writes its operator's journal follows. The others read that journal.</summary>
+    /// <summary>
+    /// Fetches decisions from a peer. A process without a committee member fetches only if it writes its operator's journal; the other
+    /// processes read that journal.
+    /// </summary>
     private void Fetch(Voter asker, NodeId peer)
     {
         Voter? member = voters.Members.FirstOrDefault();
@@ -297,7 +303,7 @@ internal sealed class ConsensusLoop(
     {
         public int Round => round;
 
-        /// <summary>The round's propose timeout, if it has fired meanwhile.</summary>
+        /// <summary>The round's propose timeout, if it fired during the execution.</summary>
         public LoopEvent.TimerFired? Timeout { get; set; }
     }
 }

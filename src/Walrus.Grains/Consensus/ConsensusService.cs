@@ -7,8 +7,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Runs the <see cref="ConsensusLoop"/> in a real process, once the ledger says that the committee orders. If the loop fails, so does this
-/// service, and the process ends with that failure.
+/// Runs the <see cref="ConsensusLoop"/> in a real process, once the ledger has switched to ordering by the committee. If the loop fails,
+/// this service fails too, which stops the process.
 /// </summary>
 internal sealed class ConsensusService(
     ConsensusLoop loop, LoopEvents events, ConsensusIo io, LocalVoters voters, DecisionFetcher fetcher, CommitteeContact contact,
@@ -43,7 +43,9 @@ internal sealed class ConsensusService(
         }
     }
 
-    /// <summary>Another operator may have decided the block that is in the vote here, and have told its clients.</summary>
+    /// <summary>
+    /// Waits for the block that is being voted on, because another operator may already have decided it and told its clients.
+    /// </summary>
     private async Task WaitForDecisionAsync(CancellationToken cancellationToken)
     {
         const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing;
@@ -64,7 +66,7 @@ internal sealed class ConsensusService(
     }
 }
 
-/// <summary>The network, timers, threads and journal of a real process.</summary>
+/// <summary>Implements the consensus loop's networking, timers, background work and journal access for a real process.</summary>
 internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFactory grains, NetworkClock clock) : IConsensusIo
 {
     private Task _lastWork = Task.CompletedTask;
@@ -101,7 +103,7 @@ internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFact
     public Task<long> AppendDecidedAsync(ulong height, byte[] entry) =>
         grains.GetGrain<IDecidedBlocks>(0).AppendDecidedAsync(height, entry);
 
-    /// <summary>Runs work beside the loop, which gets any failure.</summary>
+    /// <summary>Runs work outside the loop, and posts any failure to the loop.</summary>
     public void Run(Func<Task> work) => _ = RunAsync(work);
 
     private Task RunAsync(Func<Task> work) => Task.Run(async () =>

@@ -5,29 +5,32 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The surroundings that a process needs when the committee orders the ledger.</summary>
+/// <summary>The dependencies that a process needs when the committee orders the ledger.</summary>
 internal sealed record ConsensusParts
 {
-    /// <summary>The folder of signing records and evidence. It is created only when the committee orders.</summary>
+    /// <summary>The folder for signing records and evidence. It is created only when the committee orders the ledger.</summary>
     public Lazy<IStorageDevice> Device { get; init; } = new(static () => new MemoryDevice());
 
-    /// <summary>The folder in which nodes find a permit to vote without a record.</summary>
+    /// <summary>The folder that is checked for permits, which allow a node to vote without a signing record.</summary>
     public string? KeysFolder { get; init; }
 
-    /// <summary>Connections for votes, so that they never queue behind slivers. Null shares those of the process.</summary>
+    /// <summary>
+    /// A separate connector for votes, so that they never queue behind slivers. If null, the process's connector is used.
+    /// </summary>
     public IStorageNodeConnector? Connector { get; init; }
 
     public PeerAddresses Peers { get; init; } = new(null);
 
     public VoteSigner Signer { get; init; } = new();
 
-    /// <summary>Nodes vote without a record, and for any move of the clock.</summary>
+    /// <summary>Whether nodes may vote without a signing record, and vote for any clock change.</summary>
     public bool IsDevelopment { get; init; }
 }
 
 /// <summary>
-/// The addresses that the operator has given for members that moved. A node records its new one on the ledger, but a halted ledger cannot
-/// take that, and a new operator has only the genesis. Keys still come from the ledger, so a wrong address can forge nothing.
+/// The addresses that the operator has configured for members that moved. A node records its new address on the ledger, but a halted ledger
+/// cannot accept the update, and a new operator has only the genesis. Keys still come from the ledger, so a wrong address cannot be used to
+/// forge messages.
 /// </summary>
 internal sealed class PeerAddresses(IReadOnlyDictionary<string, Uri>? given)
 {

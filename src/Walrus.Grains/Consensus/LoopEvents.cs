@@ -3,12 +3,12 @@ using Walrus.Consensus;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>Something that the <see cref="ConsensusLoop"/> must react to.</summary>
+/// <summary>An event that the <see cref="ConsensusLoop"/> must handle.</summary>
 internal abstract record LoopEvent
 {
     public sealed record Received(NodeId From, NodeId To, Message Message) : LoopEvent;
 
-    /// <summary>A timer of this validator is due. The voter may have another one by now.</summary>
+    /// <summary>One of this validator's timers has fired. The voter may have replaced the validator since.</summary>
     public sealed record TimerFired(Voter Voter, Validator? Validator, TimerId Timer) : LoopEvent;
 
     public sealed record Built(Voter Voter, Input.BlockBuilt? Block) : LoopEvent;
@@ -18,20 +18,20 @@ internal abstract record LoopEvent
     /// <summary>A member's health report says that it is at this height.</summary>
     public sealed record FoundAhead(NodeId Peer, ulong Height) : LoopEvent;
 
-    /// <summary>A peer's unverified decisions; none if the request failed.</summary>
+    /// <summary>A peer's unverified decisions. The list is empty if the request failed.</summary>
     public sealed record Fetched(NodeId Peer, List<Decision> Decisions) : LoopEvent;
 
-    /// <summary>Work beside the loop has thrown. The loop ends with that.</summary>
+    /// <summary>Background work threw an exception, which the loop rethrows.</summary>
     public sealed record Failed(Exception Failure) : LoopEvent;
 
-    /// <summary>Marks a place in the queue.</summary>
+    /// <summary>A marker that completes when the loop reaches it in the queue.</summary>
     public sealed record Reached(TaskCompletionSource Done) : LoopEvent;
 
     /// <summary>The pool or the replica may have changed.</summary>
     public sealed record Woken : LoopEvent;
 }
 
-/// <summary>The queue of the consensus loop. Any thread may post.</summary>
+/// <summary>The event queue of the consensus loop. Any thread may post events.</summary>
 internal sealed class LoopEvents
 {
     private readonly Channel<LoopEvent> _queue = Channel.CreateUnbounded<LoopEvent>();
@@ -45,7 +45,7 @@ internal sealed class LoopEvents
             reached.Done.SetCanceled();
     }
 
-    /// <summary>Makes the loop take a turn. Many calls cause one.</summary>
+    /// <summary>Triggers an iteration of the loop. Repeated calls are coalesced.</summary>
     public void Wake()
     {
         if (Interlocked.Exchange(ref _isWoken, 1) == 0)
@@ -69,7 +69,7 @@ internal sealed class LoopEvents
 
     public async ValueTask WaitAsync(CancellationToken cancellationToken) => await _queue.Reader.WaitToReadAsync(cancellationToken);
 
-    /// <summary>Takes no more events, and cancels whoever waits for one.</summary>
+    /// <summary>Stops accepting events, and cancels all callers that are waiting for an event to be handled.</summary>
     public void Close()
     {
         _queue.Writer.TryComplete();

@@ -8,14 +8,14 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Wakes the grain of the current epoch at start, when the ledger moves, and when its next step is due.</summary>
+/// <summary>Wakes the current epoch's grain at startup, when the ledger advances, and when the epoch's next step is due.</summary>
 internal sealed partial class EpochDriver(
     LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
-    // The grain of a process that died or was cut off starts elsewhere within this time.
+    // If its process dies or is partitioned, the grain is reactivated on another silo within this time.
     private static readonly TimeSpan NormalOutage = TimeSpan.FromSeconds(30);
 
     private long? _failingSince;
@@ -35,7 +35,7 @@ internal sealed partial class EpochDriver(
         }
     }
 
-    /// <summary>Returns the network's time until the next step; null if a step has to be tried again.</summary>
+    /// <summary>Wakes the grain. Returns the network time until the next step, or null if a step must be retried.</summary>
     private async Task<TimeSpan?> WakeAsync(CancellationToken stopping)
     {
         Epoch current = replica.Read(static machine => machine.Epoch);
@@ -44,7 +44,7 @@ internal sealed partial class EpochDriver(
             EpochReport report = await grains.GetGrain<IEpochGrain>(current.Value).WakeAsync();
             (_failingSince, _isLogged) = (null, false);
             TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
-            // A step that is still due was refused. The grain backs off, however often it is woken.
+            // If a step is still due, it was rejected. The grain backs off no matter how often it is woken.
             return wait <= TimeSpan.Zero
                 ? null
                 : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));

@@ -13,9 +13,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Epochs;
 
 /// <summary>
-/// Drives one epoch: an alarm when its shards take too long to move, voting end when half of it is over, subsidies and the change to the
-/// next when all of it is (control plane 4.4). It reads the local replica each time, so a crash, a second activation or another process's
-/// step costs nothing but a refused transaction.
+/// Drives one epoch (control plane 4.4). It raises an alarm if shard transfers take too long, ends voting halfway through the epoch, and
+/// pays subsidies and starts the next epoch at the end. It reads the local replica on every call, so a crash, a duplicate activation or a
+/// race with another process costs only a rejected transaction.
 /// </summary>
 internal sealed partial class EpochGrain(
     LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ILogger<EpochGrain> logger)
@@ -41,7 +41,7 @@ internal sealed partial class EpochGrain(
         }
         catch (LedgerRefusedException)
         {
-            // Another process was first, which the next read shows, or this machine's clock is ahead of the orderer's.
+            // Either another process submitted the step first, which the next read shows, or this clock is ahead of the orderer's.
             _backoff.NoteRefusal();
             await replica.CatchUpAsync();
         }
@@ -49,7 +49,9 @@ internal sealed partial class EpochGrain(
         return Inspect();
     }
 
-    /// <summary>This process's account is empty, as that of a host that is yet to be added. The grain tries the others in turn.</summary>
+    /// <summary>
+    /// Migrates the grain to the next process because this process's account is empty, as it is on a host that has not been added yet.
+    /// </summary>
     private void MoveToNextProcess()
     {
         SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Order()];
@@ -67,7 +69,8 @@ internal sealed partial class EpochGrain(
     };
 
     /// <summary>
-    /// Subsidies are paid in the last moment of the epoch, for all that was sold in it; the epoch changes without them if need be.
+    /// Pays the subsidies for all storage sold in the epoch, and starts the next epoch. If the subsidies cannot be paid, the epoch changes
+    /// without them.
     /// </summary>
     private async Task ChangeEpochAsync()
     {
@@ -81,7 +84,7 @@ internal sealed partial class EpochGrain(
         {
             await SubmitAsync(new ProcessSubsidies(), new InitiateEpochChange());
         }
-        // Any other refusal, such as for being early, may be over a moment later. The epoch would then end without its subsidies.
+        // Other rejections, such as for submitting too early, may be transient and must not end the epoch without its subsidies.
         catch (LedgerRefusedException refused) when (refused.Reason is Reason.EInsufficientFundsInPool or Reason.EOverflow)
         {
             await SubmitAsync(new InitiateEpochChange());

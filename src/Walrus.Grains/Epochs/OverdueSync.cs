@@ -10,11 +10,11 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Epochs;
 
 /// <summary>
-/// Tells the ledger of a sync that takes too long, which ends it if a correct node must have attested (control plane 4.4).
+/// Reports an overdue shard sync to the ledger, which ends the sync if at least one correct node must have attested (control plane 4.4).
 /// </summary>
 internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ILogger logger)
 {
-    // Nodes that come back together with this process attest in a moment, however long they were away.
+    // Gives nodes that restart together with this process time to attest, no matter how long they were down.
     private static readonly TimeSpan MinGracePeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseBetweenAlarms = TimeSpan.FromHours(1);
 
@@ -23,8 +23,8 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     private EpochSyncOverdue? _raised;
 
     /// <summary>
-    /// When to report the sync to the ledger. It is reported again when more nodes have attested, or
-    /// after a while. Null if no sync is running.
+    /// Returns when to report the sync to the ledger, or null if no sync is running. The report is repeated when more nodes have attested,
+    /// or after a delay.
     /// </summary>
     public DateTimeOffset? FindDue()
     {
@@ -34,7 +34,7 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
             return null;
         if (_raised is { } alarm)
             return synced > alarm.SyncedWeight ? _raisedAt : _raisedAt + PauseBetweenAlarms;
-        // The genesis knows no time, so the ledger counts the first sync from 1970.
+        // The genesis has no timestamp, so the ledger measures the first sync from 1970.
         ulong startMs = epoch.Value == 1 ? (ulong)_started.ToUnixTimeMilliseconds() : 0;
         DateTimeOffset due = EpochDeadlines.At((UInt128)startMs + timeoutMs);
         DateTimeOffset earliest = _started + MinGracePeriod;
@@ -45,7 +45,7 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     /// <exception cref="LedgerRefusedException">The sync has already ended.</exception>
     public async Task RaiseAsync()
     {
-        // A development clock may leap as soon as the alarm is on the ledger.
+        // Read the time first, because a development clock may jump as soon as the alarm is on the ledger.
         DateTimeOffset now = clock.GetUtcNow();
         TransactionEffects effects = await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new ForceSyncDone()));
         EpochSyncOverdue alarm = effects.Events.Select(static item => item.Body).OfType<EpochSyncOverdue>().Single();

@@ -5,12 +5,13 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Whom to ask for a blob while shards move, and after.</summary>
+/// <summary>Selects the committee to read a blob from during and after shard transfers.</summary>
 public sealed class ReadingCommittees(LedgerReplica replica, CommitteeDirectory committees)
 {
     /// <summary>
-    /// Until a quorum has its new shards, the committee before for blobs that it certified; otherwise the current one. Either falls back on
-    /// the other: shards arrive one by one, and after a forced end of sync some may still be on their way.
+    /// Returns the previous committee for blobs that it certified, until a quorum has received its new shards. Otherwise, returns the
+    /// current committee. Each falls back to the other, because shards arrive one by one and some may still be in transit after a forced
+    /// end of sync.
     /// </summary>
     public CommitteeSnapshot For(BlobId blob)
     {

@@ -8,17 +8,20 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The result of asking a storage node for its health.</summary>
+/// <summary>The result of a health probe of a storage node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Health">Its report; null if there is none.</param>
-/// <param name="Failure">Why there is none.</param>
-/// <param name="IsReachable">Whether it answered at all. A node that refuses to report may still serve its slivers.</param>
+/// <param name="Health">The node's report, or null if the probe failed.</param>
+/// <param name="Failure">The reason why the probe failed.</param>
+/// <param name="IsReachable">Whether the node responded at all. A node that refuses to report may still serve its slivers.</param>
 internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string? Failure, bool IsReachable)
 {
-    // A sole orderer does not wait for anyone.
+    // Followers can lag further than members, because a sole orderer does not wait for them.
     private const ulong UsualLagOfFollower = 100;
 
-    /// <summary>The node's <see cref="NodeHandicaps"/>. It may not know that it is far behind the block that the prober had.</summary>
+    /// <summary>
+    /// Returns the node's <see cref="NodeHandicaps"/>. This also checks the node's lag behind the prober's height, because the node may not
+    /// know that it is far behind.
+    /// </summary>
     public string[] ListProblems(LedgerMachine machine, ulong height)
     {
         ulong usual = machine.OrdersByCommittee ? CommitteeContact.UsualLag : UsualLagOfFollower;
@@ -28,7 +31,7 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
     }
 }
 
-/// <summary>Asks storage nodes for their health over HTTP, at the address and with the keys that the ledger has for them.</summary>
+/// <summary>Probes the health of storage nodes over HTTP, using the addresses and keys that are recorded on the ledger.</summary>
 internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, ConsensusParts parts, NetworkClock clock)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -59,7 +62,7 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
                 ? new ProbeResult(node, health, Failure: null, IsReachable: true)
                 : new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
         }
-        // The ledger takes any text as a URL, and anything may listen there.
+        // The ledger accepts any string as a URL, and any server may be listening there.
         catch (Exception failure)
         {
             string why = cancellationToken.IsCancellationRequested
@@ -69,7 +72,10 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         }
     }
 
-    /// <summary>A committee that was chosen before a key was announced still has the old one.</summary>
+    /// <summary>
+    /// Returns whether the report has one of the node's keys. A committee that was selected before a new key was announced still has the
+    /// old key.
+    /// </summary>
     private bool HasKeyOf(StorageNode node, NodeHealth health) => replica.Read(machine =>
         new[] { node.BlsKey, node.NextBlsKey, machine.CurrentCommittee.Find(node.Id)?.Key, machine.PreviousCommittee?.Find(node.Id)?.Key }
             .Any(key => key is not null && health.PublicKey.Span.SequenceEqual(key.Bytes.Span)));

@@ -17,34 +17,34 @@ internal enum ListenerRoles
     Dashboard = 8,
 }
 
-/// <summary>Something that can be wrong with a process.</summary>
+/// <summary>A kind of health problem that a process can have.</summary>
 /// <param name="Name">A stable name in snake case, which every client sees. It needs a row in docs/reference/health.md.</param>
 /// <param name="Stops">
-/// The roles that can serve nothing while it lasts. Their listeners answer Unhealthy (503), so load balancers stop sending requests;
-/// all others answer Degraded (200).
+/// The roles that cannot serve requests while the problem lasts. Their listeners respond with Unhealthy (503), so load balancers stop
+/// sending requests. All other listeners respond with Degraded (200).
 /// </param>
 internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.None)
 {
-    /// <summary>The storage node that has it; null for the whole process.</summary>
+    /// <summary>The affected storage node, or null if the problem affects the whole process.</summary>
     public string? Node { get; init; }
 
-    /// <summary>How long it must last before it counts.</summary>
+    /// <summary>How long the problem must last before it is reported.</summary>
     public TimeSpan Grace { get; init; }
 
-    /// <summary>False if the part that has the problem writes the log lines itself.</summary>
+    /// <summary>Whether the problem is logged. Set it to false if the affected component does its own logging.</summary>
     public bool IsLogged { get; init; } = true;
 }
 
-/// <summary>A problem that the process has now.</summary>
-/// <param name="Problem">Which one.</param>
+/// <summary>A problem that the process currently has.</summary>
+/// <param name="Problem">The kind of problem.</param>
 /// <param name="Reason">
-/// The cause and the remedy, in one line. It may name hosts and folders, so only the log and the server's owner get it.
+/// The cause and the remedy, in one line. It may contain host and folder names, so it is shown only in the log and to the server's owner.
 /// </param>
 internal sealed record ActiveProblem(Problem Problem, string Reason);
 
 /// <summary>
-/// The problems of this process. Each one shows in <c>/health</c> on every listener and in the metric <c>walrus_health_problem</c>,
-/// which raises an alert. The log gets one line when it begins and one when it ends.
+/// Tracks the problems of this process. Each problem appears in <c>/health</c> on every listener and in the metric
+/// <c>walrus_health_problem</c>, which raises an alert. It is logged once when it begins and once when it ends.
 /// </summary>
 internal sealed partial class HealthBoard : BackgroundService
 {
@@ -64,17 +64,17 @@ internal sealed partial class HealthBoard : BackgroundService
             "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
     }
 
-    /// <summary>Says which problems cannot be judged at the moment. They count as absent.</summary>
+    /// <summary>Selects the problems that cannot currently be evaluated. They are treated as absent.</summary>
     public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
 
-    /// <summary>The reason of a problem, as of the last check; null if the process does not have it.</summary>
+    /// <summary>Returns the reason for a problem as of the last check, or null if the problem is not active.</summary>
     public string? FindReason(string name)
     {
         lock (_lock)
             return _states.FirstOrDefault(entry => entry.Key.Name == name && entry.Value.IsActive).Value?.Reason;
     }
 
-    /// <summary>Says that a problem exists, or with a null reason that it does not. Repeating it only updates the reason.</summary>
+    /// <summary>Reports a problem, or clears it if the reason is null. Reporting it again only updates the reason.</summary>
     public void Report(Problem problem, string? reason)
     {
         if (reason is not null && IsUnknown(problem))
@@ -96,7 +96,8 @@ internal sealed partial class HealthBoard : BackgroundService
     }
 
     /// <summary>
-    /// Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. It must not block.
+    /// Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. The callback must not
+    /// block.
     /// </summary>
     public void Watch(Problem problem, Func<string?> check)
     {
@@ -110,7 +111,7 @@ internal sealed partial class HealthBoard : BackgroundService
     /// <summary>Runs the checks, and returns the problems that exist now.</summary>
     public IReadOnlyList<ActiveProblem> Check()
     {
-        // Checks take locks of their own, under which their owners may report.
+        // Use a separate lock, because checks take their own locks, and their owners may call Report while holding those.
         lock (_polling)
         {
             foreach ((Problem problem, Func<string?> check) in _watches)
@@ -178,7 +179,7 @@ internal sealed partial class HealthBoard : BackgroundService
             yield return new("node", node);
     }
 
-    // Orleans puts the stack trace of a storage failure into its message. Our own text may follow the last frame.
+    // Orleans includes the stack trace of a storage failure in the exception message. Our own text may follow the last frame.
     [GeneratedRegex(@"\r?\n( +at .*?\)(\+.*?\))?( in .*?:line \d+)?| *--- End of .*? ---)")]
     private static partial Regex StackFrame();
 

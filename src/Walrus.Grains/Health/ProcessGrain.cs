@@ -11,9 +11,9 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Health;
 
 /// <summary>A process as it appears in the network's status.</summary>
-/// <param name="Name">Its name, as in metrics and traces.</param>
-/// <param name="Roles">Its roles.</param>
-/// <param name="Accounts">The accounts from which its roles pay, by role.</param>
+/// <param name="Name">The process's name, as used in metrics and traces.</param>
+/// <param name="Roles">The process's roles.</param>
+/// <param name="Accounts">The account that each role pays from.</param>
 internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
 
 /// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
@@ -48,11 +48,13 @@ internal sealed class ProcessReporter(
     }
 }
 
-/// <summary>One process of the cluster. The key is the address of its silo.</summary>
+/// <summary>Represents one process of the cluster. The grain key is the address of its silo.</summary>
 [Alias("walrus.process")]
 internal interface IProcessGrain : IGrainWithStringKey
 {
-    /// <summary>Its <see cref="ProcessStatusBody"/> as JSON, which other releases read as they read the HTTP API.</summary>
+    /// <summary>
+    /// Returns the process's <see cref="ProcessStatusBody"/> as JSON, so that other releases can read it in the same way as the HTTP API.
+    /// </summary>
     [Alias("report")]
     Task<string> ReportAsync();
 }
@@ -67,7 +69,7 @@ internal sealed class ProcessGrain(ProcessReporter reporter) : Grain, IProcessGr
 [AttributeUsage(AttributeTargets.Class)]
 internal sealed class SiloPinnedAttribute() : PlacementAttribute(new SiloPinned());
 
-/// <summary>Places a grain on the silo that its key names, or nowhere.</summary>
+/// <summary>Places a grain on the silo named by its key. Placement fails if that silo is unavailable.</summary>
 [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("walrus.silo-pinned")]
 internal sealed class SiloPinned : PlacementStrategy;
 

@@ -3,26 +3,28 @@ using Walrus.Grains.Health;
 namespace Walrus.Grains.Jobs;
 
 /// <summary>
-/// Periodic work. A job says what one step does, and its <see cref="JobRunner"/> decides when. Two steps of a job never overlap.
-/// Register it with <see cref="JobServices.AddJob"/>.
+/// A periodic background job. The job implements one step, and its <see cref="JobRunner"/> schedules the steps so that they never overlap.
+/// Register a job with <see cref="JobServices.AddJob"/>.
 /// </summary>
 internal interface IJob
 {
     JobOptions Options { get; }
 
-    /// <summary>The time from the start of one step to the start of the next. It is read again for each pause.</summary>
+    /// <summary>The time from the start of one step to the start of the next. It is read again before each delay.</summary>
     TimeSpan Period { get; }
 
-    /// <summary>A few words for the list of jobs, such as "120 blobs due". It is read from any thread, also during a step.</summary>
+    /// <summary>
+    /// A short description for the job list, such as "120 blobs due". It may be read from any thread, even during a step.
+    /// </summary>
     string? Progress => null;
 
-    /// <summary>Does one step. It need not catch anything: the runner logs and reports an exception, and tries again.</summary>
+    /// <summary>Runs one step. It does not need to catch exceptions, because the runner logs and reports them, and then retries.</summary>
     Task<StepResult> StepAsync(CancellationToken cancellationToken);
 
-    /// <summary>The step that the development clock waits for, if that must do more than a periodic one.</summary>
+    /// <summary>Runs the step that the development clock waits for. Override it if that step must do more than a periodic step.</summary>
     Task<StepResult> SettleAsync(CancellationToken cancellationToken) => StepAsync(cancellationToken);
 
-    /// <summary>Whether an exception of the job's own kind means an outage rather than a bug. Only bugs are logged as warnings.</summary>
+    /// <summary>Returns whether a job-specific exception indicates an outage rather than a bug. Only bugs are logged as warnings.</summary>
     bool IsOutage(Exception failure) => false;
 }
 
@@ -30,29 +32,35 @@ internal interface IJob
 /// <param name="Name">A stable name in snake case, which operators see.</param>
 internal sealed record JobOptions(string Name)
 {
-    /// <summary>The problem that the process has while the job fails; null for <c>job_failing</c>. No two jobs may share one.</summary>
+    /// <summary>
+    /// The problem to report while the job is failing, or null for <c>job_failing</c>. Two jobs must not share a problem.
+    /// </summary>
     public Problem? Problem { get; init; }
 
-    /// <summary>Whether its failures reach <c>/health</c> in another way, so that <c>job_failing</c> leaves them out.</summary>
+    /// <summary>
+    /// Whether the job's failures are reported to <c>/health</c> in another way, and so are excluded from <c>job_failing</c>.
+    /// </summary>
     public bool IsReportedElsewhere { get; init; }
 
     /// <summary>Whether the job starts only once the replica can be read.</summary>
     public bool NeedsLedger { get; init; } = true;
 
-    /// <summary>Whether the first step comes at the start, rather than one period later.</summary>
+    /// <summary>Whether the first step runs at startup, rather than one period later.</summary>
     public bool StartsAtOnce { get; init; }
 
-    /// <summary>Whether the development clock waits for the job before it starts to move.</summary>
+    /// <summary>Whether the development clock waits for the job before it starts to advance.</summary>
     public bool RunsBeforeClockMoves { get; init; }
 
     /// <summary>Whether the development clock waits for the job after each of its steps.</summary>
     public bool RunsAfterClockStep { get; init; }
 
-    /// <summary>The pause doubles with each failure in a row, up to this many periods. 1 turns the back-off off.</summary>
+    /// <summary>
+    /// The maximum delay between retries, in periods. The delay doubles with each consecutive failure. A value of 1 disables the backoff.
+    /// </summary>
     public int MaxBackoffPeriods { get; init; } = 4;
 }
 
-/// <summary>What a step tells its runner.</summary>
+/// <summary>The result of one step of a job.</summary>
 internal sealed record StepResult
 {
     private StepResult()
@@ -62,7 +70,7 @@ internal sealed record StepResult
     /// <summary>Nothing is left to do until the next period.</summary>
     public static StepResult Done { get; } = new();
 
-    /// <summary>The step made progress and there is more, so the next one follows at once.</summary>
+    /// <summary>The step made progress and more work remains, so the next step runs immediately.</summary>
     public static StepResult More { get; } = new() { HasMore = true };
 
     /// <summary>The job never needs to run again.</summary>
@@ -74,6 +82,8 @@ internal sealed record StepResult
 
     public string? Failure { get; private init; }
 
-    /// <summary>A failure with its cause and remedy, as <c>/health</c> shows it; <see cref="Done"/> for null.</summary>
+    /// <summary>
+    /// Returns a failure whose cause and remedy are shown in <c>/health</c>, or <see cref="Done"/> if the reason is null.
+    /// </summary>
     public static StepResult FailedIf(string? reason) => reason is null ? Done : new() { Failure = reason };
 }

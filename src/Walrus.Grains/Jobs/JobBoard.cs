@@ -4,22 +4,22 @@ namespace Walrus.Grains.Jobs;
 
 internal enum JobState
 {
-    /// <summary>It waits for its next step.</summary>
+    /// <summary>The job is waiting for its next step.</summary>
     Idle,
     Running,
 
-    /// <summary>Its last step failed. It keeps this state while it tries again.</summary>
+    /// <summary>The last step failed. The job stays in this state while it retries.</summary>
     Failing,
     Finished,
 }
 
-/// <summary>What a job is doing. Times are those of the machine's clock, without the network's offset.</summary>
+/// <summary>The status of a job. Times use the machine's clock, without the network's offset.</summary>
 /// <param name="Name">The job's name.</param>
 internal sealed record JobStatus(string Name)
 {
     public JobState State { get; init; }
 
-    /// <summary>Steps that have ended since the process started, including failed ones.</summary>
+    /// <summary>The number of steps that have ended since the process started, including failed steps.</summary>
     public long Steps { get; init; }
 
     public int FailuresInARow { get; init; }
@@ -27,7 +27,7 @@ internal sealed record JobStatus(string Name)
     /// <summary>Why the last step failed. It may name hosts and folders, so only the server's owner may see it.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>When the running or the last step began.</summary>
+    /// <summary>The start time of the current step, or of the last step if none is running.</summary>
     public DateTimeOffset? LastStart { get; init; }
 
     /// <summary>How long the last complete step took.</summary>
@@ -46,7 +46,7 @@ internal sealed class JobBoard
 
     public JobBoard(HealthBoard health) => health.Watch(Failing, DescribeFailures);
 
-    /// <summary>All jobs that have been started, by name.</summary>
+    /// <summary>Returns all jobs that have been started, sorted by name.</summary>
     public JobStatus[] List() =>
         [.. _runners.Select(static runner => runner.Status).OrderBy(static job => job.Name, StringComparer.Ordinal)];
 

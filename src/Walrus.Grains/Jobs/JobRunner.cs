@@ -7,12 +7,12 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Grains.Jobs;
 
-/// <summary>Runs the steps of one job: it keeps the time, backs off after failures, logs them and reports them in <c>/health</c>.</summary>
+/// <summary>Schedules and runs the steps of one job. It backs off after failures, logs them and reports them in <c>/health</c>.</summary>
 internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard health, TimeProvider time, ILogger logger) : BackgroundService
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
 
-    // The kinds of exception that have been logged since the last good step.
+    // The exception types that have been logged since the last successful step.
     private readonly HashSet<Type> _logged = [];
     private volatile JobStatus _status = new(job.Options.Name);
 
@@ -25,7 +25,7 @@ internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard he
 
     public string? Failure => _status.Failure;
 
-    /// <summary>Runs steps now, whatever the timer says, until nothing is left to do or one fails.</summary>
+    /// <summary>Runs steps immediately, regardless of the schedule, until no work is left or a step fails.</summary>
     public Task SettleAsync(CancellationToken cancellationToken) => RunStepsAsync(job.SettleAsync, cancellationToken);
 
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -95,7 +95,7 @@ internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard he
         }
         catch (Exception failure) when (cancellationToken.IsCancellationRequested)
         {
-            // A step that is cut short may fail in any way. That is neither the job's failure nor the host's.
+            // A canceled step may throw any exception. That does not count as a failure of the job or the host.
             _status = before;
             throw new OperationCanceledException($"The job {before.Name} was stopped.", failure, cancellationToken);
         }
@@ -111,7 +111,7 @@ internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard he
 
     private void LogOnce(Exception failure)
     {
-        // The health board already warns of an outage, in one line.
+        // Outages are logged at a lower level, because the health board already logs a one-line warning for them.
         LogLevel level = IsCommonOutage(failure) || job.IsOutage(failure) ? LogLevel.Information : LogLevel.Warning;
         if (_logged.Add(failure.GetType()))
             LogFailed(logger, level, _status.Name, failure);

@@ -11,8 +11,8 @@ namespace Walrus.Grains.Jobs;
 internal static class JobServices
 {
     /// <summary>
-    /// Adds a job as a singleton, unless it is one already, and a runner for it. A job that has work at the start or the stop also
-    /// implements <see cref="IHostedService"/>: it then starts before its first step, and stops after its last.
+    /// Registers a job as a singleton, unless it is already registered, and adds a runner for it. A job with startup or shutdown work also
+    /// implements <see cref="IHostedService"/>, and is then started before its first step and stopped after its last.
     /// </summary>
     public static IServiceCollection AddJob<TJob>(this IServiceCollection services) where TJob : class, IJob
     {

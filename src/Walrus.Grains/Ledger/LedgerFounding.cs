@@ -9,7 +9,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Genesis is a compare-and-swap at journal position 0: the first writer wins, and the others check that theirs is the same.
+/// Founds a network. The genesis is written with a compare-and-swap at journal position 0, so the first writer wins and the others check
+/// that their genesis is identical.
 /// </summary>
 /// <param name="Genesis">The network this process belongs to.</param>
 /// <param name="Signatures">Checks the committee's signatures.</param>
@@ -18,7 +19,7 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     /// <summary>Checks the committee's certificates.</summary>
     public ICertificateVerifier Certificates { get; } = new CertificateVerifier(Signatures);
 
-    /// <summary>How machines of this network are run.</summary>
+    /// <summary>The options for this network's ledger machines.</summary>
     internal LedgerOptions? Options { get; init; }
 
     /// <summary>Takes the journal's lock and makes sure that its first record is this genesis.</summary>
@@ -42,12 +43,12 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
             : null;
     }
 
-    /// <summary>A machine at block 0: in an empty store, or in memory.</summary>
+    /// <summary>Creates a machine at block 0, in an empty store or in memory.</summary>
     internal LedgerMachine CreateMachine(StoreOptions? store) => store is null
         ? new LedgerMachine(Genesis, Certificates, Options)
         : LedgerMachine.Create(Genesis, Certificates, store, Options);
 
-    /// <summary>A machine with the state of a snapshot: in an empty store, or in memory.</summary>
+    /// <summary>Restores a machine from a snapshot, into an empty store or into memory.</summary>
     internal LedgerMachine RestoreMachine(IEnumerable<ReadOnlyMemory<byte>> frames, StoreOptions? store) => store is null
         ? LedgerMachine.Restore(Genesis, Certificates, frames, out _, Options)
         : LedgerMachine.Restore(Genesis, Certificates, store, frames, out _, Options);
@@ -61,7 +62,7 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     }
 }
 
-/// <summary>The journal was founded with other network-wide values than this process was started with.</summary>
+/// <summary>Thrown when the journal's genesis differs from the network settings that this process was started with.</summary>
 public sealed class WrongNetworkException(NetworkId expected, NetworkId actual)
     : Exception($"The ledger's journal belongs to network {actual}, but this process was started for network {expected}: "
         + "shards, epoch duration, nodes and keys are fixed at genesis.");

@@ -9,18 +9,21 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The ledger grain's calls for consensus. Programs may implement <see cref="ILedgerGrain"/>, so it cannot grow.</summary>
+/// <summary>
+/// The ledger grain's methods for consensus. They are separate because adding methods to <see cref="ILedgerGrain"/> would break programs
+/// that implement it.
+/// </summary>
 [Alias("walrus.decided-blocks")]
 internal interface IDecidedBlocks : IGrainWithIntegerKey
 {
-    /// <summary>Appends the journal entry of a decided block, unless it is there. Returns the journal head.</summary>
+    /// <summary>Appends the journal entry of a decided block, unless it is already there. Returns the journal head.</summary>
     [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
     Task<long> AppendDecidedAsync(ulong height, byte[] entry);
 }
 
 /// <summary>
-/// The ledger's orderer as an actor. That there is one of it is a habit of the runtime, not a promise: a second activation is
-/// fenced off by the journal's position, and the one that loses deactivates itself.
+/// The grain that hosts the ledger's orderer. Orleans does not guarantee a single activation, so a duplicate is fenced off by the journal's
+/// position, and the losing activation deactivates itself.
 /// </summary>
 [KeepAlive, Immovable]
 internal sealed class LedgerGrain(
@@ -31,7 +34,9 @@ internal sealed class LedgerGrain(
     private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
     private LedgerOrdering _ordering = null!;
 
-    /// <summary>Activation returns at once, because it has a time limit and catching up with a long journal can take any time.</summary>
+    /// <summary>
+    /// Returns immediately, because activation has a time limit and catching up with a long journal can take arbitrarily long.
+    /// </summary>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe, pool);

@@ -4,8 +4,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Has the ledger's orderer start once the silo runs, so that a new network is founded before the first request; and again when no block
-/// comes, so that an idle network whose orderer is gone or frozen gets another.
+/// Starts the ledger's orderer once the silo is running, so that a new network is founded before the first request. It starts the orderer
+/// again when blocks stop arriving, so that an idle network replaces a dead or frozen orderer.
 /// </summary>
 internal sealed class LedgerStarter(
     ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : BackgroundService
@@ -25,7 +25,7 @@ internal sealed class LedgerStarter(
             using CancellationTokenSource limit = new(silence, clock.Underlying);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stoppingToken);
             await replica.NextMove().WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // A wait that took longer says that this process itself stood still.
+            // If the wait took much longer than its timeout, this process itself was paused.
             if (!limit.IsCancellationRequested || stoppingToken.IsCancellationRequested
                 || clock.Underlying.GetElapsedTime(begin) > 1.5 * silence)
                 continue;

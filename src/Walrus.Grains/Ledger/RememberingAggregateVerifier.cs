@@ -6,8 +6,8 @@ using Walrus.Core.Messages;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Remembers what aggregates were found to be, good or bad, so that a certificate's pairing is computed once: before the
-/// transaction that carries it is ordered, on any thread, and not again where it is executed.
+/// Caches the results of aggregate signature checks, whether valid or invalid, so that a certificate's pairing is computed only once. That
+/// happens on any thread before its transaction is ordered, and is not repeated during execution.
 /// </summary>
 public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAggregateVerifier
 {
@@ -46,7 +46,8 @@ public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAg
     }
 
     /// <summary>
-    /// Everything the answer depends on: how many sign, their keys, the signature, and last the message, the only one of no fixed length.
+    /// Hashes every input of the check: the number of signers, their keys, the signature and the message. The message comes last because it
+    /// is the only variable-length input.
     /// </summary>
     private static Bytes32 Digest(
         CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)

@@ -6,15 +6,15 @@ using Walrus.Client.Watching;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Counts how storage nodes failed the readers and recoveries of this process, also on the meter <c>Walrus</c>. A node
-/// that gave something wrong shows here.
+/// Counts the failures of storage nodes that this process's reads and recoveries observe, including invalid data. The counts are also
+/// published on the <c>Walrus</c> meter.
 /// </summary>
 public sealed class PeerObservations : INodeObserver
 {
     private readonly ConcurrentDictionary<(string Node, NodeObservationKind Kind), long> _counts = new();
     private readonly Counter<long> _counter;
 
-    /// <summary>Observations that start at nothing.</summary>
+    /// <summary>Creates an instance with all counts at zero.</summary>
     public PeerObservations(IMeterFactory meters)
     {
         ArgumentNullException.ThrowIfNull(meters);
@@ -22,7 +22,7 @@ public sealed class PeerObservations : INodeObserver
             .CreateCounter<long>("walrus.node.failures", "{failure}", "Failed requests to storage nodes, by kind.");
     }
 
-    /// <summary>How often the node of this name failed so.</summary>
+    /// <summary>Returns the number of failures of this kind for the node with this name.</summary>
     public long Count(string node, NodeObservationKind kind) => _counts.GetValueOrDefault((node, kind));
 
     /// <inheritdoc/>

@@ -3,8 +3,9 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The blobs that a node is deleting right now. A blob can be registered again meanwhile, and must not be confirmed then. So a deletion
-/// is added here before it checks the ledger, and a confirmation looks here between its checks of the ledger and of the store.
+/// Tracks the blobs that a node is currently deleting. A blob can be registered again during its deletion, and must not be confirmed then.
+/// A deletion is therefore added here before it checks the ledger, and a confirmation checks this list after checking the ledger and before
+/// checking the store.
 /// </summary>
 internal sealed class RunningDeletions
 {

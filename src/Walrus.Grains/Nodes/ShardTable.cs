@@ -8,8 +8,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The state of one node's shards, in memory. Each shard's grain writes its own row, and the node's repair writes its counters. Everything
-/// else only reads. A shard without a row is settled, so a node starts without activating any of them.
+/// The in-memory state of one node's shards. Each shard's grain writes its own row, the node's repair writes the repair counters, and all
+/// other code only reads. A shard without a row is settled, so a node can start without activating any shard grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
@@ -31,11 +31,11 @@ internal sealed class ShardTable(LocalNode node)
     /// <summary>The row of a shard, or null if its grain has had nothing to do.</summary>
     public ShardRow? Find(ShardIndex shard) => _rows.GetValueOrDefault(shard);
 
-    /// <summary>The row for the shard's grain to write. It outlives the activation.</summary>
+    /// <summary>Returns the row that the shard's grain writes to. The row outlives the grain's activation.</summary>
     public ShardRow Open(ShardIndex shard) => _rows.GetOrAdd(shard, static _ => new ShardRow());
 }
 
-/// <summary>The repair that fills a node's shards.</summary>
+/// <summary>The state of the repair that fills a node's shards.</summary>
 /// <param name="Incoming">The shards that come from former owners.</param>
 /// <param name="Lacking">The shards that are rebuilt from other shards.</param>
 /// <param name="BlobsLeft">An estimate of the blobs that are still to be checked or healed.</param>
@@ -44,10 +44,12 @@ internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, Immu
 /// <summary>The work in progress on a shard as a whole.</summary>
 internal enum ShardPhase
 {
-    /// <summary>None.</summary>
+    /// <summary>No work is in progress.</summary>
     Settled,
 
-    /// <summary>Its slivers are being deleted. It takes no writes, even if a new epoch has given it back to the node.</summary>
+    /// <summary>
+    /// The shard's slivers are being deleted. It accepts no writes, even if a new epoch has assigned it to the node again.
+    /// </summary>
     Deleting,
 }
 
@@ -62,7 +64,7 @@ internal sealed class ShardRow
     public ShardPhase Phase
     {
         get => _phase;
-        // A full fence: the writer looks at the committee right afterwards.
+        // This needs a full memory fence, because the writer reads the committee right afterwards.
         set => Interlocked.Exchange(ref _phase, value);
     }
 
@@ -103,7 +105,7 @@ internal sealed class ShardRow
             return _responses.Find(response => response.Epoch == epoch && response.Round == round);
     }
 
-    /// <summary>Keeps a response, and drops those of earlier epochs.</summary>
+    /// <summary>Stores a response, and drops the responses from earlier epochs.</summary>
     public void AddResponse(ShardResponse response)
     {
         lock (_lock)

@@ -8,7 +8,7 @@ internal static class ClusterOutlook
 {
     public static OutlookBody[] Combine(ProcessStatusBody[] processes, OutlookBody redundancy)
     {
-        // Each process has its own disks, and may have its own accounts. For the rest, the worst report counts.
+        // Each process has its own disks, and may have its own accounts. For other entries, use the worst report.
         (string Process, OutlookBody Entry)[] distinct =
         [
             .. from process in processes
@@ -56,7 +56,7 @@ internal static class ClusterOutlook
     private static string? FindAccount(ProcessStatusBody process, OutlookBody entry) =>
         process.Funds.FirstOrDefault(funds => funds.Account == entry.Name)?.Address.ToString();
 
-    /// <summary>Content that has expired comes after everything that can still be saved.</summary>
+    /// <summary>Returns an entry's sort key. Expired content is sorted after everything that can still be saved.</summary>
     private static (int Group, long SecondsLeft) Rank(OutlookBody entry) => entry switch
     {
         { Level: OutlookBody.Notice, SecondsLeft: 0 } => (1, 0),

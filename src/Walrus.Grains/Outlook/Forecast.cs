@@ -1,12 +1,12 @@
 namespace Walrus.Grains.Outlook;
 
-/// <summary>The amount of something that was left at a time.</summary>
+/// <summary>The amount of a resource that remained at a point in time.</summary>
 internal readonly record struct Reading(DateTimeOffset At, double Left);
 
-/// <summary>Computes when something runs out. It uses neither a clock nor files.</summary>
+/// <summary>Forecasts when a resource will run out. It does not access the clock or any files.</summary>
 internal static class Forecast
 {
-    /// <summary>How long before something runs out the outlook warns of it.</summary>
+    /// <summary>How far in advance the outlook warns that a resource will run out.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromDays(28);
 
     /// <summary>Readings older than this are not needed.</summary>
@@ -19,10 +19,10 @@ internal static class Forecast
     private static readonly TimeSpan ShortestHistory = TimeSpan.FromHours(6);
     private static readonly TimeSpan[] Windows = [TimeSpan.FromDays(1), TimeSpan.FromDays(5), LongestWindow];
 
-    /// <summary>Whether the outlook warns of this date.</summary>
+    /// <summary>Returns whether this date is close enough for a warning.</summary>
     public static bool IsNear(DateTimeOffset? runsOut, DateTimeOffset now) => runsOut - now <= Notice;
 
-    /// <summary>When nothing is left at a steady rate; null if that takes over a century.</summary>
+    /// <summary>Returns when the resource runs out at a constant rate, or null if that takes more than a century.</summary>
     public static DateTimeOffset? RunsOut(double left, double perDay, DateTimeOffset now)
     {
         if (perDay <= 0)
@@ -50,7 +50,9 @@ internal static class Forecast
         return rates.Count == 0 ? null : Math.Max(0, rates.Max());
     }
 
-    /// <summary>As <see cref="DailyUse"/>, for a balance. Refills do not offset spending, and rare large payments count too.</summary>
+    /// <summary>
+    /// Works like <see cref="DailyUse"/>, but for a balance. Refills do not offset spending, and rare large payments are included.
+    /// </summary>
     public static double? DailySpending(IReadOnlyList<Reading> history)
     {
         Reading[] withoutRefills = [.. history];

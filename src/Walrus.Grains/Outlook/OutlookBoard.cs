@@ -12,7 +12,7 @@ internal sealed class OutlookBoard
 {
     private static readonly TimeSpan Urgent = TimeSpan.FromDays(7);
 
-    // A refill or a round of renewals may be under way.
+    // The grace period allows a refill or a round of renewals to finish.
     private static readonly Problem RunningOut = new("running_out") { Grace = TimeSpan.FromMinutes(1) };
 
     private readonly NetworkClock _clock;
@@ -57,7 +57,10 @@ internal sealed class OutlookBoard
         return problems is [] ? null : string.Join(' ', problems);
     }
 
-    /// <summary>Users' content has one series for each kind, so that users cannot create series.</summary>
+    /// <summary>
+    /// Measures the time left for each entry. User content is grouped into one series for each kind, so that users cannot create new
+    /// series.
+    /// </summary>
     private IEnumerable<Measurement<double>> MeasureTimeLeft() =>
         from entry in _entries
         let left = entry is { IsAtRisk: true, RunsOut: null } ? 0 : SecondsLeft(entry)

@@ -3,7 +3,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Placement;
 
-/// <summary>Calls of an actor whose process may end under them. The next call finds the actor in another process.</summary>
+/// <summary>
+/// Helpers for calling an actor whose process may die during the call. The next call then finds the actor in another process.
+/// </summary>
 public static class LostActor
 {
     // Covers the missed probes after which a silent machine is declared dead, and one more call.
@@ -11,16 +13,16 @@ public static class LostActor
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Whether the failure is one of the cluster, and says nothing of what the actor did. Silos that do not know each other yet may
-    /// each activate the same actor: the orderer that finds the journal's lock taken is the one too many. A call that this process did not
-    /// cancel is cancelled by the cluster when it finds no place for the actor in time.
+    /// Returns whether a failure came from the cluster, in which case the outcome of the call is unknown. This includes a locked journal,
+    /// because silos that have not discovered each other yet may activate duplicate orderers. It also includes cancellations that this
+    /// process did not request, which occur when the cluster cannot place the actor in time.
     /// </summary>
     public static bool IsLost(Exception failure) =>
         failure is OrleansException or TimeoutException or OperationCanceledException or JournalLockedException;
 
     /// <summary>
-    /// Ends an actor that serves the whole cluster after this call, if its process cannot follow the ledger. It would answer from stale
-    /// state for as long as it was called. A later call starts it elsewhere.
+    /// Deactivates a cluster-wide actor after this call if its process cannot follow the ledger. Otherwise, the actor would serve stale
+    /// state for as long as it kept receiving calls. A later call activates it elsewhere.
     /// </summary>
     internal static void MoveIfCutOff(this IGrainBase grain, LedgerReplica replica)
     {
@@ -28,7 +30,7 @@ public static class LostActor
             grain.DeactivateOnIdle();
     }
 
-    /// <summary>Calls until there is an answer, for half a minute; only for what may be done twice.</summary>
+    /// <summary>Retries a call for up to 30 seconds until it gets a response. Use it only for idempotent calls.</summary>
     public static async Task<T> RepeatAsync<T>(Func<Task<T>> call, TimeProvider time, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(call);
@@ -48,7 +50,7 @@ public static class LostActor
     }
 }
 
-/// <summary>Lets one log line a minute through. During an outage, every request fails for the same reason.</summary>
+/// <summary>Limits logging to one message a minute, because every request fails for the same reason during an outage.</summary>
 internal sealed class LogThrottle(TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);

@@ -5,23 +5,23 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Grains.Placement;
 
-/// <summary>Places a grain on the silo that hosts the storage node its key names; see <see cref="NodePinnedDirector"/>.</summary>
+/// <summary>Places a grain on the silo that hosts the storage node named in its key. See <see cref="NodePinnedDirector"/>.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class NodePinnedAttribute() : PlacementAttribute(NodePinned.Singleton);
 
-/// <summary>Placement by storage node. The node's name is the grain key up to the first slash.</summary>
+/// <summary>A strategy that places grains by storage node. The node's name is the grain key up to the last slash.</summary>
 [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("walrus.node-pinned")]
 public sealed class NodePinned : PlacementStrategy
 {
-    /// <summary>Silo metadata entry that lists the names of the storage nodes a silo hosts, separated by commas.</summary>
+    /// <summary>The silo metadata key for the comma-separated names of the storage nodes that the silo hosts.</summary>
     public const string MetadataKey = "nodes";
 
     internal static readonly NodePinned Singleton = new();
 }
 
 /// <summary>
-/// Finds the silo whose metadata lists the node. When none does the call fails at once: a sliver stored on another
-/// node's disk would be worse than one not stored.
+/// Finds the silo whose metadata lists the node. If there is none, the call fails immediately, because storing a sliver on another node's
+/// disk would be worse than not storing it.
 /// </summary>
 internal sealed class NodePinnedDirector(ISiloMetadataCache metadata) : IPlacementDirector
 {

@@ -13,8 +13,8 @@ namespace Walrus.Grains.Time;
 public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 
 /// <summary>
-/// Moves the clock of a development network: from one due deadline to the next, waiting at each until the ledger has acted on
-/// it, so that a jump over a week gives the same blocks as a week.
+/// Advances the clock of a development network from one deadline to the next, and waits at each until the ledger has acted on it. Skipping
+/// a week therefore produces the same blocks as waiting a week.
 /// </summary>
 public sealed class ClockDriver(
     NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
@@ -23,16 +23,19 @@ public sealed class ClockDriver(
     private static readonly TimeSpan SlowMember = TimeSpan.FromSeconds(3);
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
+    /// <summary>Work outside the ledger that the clock waits for after each step, such as extending blobs before they expire.</summary>
     internal ConcurrentQueue<Func<CancellationToken, Task>> AfterStep { get; } = new();
 
-    /// <summary>Work that must be done at the present time, before the clock is asked to move.</summary>
+    /// <summary>Work that must be done at the current time, before the clock advances.</summary>
     internal ConcurrentQueue<Func<CancellationToken, Task>> BeforeAdvance { get; } = new();
 
-    /// <summary>The clock stops for it at the end of a challenge, because nodes show their answers only until the epoch ends.</summary>
+    /// <summary>
+    /// The transcript keeper. The clock stops for it at the end of a challenge, because nodes serve their answers only until the epoch
+    /// ends.
+    /// </summary>
     internal TranscriptKeeper? Transcripts { get; set; }
 
-    /// <summary>The present time and epoch.</summary>
+    /// <summary>Returns the current time and epoch.</summary>
     public ClockReading Read() => new(clock.GetUtcNow(), replica.Read(static machine => machine.Epoch));
 
     /// <summary>Moves the clock by <paramref name="span"/>.</summary>
@@ -70,9 +73,10 @@ public sealed class ClockDriver(
     }
 
     /// <summary>
-    /// Advances the clock to the ledger's time. A wrong clock wrote that time, and epochs would stall until the correct one reached it.
+    /// Advances the clock to the ledger's time. If an incorrect clock has written a future time to the ledger, epochs would otherwise stall
+    /// until that time.
     /// </summary>
-    /// <returns>By how much; zero if the ledger is not ahead.</returns>
+    /// <returns>The amount that the clock was advanced, or zero if the ledger is not ahead.</returns>
     public async Task<TimeSpan> CatchUpAsync(CancellationToken cancellation = default)
     {
         await _turn.WaitAsync(cancellation);
@@ -96,7 +100,7 @@ public sealed class ClockDriver(
     public void Dispose() => _turn.Dispose();
 
     /// <summary>
-    /// To the next deadline of the epoch or of its storage challenge, or to <paramref name="target"/>, whichever is first.
+    /// Advances the clock to the next deadline of the epoch or its storage challenge, or to <paramref name="target"/> if that is earlier.
     /// </summary>
     private async Task StepAsync(DateTimeOffset target, CancellationToken cancellationToken)
     {
@@ -142,14 +146,16 @@ public sealed class ClockDriver(
         TimeSpan by = instant - clock.GetUtcNow();
         if (by <= TimeSpan.Zero)
             return;
-        // The journal keeps whole milliseconds; rounding up never stops short of the deadline.
+        // The journal stores whole milliseconds, so round up to be sure of reaching the deadline.
         long head = await ledger.AdvanceClockAsync(TimeSpan.FromMilliseconds(Math.Ceiling(by.TotalMilliseconds)));
         await replica.WaitForPositionAsync(head, cancellationToken);
         if (replica.OrdersByCommittee)
             await WaitForVoteAsync((ulong)instant.ToUnixTimeMilliseconds(), cancellationToken);
     }
 
-    /// <summary>A member that misses two epochs becomes absent. A moved clock must not do that to one that is merely slower.</summary>
+    /// <summary>
+    /// Waits briefly for slow members. A member that misses two epochs is marked absent, and advancing the clock must not cause that.
+    /// </summary>
     private async Task WaitForSlowMembersAsync(CancellationToken cancellationToken)
     {
         Task patience = Task.Delay(SlowMember, clock.Underlying, cancellationToken);

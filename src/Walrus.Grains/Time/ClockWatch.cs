@@ -9,8 +9,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Decides when a machine's clock that has leapt counts:
-/// when it has held for a minute, and most storage nodes on other machines do not contradict it. It also reports problems with the time.
+/// Decides when to trust the machine's clock after it has jumped. The clock must be stable for a minute, and must not be contradicted by
+/// most storage nodes on other machines. This service also reports clock problems.
 /// </summary>
 public sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,
@@ -35,7 +35,7 @@ public sealed partial class ClockWatch(
     /// <summary>One sentence that describes a problem with the clock; null if there is none.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Looks at the clocks once.</summary>
+    /// <summary>Checks the clocks once.</summary>
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
         foreach (GuardedClock guard in (GuardedClock[])[clock.Machine, clock.Confirmed])
@@ -64,7 +64,8 @@ public sealed partial class ClockWatch(
     }
 
     /// <summary>
-    /// How far this machine's clock is ahead of most nodes in other processes; zero if half of them agree with it, or none answers.
+    /// Returns how far this machine's clock is ahead of most nodes in other processes. Returns zero if at least half of them agree with it,
+    /// or if none responds.
     /// </summary>
     private async Task<TimeSpan> CompareAsync(CancellationToken cancellationToken)
     {
@@ -86,7 +87,7 @@ public sealed partial class ClockWatch(
             _outages.Answered(member.Name);
             return ahead;
         }
-        // Whatever the cause, a node without a valid answer is left out of the comparison.
+        // Whatever the cause, a node without a valid response is left out of the comparison.
         catch (Exception failure)
         {
             _outages.Failed(member.Name, failure);

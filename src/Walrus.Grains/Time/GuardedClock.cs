@@ -1,23 +1,26 @@
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Wall time that no leap of the machine's clock moves. It follows that clock while the steady clock agrees with it within a minute. If
-/// they disagree, it follows the steady clock, until the machine's clock has held for a minute: <see cref="ClockWatch"/> looks at it.
+/// A wall clock that ignores jumps of the machine's clock. It follows the machine's clock while that is within a minute of the steady
+/// clock. Otherwise, it follows the steady clock until the machine's clock has been stable for a minute, which <see cref="ClockWatch"/>
+/// monitors.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
 public sealed class GuardedClock(TimeProvider machine) : TimeProvider
 {
-    /// <summary>How far the machine's clock may be off and still count.</summary>
+    /// <summary>How far the machine's clock may deviate and still be trusted.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long the machine's clock must hold after a leap.</summary>
+    /// <summary>How long the machine's clock must be stable after a jump before it is trusted.</summary>
     public static readonly TimeSpan Probation = TimeSpan.FromSeconds(60);
 
     private readonly long _started = machine.GetTimestamp();
     private long _startTicks = machine.GetUtcNow().UtcTicks;
     private (long At, TimeSpan By)? _leap;
 
-    /// <summary>How far the machine's clock is ahead of this one, or behind it if negative; zero while it counts.</summary>
+    /// <summary>
+    /// How far the machine's clock is ahead of this one, or behind it if negative. It is zero while the machine's clock is trusted.
+    /// </summary>
     public TimeSpan Leap => machine.GetUtcNow() - Expected is var off && IsClose(off) ? TimeSpan.Zero : off;
 
     /// <inheritdoc/>
@@ -46,14 +49,14 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         machine.CreateTimer(callback, state, dueTime, period);
 
-    /// <summary>Compares the clocks. One caller calls this about once a second.</summary>
-    /// <returns>Whether the machine's clock has leapt and held since for as long as it must.</returns>
+    /// <summary>Compares the clocks. A single caller should call this about once a second.</summary>
+    /// <returns>Whether the machine's clock has jumped and has since been stable for the probation period.</returns>
     public bool Check()
     {
         TimeSpan off = machine.GetUtcNow() - Expected;
         if (IsClose(off))
         {
-            // Both clocks drift apart, by seconds a day.
+            // Absorb the normal drift between the two clocks, which is seconds per day.
             Interlocked.Add(ref _startTicks, off.Ticks);
             _leap = null;
             return false;
@@ -64,21 +67,23 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
         return machine.GetElapsedTime(leap.At) >= Probation;
     }
 
-    /// <summary>Takes over what the machine's clock says.</summary>
+    /// <summary>Adopts the time of the machine's clock.</summary>
     public void Follow() => Set(machine.GetUtcNow());
 
-    /// <summary>Other machines say otherwise: the machine's clock must hold for another minute.</summary>
+    /// <summary>Restarts the probation period because other machines disagree with this machine's clock.</summary>
     public void Distrust() => _leap = null;
 
-    /// <summary>Sets this clock. The machine's counts at once if it agrees, and else when it has held for a minute.</summary>
+    /// <summary>
+    /// Sets this clock. The machine's clock is trusted immediately if it agrees, or otherwise after it has been stable for a minute.
+    /// </summary>
     public void Set(DateTimeOffset now) => Interlocked.Exchange(ref _startTicks, (now - machine.GetElapsedTime(_started)).UtcTicks);
 
     private static bool IsClose(TimeSpan off) => off.Duration() <= Tolerance;
 }
 
 /// <summary>
-/// The steady clock in the form of wall time: it begins with the present time and never leaps. Orleans schedules by wall time what it means
-/// to do after a while, and neither activates actors nor rings its timers while that time is behind what it has seen.
+/// A monotonic clock that reports wall time. It starts at the current time and never jumps. Orleans schedules delayed work by wall time,
+/// and stops activating grains and firing timers while that time is earlier than a time that it has already seen.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
 public sealed class SteadyClock(TimeProvider machine) : TimeProvider

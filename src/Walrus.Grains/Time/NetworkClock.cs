@@ -3,16 +3,16 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// The network's time: the machine's clock plus an offset that only grows. It is a provider of its own, apart from the one Orleans runs on,
-/// so that moving it moves epochs and nothing else. Every process of a network holds one; the offset is recorded in the ledger's journal.
-/// At a start the time resumes from the ledger's last block, until a clock that is ahead of it has held for a minute.
+/// The network's time, which is the machine's clock plus an offset that only grows. It is separate from the time provider that Orleans
+/// uses, so advancing it affects only epochs. Every process has its own instance, and the offset is recorded in the ledger's journal. At
+/// startup, the time resumes from the ledger's last block until the machine's clock, if it is ahead, has been stable for a minute.
 /// </summary>
 public sealed class NetworkClock : TimeProvider
 {
-    /// <summary>Key under which the network's clock is registered as a <see cref="TimeProvider"/>.</summary>
+    /// <summary>The service key under which the network's clock is registered as a <see cref="TimeProvider"/>.</summary>
     public const string ServiceKey = "walrus-network";
 
-    /// <summary>A date in the year 8307, beyond which no clock is moved.</summary>
+    /// <summary>The latest time that the clock can be advanced to, which is in the year 8307.</summary>
     internal const ulong LatestMs = 200_000_000_000_000;
 
     private readonly GuardedClock _machine;
@@ -24,26 +24,26 @@ public sealed class NetworkClock : TimeProvider
     private long _offsetTicks, _consentedTicks;
     private bool _hasStarted;
 
-    /// <summary>A clock that starts level with <paramref name="inner"/>.</summary>
+    /// <summary>Creates a clock that starts at the same time as <paramref name="inner"/>.</summary>
     public NetworkClock(TimeProvider inner) =>
         (_machine, _confirmed, _started) = (new GuardedClock(inner), new GuardedClock(inner), inner.GetTimestamp());
 
     /// <summary>
-    /// A clock that is frozen at <paramref name="frozenAt"/> and moves only by its offset: for tests, which say when time passes.
+    /// Creates a clock that is frozen at <paramref name="frozenAt"/> and advances only by its offset, for tests that control time.
     /// </summary>
     public NetworkClock(TimeProvider inner, DateTimeOffset frozenAt) : this(inner) => _frozenAt = frozenAt;
 
-    /// <summary>Whether time passes by the offset alone.</summary>
+    /// <summary>Whether the clock advances only by its offset.</summary>
     public bool IsFrozen => _frozenAt is not null;
 
     /// <summary>How far the network's clock is ahead of the underlying one.</summary>
     public TimeSpan Offset => new(Interlocked.Read(ref _offsetTicks));
 
-    /// <summary>The machine's clock, guarded against leaps; waits that are no business of the network's time use it.</summary>
+    /// <summary>The machine's clock, guarded against jumps. Use it for waits that are unrelated to the network's time.</summary>
     public TimeProvider Underlying => _machine;
 
     /// <summary>
-    /// The network's time without its offset: the machine's clock, guarded against a start that is ahead of the ledger as well.
+    /// The network's time without its offset. This is the machine's clock, also guarded against being ahead of the ledger at startup.
     /// </summary>
     internal GuardedClock Confirmed => _confirmed;
 
@@ -64,7 +64,7 @@ public sealed class NetworkClock : TimeProvider
         set => Interlocked.Exchange(ref _consentedTicks, value.Ticks);
     }
 
-    /// <summary>Another operator's block confirms that this much time has passed, which ends the wait after a start.</summary>
+    /// <summary>Advances the confirmed time to the timestamp of another operator's block, which ends the wait after startup.</summary>
     internal void KeepUpWith(ulong timestampMs)
     {
         if (_confirmed.Leap > TimeSpan.Zero && timestampMs > GetUnixMilliseconds())
@@ -77,33 +77,37 @@ public sealed class NetworkClock : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => _machine.TimestampFrequency;
 
-    /// <summary>Network time elapsed since this clock was made, by the steady clock and the offset: timers go by it.</summary>
+    /// <summary>
+    /// The network time since this clock was created, measured by the steady clock plus the offset. Timers use this value.
+    /// </summary>
     internal TimeSpan Elapsed => (IsFrozen ? TimeSpan.Zero : _machine.GetElapsedTime(_started)) + Offset;
 
-    /// <summary>The same as <see cref="Underlying"/>, for those who watch it.</summary>
+    /// <summary>The same clock as <see cref="Underlying"/>, typed for the code that monitors it.</summary>
     internal GuardedClock Machine => _machine;
 
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => (_frozenAt ?? _confirmed.GetUtcNow()) + Offset;
 
-    /// <summary>Resumes from the ledger's last block if the machine's clock is ahead of it, once in a process.</summary>
+    /// <summary>
+    /// Resumes from the time of the ledger's last block if the machine's clock is ahead of it. Only the first call has an effect.
+    /// </summary>
     internal void BeginAt(ulong lastBlockMs)
     {
         if (_hasStarted)
             return;
         _hasStarted = true;
-        // The genesis knows no time.
+        // The genesis has no timestamp.
         if (lastBlockMs > 0 && !IsFrozen && lastBlockMs < GetUnixMilliseconds())
             _confirmed.Set(DateTimeOffset.FromUnixTimeMilliseconds((long)lastBlockMs) - Offset);
     }
 
-    /// <summary>Milliseconds since 1970, as block headers carry them.</summary>
+    /// <summary>Returns the current time in Unix milliseconds, as used in block headers.</summary>
     public ulong GetUnixMilliseconds() => (ulong)GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <inheritdoc/>
     public override long GetTimestamp() => _machine.GetTimestamp();
 
-    /// <summary>Raises the offset and fires the timers that are due by it. A smaller offset than the present one changes nothing.</summary>
+    /// <summary>Increases the offset, and fires the timers that become due. An offset smaller than the current one is ignored.</summary>
     public void RaiseOffset(TimeSpan offset)
     {
         NetworkTimer[] timers;

@@ -1,9 +1,11 @@
 namespace Walrus.Grains.Time;
 
-/// <summary>A timer that runs on the network's time. It is reset whenever the offset grows, and ignores leaps of the wall clock.</summary>
+/// <summary>
+/// A timer that runs on the network's time. It is rescheduled whenever the offset grows, and ignores jumps of the wall clock.
+/// </summary>
 internal sealed class NetworkTimer : ITimer
 {
-    // System timers refuse spans beyond 49 days; an early wake-up only sets the timer again.
+    // System timers reject delays of more than 49 days. An early wake-up only reschedules the timer.
     private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
 
     private readonly NetworkClock _clock;

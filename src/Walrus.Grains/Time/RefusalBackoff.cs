@@ -1,17 +1,19 @@
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Holds back a step that the ledger has refused. An aborted transaction makes a block, and a block wakes its sender, so a driver that
-/// retried whenever the ledger moved would never rest. Not thread-safe.
+/// Delays the retry of a step that the ledger has rejected. An aborted transaction produces a block, and a block wakes the sender, so a
+/// driver that retried on every block would loop forever. This class is not thread-safe.
 /// </summary>
-/// <typeparam name="TStep">Identifies a step. Another step does not wait, and neither does one after the clock was advanced.</typeparam>
+/// <typeparam name="TStep">Identifies a step. The backoff is reset when the step changes or the clock is advanced.</typeparam>
 internal sealed class RefusalBackoff<TStep>(NetworkClock clock, TimeSpan first, TimeSpan max) where TStep : struct
 {
     private (TStep Step, TimeSpan ClockOffset)? _attempt;
     private long _refusedAt;
     private TimeSpan _pause;
 
-    /// <summary>Call it before each attempt. Returns how long the step must still wait by the machine's clock, or null.</summary>
+    /// <summary>
+    /// Returns the step's remaining delay on the machine's clock, or null if it can run now. Call it before each attempt.
+    /// </summary>
     public TimeSpan? FindWait(TStep step)
     {
         (TStep, TimeSpan) attempt = (step, clock.Offset);
@@ -24,7 +26,7 @@ internal sealed class RefusalBackoff<TStep>(NetworkClock clock, TimeSpan first, 
         return left.TotalMilliseconds >= 1 ? left : null;
     }
 
-    /// <summary>Notes that the last attempt was refused. The pause doubles each time.</summary>
+    /// <summary>Records that the last attempt was rejected. The delay doubles each time.</summary>
     public void NoteRefusal()
     {
         _refusedAt = clock.Underlying.GetTimestamp();

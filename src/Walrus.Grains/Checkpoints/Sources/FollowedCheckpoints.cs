@@ -7,8 +7,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// The signatures of a follower. It asks a contact first, which spares the nodes one signature for every operator. If that gives nothing
-/// valid, it gathers them from the nodes itself.
+/// The checkpoint source of a follower. It queries a contact first, so that the nodes do not have to sign once for every operator. If the
+/// contact returns nothing valid, it collects the signatures from the nodes itself.
 /// </summary>
 internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica replica, LedgerFounding founding, IGrainFactory grains)
     : ICheckpointSource
@@ -60,7 +60,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
             }
             catch (Exception useless) when (useless is LedgerApiException or InvalidProofException)
             {
-                // The next source, or the nodes themselves, have the same signatures.
+                // The same signatures are available from the next source or from the nodes.
             }
         }
 

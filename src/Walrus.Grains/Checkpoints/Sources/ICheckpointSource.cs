@@ -6,21 +6,21 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Where a process gets the committee's signatures from. Nothing that it gives is verified: <see cref="CheckpointKeeper"/> does that.
+/// Provides the committee's signatures to a process. The results are unverified; <see cref="CheckpointKeeper"/> verifies them.
 /// </summary>
 public interface ICheckpointSource
 {
-    /// <summary>The checkpoint of the block at a height; null when there is none to be had now.</summary>
+    /// <summary>Returns the checkpoint of the block at a height, or null if none is currently available.</summary>
     Task<Checkpoint?> CertifyAsync(ulong height);
 
-    /// <summary>A checkpoint that is about as new as there can be; null when there is none to be had now.</summary>
+    /// <summary>Returns a recent checkpoint, or null if none is currently available.</summary>
     Task<Checkpoint?> LatestAsync();
 
-    /// <summary>The hand-over of an epoch's committee; null when the source does not have it.</summary>
+    /// <summary>Returns the hand-over of an epoch's committee, or null if the source does not have it.</summary>
     Task<CommitteeHandover?> FindHandoverAsync(Epoch epoch);
 }
 
-/// <summary>Signatures that this cluster gathers itself.</summary>
+/// <summary>A source for the signatures that this cluster collects itself.</summary>
 internal sealed class ClusterCheckpoints(IGrainFactory grains) : ICheckpointSource
 {
     private readonly ICheckpointGrain _grain = grains.GetGrain<ICheckpointGrain>(0);

@@ -6,8 +6,8 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Signatures that the cluster gathers which orders the ledger: its gateway has the newest checkpoint, and every hand-over. A
-/// gateway that does not answer now has nothing now.
+/// Gets signatures from the cluster that orders the ledger, whose gateway serves the newest checkpoint and every hand-over. If the gateway
+/// does not respond, the methods return null.
 /// </summary>
 public sealed partial class RemoteCheckpoints(LedgerClient ledger, ILogger<RemoteCheckpoints> logger) : ICheckpointSource
 {

@@ -13,9 +13,10 @@ namespace Walrus.Grains.Checkpoints;
 public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
 {
     /// <summary>
-    /// Checkpoint and path of a blob, of a height of at least <paramref name="minHeight"/>, verified against what this process executed.
+    /// Returns a blob's checkpoint and path for a height of at least <paramref name="minHeight"/>, after verifying them against the block
+    /// that this process executed.
     /// </summary>
-    /// <exception cref="ProofUnavailableException">There is none, or it does not hold.</exception>
+    /// <exception cref="ProofUnavailableException">The proof is unavailable or invalid.</exception>
     public async Task<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> ProveAsync(
         BlobId blob, ulong minHeight, Epoch epoch, CancellationToken cancellation)
     {

@@ -16,14 +16,14 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it.
-/// Blocks are executed on a layer above the replica's state, which is then dropped. Only the journal changes the replica. Thread-safe.
+/// Holds the state of one height, which all nodes in this process share: its context and the blocks that are built or proposed for it.
+/// Blocks are executed on a temporary layer over the replica's state, so only the journal changes the replica. This class is thread-safe.
 /// </summary>
 internal sealed class HeightBlocks(
     HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
     TimeProvider time)
 {
-    // By then, a step that its member sent to everyone has reached an honest proposer too.
+    // After this time, a step that a member broadcast has also reached any honest proposer.
     private static readonly TimeSpan FairWait = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<Digest, ValidBlock> _valid = [];
@@ -33,13 +33,13 @@ internal sealed class HeightBlocks(
 
     public CertifyingCommittee Keys => keys;
 
-    /// <summary>Whether the replica has this height already, from another process of this operator.</summary>
+    /// <summary>Whether the replica already has this height, which another process of this operator may have appended.</summary>
     public bool IsOver => replica.Read(machine => machine.Head.Height >= context.Height);
 
-    /// <summary>Returns null if the height is over.</summary>
+    /// <summary>Builds a block to propose. Returns null if the height has already been decided.</summary>
     public Input.BlockBuilt? Build(Output.BuildBlock request)
     {
-        // Above the target, the price limits how much gets through. Small blocks then lose nothing, and hold others up for less time.
+        // Above the target, the price limits throughput. Smaller blocks then cost no throughput, and delay other transactions less.
         bool isSmall = !duringChallenge && replica.Read(static machine => machine.Fees.IsAboveFloor);
         List<SignedTransaction> transactions =
             pool.SelectBlock(ConsensusLimits.TransactionBytes, isSmall ? BlockBudget.PaidUnits / 8 : BlockBudget.PaidUnits);
@@ -53,7 +53,7 @@ internal sealed class HeightBlocks(
 
     public bool IsExecuted(Candidate candidate) => FindValid(candidate) is not null || _invalid.TryGetValue(candidate, out _);
 
-    /// <summary>Executes the block, unless that has been done.</summary>
+    /// <summary>Returns whether the block is valid, executing it first if necessary.</summary>
     public bool IsValid(Candidate candidate)
     {
         if (IsExecuted(candidate))
@@ -76,7 +76,7 @@ internal sealed class HeightBlocks(
     public bool IsFair(Candidate candidate) =>
         !_valid[candidate.Envelope.Header].OmitsStep || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty;
 
-    /// <summary>The journal's entry for the decision of this height.</summary>
+    /// <summary>Creates the journal entry for this height's decision.</summary>
     public (Seal Seal, byte[] Entry) Record(Decision decision)
     {
         Candidate block = decision.Block;
@@ -117,7 +117,7 @@ internal sealed class HeightBlocks(
         return executed?.Header == block.Header && executed.Transactions.Length == block.Transactions.Length;
     }
 
-    /// <summary>Each member's transactions up to its first step that has waited here long enough.</summary>
+    /// <summary>Returns each member's transactions, up to its first challenge step that has been in the pool long enough.</summary>
     private List<SignedTransaction[]> FindDueSteps() => pool.Read<List<SignedTransaction[]>>(accounts =>
         [.. from ready in accounts
             let step = ready.FirstOrDefault(entry => entry.IsChallengeStep && time.GetElapsedTime(entry.Arrived) >= FairWait)
@@ -125,8 +125,8 @@ internal sealed class HeightBlocks(
             select ready.TakeWhile(entry => entry.Nonce <= step.Nonce).Select(static entry => entry.Signed).ToArray()]);
 
     /// <summary>
-    /// Whether a step would still succeed after the block. It would not if the block has any transaction with its nonce, so a member gains
-    /// nothing by showing each node another step, or a forged one.
+    /// Returns whether a due step would still succeed after the block. A step fails if the block contains any transaction with the same
+    /// nonce, so a member gains nothing by sending each node a different step or a forged one.
     /// </summary>
     private bool OmitsStep(Block block, List<SignedTransaction[]> dueSteps)
     {
@@ -142,7 +142,7 @@ internal sealed class HeightBlocks(
         static (Address, ulong) PlaceOf(SignedTransaction signed) => (signed.Transaction.Sender, signed.Transaction.Nonce);
     }
 
-    /// <summary>Returns null if the height is over, or if only a later release can execute the block.</summary>
+    /// <summary>Executes a block. Returns null if the height has already been decided, or if the block requires a later release.</summary>
     private ProducedBlock? Execute(Func<LedgerMachine, PreparedBlock> prepare)
     {
         try

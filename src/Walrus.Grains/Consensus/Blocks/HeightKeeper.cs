@@ -9,7 +9,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Connects consensus to this operator's journal: reads each height's context from the replica, and has decisions appended.
+/// Connects consensus to this operator's journal. It reads each height's context from the replica, and appends the decisions.
 /// </summary>
 internal sealed class HeightKeeper(
     LedgerReplica replica, TransactionPool pool, DecisionArchive archive, ConsensusWatch watch, IConsensusIo io, NetworkClock clock,
@@ -21,13 +21,16 @@ internal sealed class HeightKeeper(
     private Seal? _appended;
     private long _emptyBlockAtMs;
 
-    /// <summary>Whether the committee has yet to decide its first block, as far as this journal knows. A snapshot has no seal.</summary>
+    /// <summary>
+    /// Returns whether the committee has yet to decide its first block, according to this journal. The head of a joined snapshot has no
+    /// seal, so it is checked separately.
+    /// </summary>
     public async Task<bool> IsFirstAsync(CancellationToken cancellationToken) =>
         replica.Read(static machine => machine.Head.Height) is var head
         && !(head > 1 && replica.Position == EpochSnapshots.JoinedPosition)
         && await FindSealAsync(head, cancellationToken) is null;
 
-    /// <summary>The height after the replica's head.</summary>
+    /// <summary>Creates the state for the height after the replica's head.</summary>
     public async Task<HeightBlocks> NextAsync(Action<LedgerMachine> look, CancellationToken cancellationToken)
     {
         Facts facts = replica.Read(machine =>
@@ -45,18 +48,20 @@ internal sealed class HeightKeeper(
         if (seal is not null && _last?.Height == head.Height)
             NoteDecided(_last, seal, head);
 
-        // After a move of the clock, a block shows the new time at once.
+        // After the clock is advanced, produce a block immediately to record the new time.
         _emptyBlockAtMs = _last is not null && _last.ClockOffsetMs != facts.OffsetMs ? 0 : facts.EmptyBlockAtMs;
         _last = new HeightContext(head.Height + 1, rotation, (long)head.TimestampMs, facts.OffsetMs, facts.SkewMs);
         return new HeightBlocks(_last, facts.Committee.Certifying, facts.DuringChallenge, replica, pool, clock.Underlying);
     }
 
-    /// <summary>The time until a block is due without a transaction. Once it is due, the round's own timers take over.</summary>
+    /// <summary>Returns the time until an empty block is due. After that, the round's own timers take over.</summary>
     public TimeSpan UntilEmptyBlock(TimeSpan atMost) =>
         TimeSpan.FromMilliseconds(
             Math.Clamp(_emptyBlockAtMs - (clock.WallMilliseconds + _last!.ClockOffsetMs), 0, atMost.TotalMilliseconds));
 
-    /// <summary>Returns when the replica has the block. Any process of this operator may have appended it.</summary>
+    /// <summary>
+    /// Appends a decided block, and completes when the replica has it. Any process of this operator may have appended it.
+    /// </summary>
     public async Task AppendAsync(HeightBlocks height, Decision decision, CancellationToken cancellationToken)
     {
         (_appended, byte[] entry) = height.Record(decision);
@@ -82,7 +87,7 @@ internal sealed class HeightKeeper(
     private void NoteDecided(HeightContext context, Seal seal, BlockHeader header)
     {
         watch.NoteDecided(context, seal, header);
-        // A quorum's clocks agree with this date, which ends the wait after a start.
+        // A quorum's clocks agree with this timestamp, so the clock can stop waiting after startup.
         if (clock.Behind(header.TimestampMs).Duration() <= GuardedClock.Tolerance)
             clock.KeepUpWith(header.TimestampMs);
     }
@@ -97,7 +102,7 @@ internal sealed class HeightKeeper(
             }
             catch (IOException)
             {
-                // The replica reads the same journal, and reports this.
+                // The replica reads the same journal and reports the failure.
                 await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
             }
         }

@@ -12,20 +12,20 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Finds out whether this process has the committee's last block, and why no block is decided. A process that is cut off hears nothing, as
-/// does one on an idle network, so only asking the members can tell. Thread-safe.
+/// Determines whether this process has the committee's latest block, and why no blocks are being decided. A partitioned process and a
+/// process on an idle network both receive no messages, so this class queries the members to tell the difference. It is thread-safe.
 /// </summary>
 internal sealed class CommitteeContact(
     LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionFetcher fetcher, ConsensusWatch watch, LoopEvents events,
     NetworkClock clock) : BackgroundService
 {
-    /// <summary>A process that takes part may lag by so many blocks for a moment.</summary>
+    /// <summary>The number of blocks by which a participating process may briefly lag.</summary>
     public const ulong UsualLag = 16;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1), QuorumWait = TimeSpan.FromMilliseconds(700);
     private static readonly TimeSpan SlowBlock = TimeSpan.FromSeconds(3), LostBlock = TimeSpan.FromSeconds(30);
 
-    // A stranger who asks for missing blobs must not keep the members busy.
+    // Limits the query rate, so that anonymous requests for missing blobs cannot overload the members.
     private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10), LongestPause = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
@@ -38,19 +38,22 @@ internal sealed class CommitteeContact(
     /// <summary>The last block that the committee is known to have decided.</summary>
     public ulong ProvenHeight => Volatile.Read(ref _proven);
 
-    /// <summary>Whether this process has been current at some moment since its start.</summary>
+    /// <summary>Whether this process has been up to date at some point since it started.</summary>
     public bool IsConfirmed => Head >= Volatile.Read(ref _firstTarget);
 
-    /// <summary>Whether a quorum had only the genesis when the members last answered.</summary>
+    /// <summary>Whether a quorum had only the genesis when the members last responded.</summary>
     public bool HasNoBlocks { get; private set; }
 
-    /// <summary>Whether it is known to lack blocks, other than for a moment.</summary>
+    /// <summary>Whether this process is known to be behind by more than the usual lag.</summary>
     public bool IsBehind => ProvenHeight > Head + (IsConfirmed ? UsualLag : 0);
 
-    /// <summary>Whether some member says that it has later blocks.</summary>
+    /// <summary>Whether any member claims to have later blocks.</summary>
     public bool HearsOfLaterBlocks => fetcher.IsBehind;
 
-    /// <summary>Why this process gets no transaction decided, in words for any caller; null unless that is known.</summary>
+    /// <summary>
+    /// The reason why this process's transactions are not being decided, or null if none is known. The message is safe to show to any
+    /// caller.
+    /// </summary>
     public string? Halt => watch.Waiting is var waiting && waiting < SlowBlock ? null
         : replica.JournalTrouble is not null ? "This operator cannot write its copy of the ledger. Use another operator's gateway."
         : _shortage is { } shortage && shortage.Head == Head ? shortage.Reason
@@ -62,14 +65,14 @@ internal sealed class CommitteeContact(
     public Voter? FindVoter(LocalNode node) => voters.OfNodes.FirstOrDefault(voter => voter.Node == node);
 
     /// <summary>Completes when this process has every block that was decided before the call.</summary>
-    /// <exception cref="IOException">Too few members answer.</exception>
+    /// <exception cref="IOException">Too few members respond.</exception>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         await voters.Ready.WaitAsync(cancellationToken);
         HeightClaims claims = await GatherClaimsAsync(cancellationToken);
 
-        // Right after the switch to the committee, members answer before they have read their records. Those that have lost theirs answer
-        // the same way for much longer, so the pauses grow. They stay short, because callers wait only two seconds.
+        // Right after the switch to consensus, members respond before they have read their records. Members that have lost their records
+        // respond the same way for much longer, so the delay grows. It stays short because callers wait only two seconds.
         TimeSpan pause = Spacing;
         while (claims is { Target: null, HasQuorum: true })
         {
@@ -82,7 +85,7 @@ internal sealed class CommitteeContact(
         await replica.WaitForHeightAsync(target, Timeout.InfiniteTimeSpan, clock.Underlying, cancellationToken);
     }
 
-    /// <summary>Learns from a probe of all members of other processes.</summary>
+    /// <summary>Records the results of probing all members that run in other processes.</summary>
     public void Note(IReadOnlyList<ProbeResult> results)
     {
         (List<Seat> seats, HeightClaims claims) = ReadSeats();
@@ -146,7 +149,7 @@ internal sealed class CommitteeContact(
             Note(await Task.WhenAll(ReadSeats().Seats.Where(static seat => seat.Own is null).Select(AskAsync)).WaitAsync(stopping));
     }
 
-    /// <summary>Waits briefly for a quorum of answers, and then makes do with more than a third.</summary>
+    /// <summary>Collects the members' claims. It waits briefly for a quorum of responses, and then accepts more than a third.</summary>
     private async Task<HeightClaims> GatherClaimsAsync(CancellationToken cancellationToken)
     {
         (List<Seat> seats, HeightClaims claims) = ReadSeats();
@@ -165,7 +168,7 @@ internal sealed class CommitteeContact(
         Task AskAny(Seat seat) => AskAsync(seat);
     }
 
-    /// <summary>The members, and the claims of those that run here.</summary>
+    /// <summary>Returns the members, and the claims of the members that run in this process.</summary>
     private (List<Seat> Seats, HeightClaims Claims) ReadSeats() => replica.Read(machine =>
     {
         List<Seat> seats = [.. machine.CurrentCommittee.Members.Select(
@@ -177,7 +180,7 @@ internal sealed class CommitteeContact(
         return (seats, claims);
     });
 
-    /// <summary>Release 1.0.0 reports only its last block.</summary>
+    /// <summary>Adds a member's claim from its health report. Release 1.0.0 reports only its last block.</summary>
     private void AddClaim(HeightClaims claims, Seat seat, NodeHealth? health)
     {
         if (health?.LatestCheckpointSequenceNumber is not { } decided)
@@ -204,7 +207,10 @@ internal sealed class CommitteeContact(
         }
     }
 
-    /// <summary>A request that is sent after this call. Callers share it, so a member has one in flight however many ask.</summary>
+    /// <summary>
+    /// Probes a member with a request that is sent after this call. Concurrent callers share the request, so each member has at most one in
+    /// flight.
+    /// </summary>
     private Task<ProbeResult> AskAsync(Seat seat)
     {
         ObjectId id = seat.Node.Id;

@@ -8,13 +8,13 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The consensus routes of this process's nodes, apart from HTTP.</summary>
+/// <summary>Handles the consensus requests to this process's nodes, independently of HTTP.</summary>
 internal sealed class ConsensusInbox(
     ConsensusLoop loop, LoopEvents events, LocalVoters voters, TransactionPool pool, DecisionArchive decisions, LedgerReplica replica)
 {
     public DecisionArchive Decisions => decisions;
 
-    /// <summary>The member that signed a request to this node; null for a stranger.</summary>
+    /// <summary>Returns the credential of the member that signed a request to this node, or null if the sender is not a member.</summary>
     public PeerCredential? FindMember(LocalNode node, string? header) =>
         loop.IsRunning
         && voters.OfNodes.FirstOrDefault(voter => voter.Node == node) is { } receiver
@@ -23,27 +23,27 @@ internal sealed class ConsensusInbox(
             ? credential
             : null;
 
-    /// <summary>Takes a batch of messages, and completes when they are handled.</summary>
-    /// <exception cref="BcsException">The body is malformed, or not the one that was signed.</exception>
+    /// <summary>Accepts a batch of messages, and completes when they have been handled.</summary>
+    /// <exception cref="BcsException">The body is malformed or does not match the signature.</exception>
     public Task ReceiveMessagesAsync(PeerCredential member, ReadOnlySpan<byte> body)
     {
         if (!member.Covers(body))
             throw new BcsException("The body is not the one that the sender signed.");
-        // One event for each, because a decision must be appended before the next message is looked at.
+        // Post each message as its own event, because a decision must be appended before the next message is handled.
         foreach (Message message in MessageFormat.ReadAll(body, ConsensusLimits.BatchItems))
             events.Post(new LoopEvent.Received(member.From.ToNodeId(), member.To.ToNodeId(), message));
         return events.WhenHandledAsync();
     }
 
-    /// <summary>Takes transactions that another process forwards, each with its length.</summary>
+    /// <summary>Accepts length-prefixed transactions that another process has forwarded.</summary>
     /// <exception cref="Core.ProtocolException">The body is malformed.</exception>
     public void ReceiveTransactions(ReadOnlySpan<byte> body)
     {
-        // Nothing would empty the pool. The sender tries again, or another member has them.
+        // Nothing would drain the pool yet. The sender retries, or another member already has the transactions.
         if (!loop.IsRunning)
             return;
         BcsReader reader = new(body);
-        // Decoding can cost more than a signature, and what follows a transaction that is held up could only wait too.
+        // Decoding can cost more than verifying a signature, so skip a sender's later transactions once one of them is blocked.
         HashSet<Address> heldUp = [];
         for (int count = 0; reader.Remaining > 0; count++)
         {
@@ -67,7 +67,9 @@ internal sealed class ConsensusInbox(
         return true;
     }
 
-    /// <summary>Around an epoch change, the sender may be a block ahead or behind.</summary>
+    /// <summary>
+    /// Checks the previous, current and next committees, because the sender may be a block ahead or behind at an epoch change.
+    /// </summary>
     private static bool IsMember(LedgerMachine machine, PeerCredential sender) =>
         machine.FindNode(sender.From)?.Account == sender.Account
         && new[] { machine.CurrentCommittee, machine.NextCommittee, machine.PreviousCommittee }

@@ -7,8 +7,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Serves the decisions that this process has (consensus 8). They prove themselves, so a process needs no node and no account to follow
-/// the ledger.
+/// Serves the decisions that this process has (consensus 8). Decisions are self-certifying, so a process can follow the ledger without a
+/// node or an account.
 /// </summary>
 internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica replica, NetworkClock clock)
 {
@@ -21,7 +21,7 @@ internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica repl
 
     private ulong Head => replica.Read(static machine => machine.Head.Height);
 
-    /// <summary>Waits a moment for a decision, if it is the next one.</summary>
+    /// <summary>Waits briefly for the decision at this height, if it is the next height.</summary>
     public async Task WaitAsync(ulong height, CancellationToken cancellationToken)
     {
         Task moved = replica.NextMove();
@@ -29,8 +29,11 @@ internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica repl
             await moved.WaitAsync(LongPoll, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Encoded decisions from a height on; none if this process lacks the first, or one operator ordered it.</summary>
-    /// <remarks>All who have waited for a block ask for it at once, so they share the last answer.</remarks>
+    /// <summary>
+    /// Returns the encoded decisions starting at a height. The result is empty if this process does not have that block, or if a single
+    /// operator ordered it.
+    /// </summary>
+    /// <remarks>All peers that waited for a block request it at the same time, so the last response is cached and shared.</remarks>
     public Task<ReadOnlyMemory<byte>> ServeAsync(ulong from, CancellationToken cancellationToken)
     {
         ulong head = Head;

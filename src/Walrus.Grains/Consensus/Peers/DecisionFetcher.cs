@@ -4,8 +4,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Fetches the decisions that this process lacks, from a few peers at a time (consensus 8). Peers that claim a later height go first. One
-/// that then fails to deliver goes last for a minute, and such peers never get all the slots. Only the consensus loop calls it.
+/// Fetches missing decisions from a few peers at a time (consensus 8). Peers that claim a later height are tried first. A peer that then
+/// fails to deliver is deprioritized for a minute, and such peers never get all the slots. Only the consensus loop calls this class.
 /// </summary>
 internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, NetworkClock clock)
 {
@@ -19,10 +19,10 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     private readonly Dictionary<NodeId, long> _failedAt = [];
     private volatile bool _isBehind;
 
-    /// <summary>Whether a peer has just proved that this process is many blocks behind. Any thread may ask.</summary>
+    /// <summary>Whether a peer has just proved that this process is many blocks behind. This property is thread-safe.</summary>
     public bool IsBehind => _isBehind;
 
-    /// <summary>Notes that a peer says it is at this height, and so has the decisions before it.</summary>
+    /// <summary>Records that a peer claims to be at this height, and therefore to have all earlier decisions.</summary>
     public void NoteClaim(NodeId peer, ulong height) => _claims[peer] = height;
 
     public void Ask(NodeId peer, ulong height)
@@ -40,7 +40,10 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
             _failedAt[peer] = _time.GetTimestamp();
     }
 
-    /// <summary>Offers what has arrived for this height until <paramref name="verify"/> accepts one, and ends useless fetches.</summary>
+    /// <summary>
+    /// Passes the fetched decisions for this height to <paramref name="verify"/> until it accepts one, and ends fetches that have nothing
+    /// more to offer.
+    /// </summary>
     public void Continue(ulong height, Func<NodeId, Decision, bool> verify)
     {
         foreach (Fetch fetch in _running.FindAll(static each => each.Decisions is not null))
@@ -64,8 +67,8 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     }
 
     /// <summary>
-    /// Of several peers with the same blocks, only the fastest delivers anything new, so only that one is asked again. A process without
-    /// a member gets no votes, so it keeps waiting for blocks.
+    /// Ends a fetch, and starts another if the peer delivered new blocks. Among peers with the same blocks, only the fastest does, so only
+    /// that peer is queried again. A process without a committee member receives no votes, so it keeps polling for blocks.
     /// </summary>
     private void End(Fetch fetch, ulong height, bool isValid)
     {
@@ -113,7 +116,7 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
 
         public bool IsClaimed => isClaimed;
 
-        /// <summary>Null until the answer is there.</summary>
+        /// <summary>The fetched decisions, or null until the response arrives.</summary>
         public List<Decision>? Decisions { get; set; }
 
         public int Applied { get; set; }

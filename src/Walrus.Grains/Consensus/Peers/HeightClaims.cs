@@ -2,15 +2,15 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>How far one member says that the ledger is.</summary>
-/// <param name="Weight">Its shards.</param>
-/// <param name="Decided">Its last block.</param>
-/// <param name="Bound">It has precommitted no later block. Null if it cannot tell, because it has lost its signing record.</param>
+/// <summary>One member's claim about the ledger's height.</summary>
+/// <param name="Weight">The member's number of shards.</param>
+/// <param name="Decided">The height of the member's last block.</param>
+/// <param name="Bound">The height above which the member has precommitted no block, or null if it has lost its signing record.</param>
 internal readonly record struct HeightClaim(int Weight, ulong Decided, ulong? Bound);
 
 /// <summary>
-/// What follows from the members' answers. Every block needs the precommits of a quorum, so no block is decided that members with more
-/// than a third of the shards have not precommitted.
+/// Derives the ledger's height from the members' claims. Every block needs precommits from a quorum, so a block cannot have been decided if
+/// members with more than a third of the shards have not precommitted it.
 /// </summary>
 internal sealed class HeightClaims(int shards)
 {
@@ -28,8 +28,8 @@ internal sealed class HeightClaims(int shards)
     }
 
     /// <summary>
-    /// A process with this block is current; null if too few have answered. With a quorum of answers, the lowest count, so that no
-    /// minority can move it. With fewer, all of them count.
+    /// The height at which a process is up to date, or null if too few members have responded. If a quorum has responded, only the lowest
+    /// claims count, so that a minority cannot change the target. Otherwise, all claims count.
     /// </summary>
     public ulong? Target
     {
@@ -42,19 +42,23 @@ internal sealed class HeightClaims(int shards)
         }
     }
 
-    /// <summary>Whether so many have answered that their claims overrule earlier ones.</summary>
+    /// <summary>Whether a quorum has responded, in which case these claims override earlier ones.</summary>
     public bool HasQuorum => ShardWeights.IsQuorum(_claims.Sum(static claim => claim.Weight), shards);
 
     /// <summary>Whether a quorum has no block after the genesis.</summary>
     public bool HasNoBlocks =>
         ShardWeights.IsQuorum(_claims.Where(static claim => claim.Decided == 0).Sum(static claim => claim.Weight), shards);
 
-    /// <summary>Whether the target is a block that some have voted for and none has. In a halt, it stays that way.</summary>
+    /// <summary>
+    /// Whether the target is a block that some members have voted for but none has decided. This stays true while the ledger is halted.
+    /// </summary>
     public bool IsTargetUndecided => Target is { } target && target - 1 == _claims.Max(static claim => claim.Decided);
 
     public void Add(HeightClaim claim) => _claims.Add(claim);
 
-    /// <summary>Whether a quorum has precommitted nothing after this block, so that further answers do not matter.</summary>
+    /// <summary>
+    /// Returns whether a quorum has precommitted nothing after this block, in which case further responses do not matter.
+    /// </summary>
     public bool EndAt(ulong height) =>
         ShardWeights.IsQuorum(_claims.Where(claim => claim.Bound <= height).Sum(static claim => claim.Weight), shards);
 }

@@ -14,19 +14,23 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>Sizes that all nodes agree on (consensus 11).</summary>
+/// <summary>The size limits that all nodes agree on (consensus 11).</summary>
 internal static class ConsensusLimits
 {
     public const int BlockBytes = 2 << 20;
 
-    /// <summary>What a proposer fills a block with. The rest is for the header and the transactions' lengths.</summary>
+    /// <summary>
+    /// The maximum size of the transactions in a proposed block. The rest is reserved for the header and the length prefixes.
+    /// </summary>
     public const int TransactionBytes = BlockBytes - (9 << 10);
 
     public const int BatchBytes = 4 << 20;
     public const int BatchItems = 256;
 }
 
-/// <summary>Sends messages and transactions to the nodes of other processes, and asks them for decisions. Anything may get lost.</summary>
+/// <summary>
+/// Sends messages and transactions to nodes in other processes, and requests decisions from them. Delivery is not guaranteed.
+/// </summary>
 internal sealed partial class PeerLinks(
     ConsensusParts parts, IStorageNodeConnector shared, LedgerFounding founding, LedgerReplica replica, NetworkClock clock,
     ILogger<PeerLinks> logger)
@@ -42,12 +46,14 @@ internal sealed partial class PeerLinks(
 
     private readonly ConcurrentDictionary<NodeId, bool> _unreachable = [];
 
-    /// <summary>Whether the last request to a peer got no answer, and nothing has come from it since.</summary>
+    /// <summary>Returns whether the last request to a peer got no response, and nothing has been received from the peer since.</summary>
     public bool IsUnreachable(NodeId peer) => _unreachable.GetValueOrDefault(peer);
 
     public void NoteHeard(NodeId peer) => _unreachable.TryRemove(peer, out _);
 
-    /// <summary>Queues an item for a route of a peer. A sender that is a member shows that, and gets its own share there.</summary>
+    /// <summary>
+    /// Queues an item for one of a peer's routes. A sender that is a member authenticates itself, which gives it its own quota at the peer.
+    /// </summary>
     public void Send(Voter? sender, NodeId to, string path, byte[] item)
     {
         if (!_outboxes.TryGetValue((sender?.Id, to, path), out Outbox? outbox))
@@ -55,7 +61,9 @@ internal sealed partial class PeerLinks(
         outbox.Add(item);
     }
 
-    /// <summary>Unverified decisions from a height on. The peer may wait for the first one. A failure gives none.</summary>
+    /// <summary>
+    /// Fetches unverified decisions starting at a height. The peer may wait for the first one. Returns an empty list on failure.
+    /// </summary>
     public async Task<List<Decision>> FetchDecisionsAsync(
         Voter? asker, NodeId peer, ulong from, bool wait, CancellationToken cancellationToken)
     {
@@ -88,7 +96,7 @@ internal sealed partial class PeerLinks(
                 Identify(sender, to, body));
             NoteHeard(to);
         }
-        // A peer chooses its URL and its answers, so any failure can be its doing. What matters is sent again.
+        // A peer controls its URL and its responses, so it can cause any exception. Important messages are resent.
         catch (Exception failure)
         {
             NoteFailure(to, failure);
@@ -108,7 +116,9 @@ internal sealed partial class PeerLinks(
         return _clients.For(parts.Peers.UrlOf(node.Name, node.Url), node.NetworkKey).Channel;
     }
 
-    /// <summary>Posts at once, with a few requests in flight, so that nothing waits for a round trip. The rest goes in batches.</summary>
+    /// <summary>
+    /// Sends items immediately, with a few requests in flight so that none waits for a round trip. Further items are batched.
+    /// </summary>
     private sealed class Outbox(Func<byte[], Task> post)
     {
         private const int MaxInFlight = 4, MaxQueuedBytes = 2 * ConsensusLimits.BatchBytes, MaxQueued = 8192;

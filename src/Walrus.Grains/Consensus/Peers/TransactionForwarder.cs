@@ -9,7 +9,7 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>
 /// Sends this operator's transactions to the proposer, and to all members if they are late or urgent (consensus 12). It also relays other
-/// members' steps in a challenge: this node will not vote for a block without them, so the proposer must have them.
+/// members' challenge steps, because this node will not vote for a block that omits them.
 /// </summary>
 internal sealed class TransactionForwarder(TransactionPool pool, LocalVoters voters, IConsensusIo io, NetworkClock clock)
 {
@@ -31,7 +31,7 @@ internal sealed class TransactionForwarder(TransactionPool pool, LocalVoters vot
         }
     }
 
-    /// <summary>A transaction with its length, as it travels.</summary>
+    /// <summary>Serializes a transaction with a length prefix for sending.</summary>
     public static byte[] Frame(SignedTransaction signed)
     {
         BcsWriter writer = new(signed.Length + 4);
@@ -60,7 +60,10 @@ internal sealed class TransactionForwarder(TransactionPool pool, LocalVoters vot
         return due;
     }
 
-    /// <summary>Every process may open a challenge, so no block has to include that. It is as urgent as a member's step.</summary>
+    /// <summary>
+    /// Returns whether to broadcast the transaction now. Any process may open a challenge, so blocks are not required to include that
+    /// command, but it is as urgent as a member's step.
+    /// </summary>
     private bool IsDueForAll(PoolEntry entry, long now) => entry.BroadcastAt is { } last
         ? _time.GetElapsedTime(last, now) >= BroadcastEvery
         : entry.IsChallengeStep || entry.Signed.Transaction.Commands is [OpenChallenge]

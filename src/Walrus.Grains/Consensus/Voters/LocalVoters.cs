@@ -10,7 +10,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// The voters of this process: one for each of its nodes that is on the ledger, and one without a node. Decides who gets a new record.
+/// Holds the voters of this process: one for each local node that is registered on the ledger, and an observer without a node. It also
+/// decides which nodes get a new signing record.
 /// </summary>
 internal sealed partial class LocalVoters(
     ConsensusParts parts, LocalNodes nodes, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, ILogger<LocalVoters> logger)
@@ -23,7 +24,7 @@ internal sealed partial class LocalVoters(
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Voter[] _ofNodes = [];
 
-    /// <summary>Completes when the records are read and the voters exist, a moment after the committee has begun to order.</summary>
+    /// <summary>Completes when the records have been read and the voters created, shortly after the switch to consensus.</summary>
     public Task Ready => _ready.Task;
 
     public Voter Observer => field ??= NewVoter(default, node: null);
@@ -38,7 +39,8 @@ internal sealed partial class LocalVoters(
     public Voter? Find(NodeId id) => Array.Find(_ofNodes, voter => voter.Id == id);
 
     /// <summary>
-    /// Reads the records. A node gets a new one if the switch to the committee came after this start: it cannot have voted yet.
+    /// Loads the signing records. A node gets a new record if the switch to consensus happened after this process started, because it
+    /// cannot have voted yet.
     /// </summary>
     public async Task LoadAsync(bool isFirstHeight, CancellationToken cancellationToken)
     {
@@ -52,7 +54,9 @@ internal sealed partial class LocalVoters(
         }
     }
 
-    /// <summary>Adds the nodes that have been registered since the last call, and notes those that attested before this start.</summary>
+    /// <summary>
+    /// Adds the nodes that have been registered since the last call, and records which ones attested before this process started.
+    /// </summary>
     public void Follow(LedgerMachine machine)
     {
         if (_ofNodes.Length < _records.Count)
@@ -62,7 +66,9 @@ internal sealed partial class LocalVoters(
         _ready.TrySetResult();
     }
 
-    /// <summary>Lets nodes without a record vote if they have a permit, and uses a permit up once its node has a record on disk.</summary>
+    /// <summary>
+    /// Lets nodes without a record vote if they have a permit, and consumes the permit once the node has a record on disk.
+    /// </summary>
     public void ApplyPermits()
     {
         if (parts.KeysFolder is not { } keys)
@@ -78,7 +84,10 @@ internal sealed partial class LocalVoters(
         }
     }
 
-    /// <summary>The permit of a new key may come from a copy of the folder. Only the whole ledger shows that the node never ran.</summary>
+    /// <summary>
+    /// Returns whether a permit is valid. A permit for a new key may come from a copied folder, so it is valid only once the complete
+    /// ledger shows that the node has never run.
+    /// </summary>
     private bool Holds(string permit, Voter voter)
     {
         try

@@ -8,13 +8,13 @@ using Walrus.Storage.Devices;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// A node's signing record on disk (consensus 7). Two files are overwritten in turn, so a write costs one sync, and a torn write leaves
-/// the record before it. Nothing that a torn write covers has left the node. The synced record is then copied over the older one, so that
-/// later damage to one file cannot bring back a record whose successor has been acted on.
+/// Stores a node's signing record on disk (consensus 7). Two files are overwritten alternately, so a write needs one sync, and a torn write
+/// leaves the previous record intact. Messages covered by a torn write have not been sent yet. The synced record is then copied over the
+/// older one, so that later damage to one file cannot restore an outdated record.
 /// </summary>
 internal sealed class SigningRecordFile(IStorageDevice device, string node)
 {
-    // The hash of the rest, the format's version, the number of the write, and the length of the record.
+    // The header holds the hash of the remaining bytes, the format version, the write's sequence number and the record's length.
     private const int HashLength = 32, HeaderLength = HashLength + 1 + 8 + 4;
     private const byte Version = 1;
 
@@ -25,7 +25,7 @@ internal sealed class SigningRecordFile(IStorageDevice device, string node)
     /// <summary>The record that was synced last; null if there is none.</summary>
     public SigningRecord? Synced { get; private set; }
 
-    /// <exception cref="StorageFormatException">A later release wrote it.</exception>
+    /// <exception cref="StorageFormatException">The record was written by a later release.</exception>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         for (int slot = 0; slot < 2; slot++)

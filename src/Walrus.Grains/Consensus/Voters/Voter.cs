@@ -6,8 +6,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// A <see cref="Validator"/> with its key, its record and the outputs that are yet to be carried out.
-/// Without a node, it only verifies decisions.
+/// Wraps a <see cref="Validator"/> with its key, its signing record and its pending outputs. A voter without a node only verifies
+/// decisions.
 /// </summary>
 internal sealed class Voter(
     NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, VoteSigner signer, IAggregateVerifier signatures,
@@ -21,29 +21,31 @@ internal sealed class Voter(
 
     public LocalNode? Node => node;
 
-    /// <summary>Null before the first height, and after a failure of the disk.</summary>
+    /// <summary>The validator, or null before the first height and after a disk failure.</summary>
     public Validator? Validator { get; private set; }
 
-    /// <summary>Why the record could not be synced; null if it could.</summary>
+    /// <summary>The reason why the record could not be synced, or null if the sync succeeded.</summary>
     public string? DiskFailure { get; private set; }
 
     public bool IsRunning => Validator is not null && node?.Stopped != true;
 
     public bool IsMember => _height.Context.Validators.PositionOf(id) >= 0;
 
-    /// <summary>Whether it has a signing record, and a disk that takes the next one. Any thread may ask.</summary>
+    /// <summary>Whether the voter has a signing record and a working disk. This property is thread-safe.</summary>
     public bool CanVote => record?.Synced is not null && DiskFailure is null;
 
-    /// <summary>It has precommitted no block after this one. Null if it has lost its record. Any thread may ask.</summary>
+    /// <summary>
+    /// The height above which the voter has precommitted no block, or null if it has lost its record. This property is thread-safe.
+    /// </summary>
     public ulong? VotedHeight =>
         record?.Synced is not { } signed ? null : signed.State.Locked is null ? Math.Max(signed.Height, 1) - 1 : signed.Height;
 
-    /// <summary>Whether it will get its first record as soon as the ledger shows that it has never run.</summary>
+    /// <summary>Whether the voter will get its first record as soon as the ledger shows that its node has never run.</summary>
     public bool AwaitsLedger { get; set; }
 
     public bool HasDecided { get; private set; }
 
-    /// <summary>Whether it has seen a valid block for this height, which others may have decided already.</summary>
+    /// <summary>Whether the voter has seen a valid block for this height, which other members may have decided already.</summary>
     public bool HasSeenBlock { get; private set; }
 
     public void StartHeight(HeightBlocks height, long clockMs)
@@ -66,7 +68,7 @@ internal sealed class Voter(
     }
 
     /// <summary>
-    /// Syncs the newest record, and only then hands out the other outputs. If that fails, they and the validator are dropped.
+    /// Syncs the newest record, and only then returns the outputs. If the sync fails, the outputs and the validator are discarded.
     /// </summary>
     public async Task<Output[]> TakeOutputsAsync()
     {
@@ -106,7 +108,7 @@ internal sealed class Voter(
     public bool IsFair(Candidate block) => _height.IsFair(block);
 }
 
-/// <summary>Makes BLS signatures and adds them up. The simulator replaces it with cheaper ones.</summary>
+/// <summary>Creates and aggregates BLS signatures. The simulator overrides it with a cheaper scheme.</summary>
 internal class VoteSigner
 {
     public virtual byte[] Sign(BlsSecretKey key, ReadOnlySpan<byte> message) => key.Sign(message).Bytes.ToArray();

@@ -11,9 +11,7 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>
-/// Shows how ordering by the committee goes: in the status, the metrics and <c>/health</c>. Only the consensus loop writes to it.
-/// </summary>
+/// <summary>Reports the state of consensus in the status, the metrics and <c>/health</c>. Only the consensus loop updates it.</summary>
 internal sealed partial class ConsensusWatch
 {
     private const int KeptBlocks = 100;
@@ -50,12 +48,12 @@ internal sealed partial class ConsensusWatch
             "walrus.consensus.pool_percent", () => Measure(_ => PoolPercent), unit: null, "How full the pool of waiting transactions is.");
     }
 
-    /// <summary>For how long the next block has been due.</summary>
+    /// <summary>How long the next block has been due.</summary>
     public TimeSpan Waiting => _round?.WaitingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
 
     private int PoolPercent => (int)(100 * _pool.Fullness);
 
-    /// <summary>The fewest nodes without which the others have no quorum.</summary>
+    /// <summary>Returns the smallest number of nodes whose loss would leave the others without a quorum.</summary>
     public static int FewestToHalt(ValidatorSet validators)
     {
         int left = validators.TotalWeight, nodes = 0;
@@ -71,7 +69,7 @@ internal sealed partial class ConsensusWatch
         _board.Watch(new Problem("double_vote"), () => _replica.Read(DescribeDoubleVotes));
     }
 
-    /// <summary>The status; null while one operator orders the ledger.</summary>
+    /// <summary>Returns the consensus status, or null while a single operator orders the ledger.</summary>
     public ConsensusBody? Describe() => _round is not { } round ? null : _replica.Read(machine =>
     {
         (HeightContext context, DecidedBlockBody[] recent) = (round.Context, _recent);

@@ -6,11 +6,12 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>Two signed votes of one node for one step.</summary>
+/// <summary>Two conflicting votes that one node signed for the same step.</summary>
 internal sealed record Evidence(ObjectId Node, uint Epoch, Vote First, Vote Second);
 
 /// <summary>
-/// Keeps each node's first double vote of its latest epoch with one. That is proof enough, and bounds what a node can make us store.
+/// Stores one double vote for each node: the first one from the latest epoch in which the node voted twice. This is sufficient proof, and
+/// limits how much a node can make this process store.
 /// </summary>
 internal sealed partial class EvidenceLog(ConsensusParts parts, ILogger<EvidenceLog> logger)
 {

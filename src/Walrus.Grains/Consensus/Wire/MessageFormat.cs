@@ -8,7 +8,7 @@ using Request = Walrus.Consensus.Request;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// The bytes of consensus messages and of the signing record (consensus 11). Readers throw only <see cref="BcsException"/>.
+/// Serializes consensus messages and the signing record (consensus 11). The read methods throw only <see cref="BcsException"/>.
 /// </summary>
 internal static class MessageFormat
 {
@@ -32,7 +32,7 @@ internal static class MessageFormat
         return writer.ToArray();
     }
 
-    /// <summary>Reads messages that follow each other without a frame.</summary>
+    /// <summary>Reads a sequence of concatenated messages without framing.</summary>
     public static List<Message> ReadAll(ReadOnlySpan<byte> bytes, int limit)
     {
         BcsReader reader = new(bytes);

@@ -8,13 +8,13 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// Shows which node sent a batch of messages (consensus 11). The node's account signs it, because that costs a fortieth of a BLS
-/// signature. It travels in a header, so a stranger is refused before its body is read.
+/// Authenticates the node that sent a batch of messages (consensus 11). It is signed with the node's account key, which costs a fortieth of
+/// a BLS signature. It is sent in a header, so that an unknown sender is rejected before the body is read.
 /// </summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="Account">The account that signed. The receiver must check that it is the sender's.</param>
-/// <param name="BodyHash">SHA-256 of the batch.</param>
+/// <param name="Account">The signing account. The receiver must check that it belongs to the sender.</param>
+/// <param name="BodyHash">The SHA-256 hash of the batch.</param>
 internal sealed record PeerCredential(ObjectId From, ObjectId To, Address Account, Bytes32 BodyHash)
 {
     public const string Header = "Walrus-Peer";
@@ -39,12 +39,12 @@ internal sealed record PeerCredential(ObjectId From, ObjectId To, Address Accoun
             : null;
     }
 
-    /// <summary>A request for decisions has no body, so its sender signs the height.</summary>
+    /// <summary>Returns the bytes to sign for a decision request. The request has no body, so the sender signs the height.</summary>
     public static byte[] BodyOfFetch(ulong from) => Encoding.ASCII.GetBytes(from.ToString(CultureInfo.InvariantCulture));
 
     public bool Covers(ReadOnlySpan<byte> body) => new Bytes32(SHA256.HashData(body)) == BodyHash;
 
-    // A transaction's signature covers exactly 32 bytes, so it can never be mistaken for this one.
+    // A transaction's signature covers exactly 32 bytes, so the two kinds of signature cannot be confused.
     private static byte[] SignedBytes(NetworkId network, ObjectId to, ReadOnlySpan<byte> claim) =>
         [.. "walrus-cloud/peer/1"u8, .. network.Bytes.ToArray(), .. to.Bytes.ToArray(), .. claim];
 }

@@ -5,7 +5,10 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The journal's note on a decided block: its envelope, its commit certificate, and the turn of the next height.</summary>
+/// <summary>
+/// The data that the journal stores with a decided block: its envelope, its commit certificate and the proposer rotation for the next
+/// height.
+/// </summary>
 internal sealed record Seal(
     NodeId Proposer, int Round, QuorumCertificate Commit, int Turn, long TurnStartedMs, ImmutableArray<Absence> Absences) : IBcs<Seal>
 {

@@ -4,8 +4,9 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Holds back another operator's block until this machine's clock has reached its date. Otherwise the orderer could end any blob by letting
-/// epochs pass in seconds. The operator may consent to a ledger that is ahead, which moves this process's network clock for good.
+/// Delays another operator's block until this machine's clock has reached its timestamp. Otherwise, the orderer could expire any blob by
+/// running through epochs in seconds. The operator can consent to a ledger that is ahead, which permanently advances this process's network
+/// clock.
 /// </summary>
 internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
 {
@@ -19,14 +20,14 @@ internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
     /// <summary>How far the operator has moved the clock.</summary>
     public TimeSpan Offset => clock.Offset;
 
-    /// <summary>Says which block is held back; null if none is.</summary>
+    /// <summary>A message that describes the delayed block, or null if no block is delayed.</summary>
     public string? Trouble => _held is { } held && IsAhead(held)
         ? $"Block {held.Height} is dated {ClockWatch.Describe(Lead(held))} this machine's clock, so the ledger waits. "
             + "Check the clock. To accept the ledger's time, start this process once with --clock-catch-up; "
             + "to follow a development network, use --dev true."
         : null;
 
-    /// <summary>Notes the last block of a contact, which shows how far the ledger's time is ahead.</summary>
+    /// <summary>Records a contact's latest block, which shows how far ahead the ledger's time is.</summary>
     public void Observe(BlockHeader head)
     {
         lock (_lock)
@@ -52,7 +53,7 @@ internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
         }
     }
 
-    /// <summary>Moves the clock up to the ledger's time. Returns by how much: zero if no block is held back.</summary>
+    /// <summary>Advances the clock to the ledger's time. Returns the amount, which is zero if no block is delayed.</summary>
     public TimeSpan Consent()
     {
         lock (_lock)

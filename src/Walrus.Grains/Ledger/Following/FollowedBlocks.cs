@@ -4,19 +4,21 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Takes another operator's blocks into the journal and the replica. Each is executed first, so that no source can leave a block in the
-/// journal that stops the next start. Several sources may deliver at once.
+/// Writes another operator's blocks to the journal and the replica. Each block is executed first, so that a source cannot put a block in
+/// the journal that would break the next startup. Several sources may deliver blocks concurrently.
 /// </summary>
 internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private TimeSpan _journaledOffset;
 
-    /// <summary>The timestamp of the steady clock at which the last block was taken.</summary>
+    /// <summary>The steady clock's timestamp when the last block was written.</summary>
     public long LastWrite { get; private set; } = dates.Time.GetTimestamp();
 
-    /// <summary>Takes the blocks that are new, up to the first that is dated ahead or that the committee has ordered.</summary>
-    /// <exception cref="LedgerDivergedException">A block does not follow from the one before it. The earlier ones are taken.</exception>
+    /// <summary>Writes the new blocks, stopping at the first one that is dated in the future or was ordered by the committee.</summary>
+    /// <exception cref="LedgerDivergedException">
+    /// A block does not follow from its predecessor. The blocks before it have been written.
+    /// </exception>
     public async Task WriteAsync(IEnumerable<Block> blocks, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);

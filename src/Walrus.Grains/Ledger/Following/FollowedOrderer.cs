@@ -6,7 +6,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Sends transactions to another operator's orderer: through a contact or, if none works, through a member.</summary>
+/// <summary>
+/// Sends transactions to another operator's orderer through a contact, or through a committee member if no contact works.
+/// </summary>
 internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier, LedgerReplica replica, ClusterOrderer own)
     : ILedgerOrderer
 {
@@ -22,7 +24,7 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
         SignedTransaction transaction = SignedTransaction.FromBytes(submission.SignedTransaction);
         if (FindOwn(transaction) is { } known)
             return known;
-        // It would be applied on a ledger that this process does not follow.
+        // After a fork, the transaction would be applied to a ledger that this process does not follow.
         if (!sources.Working.Any() && sources.Contacts.Any(static contact => contact.Failure is LedgerForkedException))
             throw new IOException(replica.Trouble);
 
@@ -35,7 +37,7 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
             {
                 return await SendAsync(source, isContact, transaction);
             }
-            // A refused transaction is signed again. A member that lied about that could have it paid twice.
+            // Trust rejections only from contacts. A rejected transaction is signed again, so a lying member could cause a double payment.
             catch (LedgerApiException refused)
                 when (isContact && refused is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
             {
@@ -58,7 +60,7 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
     {
         TransactionEffects effects = await source.Ledger.SubmitAsync(transaction);
         bool arrived = await copier.ReachAsync(effects.Height, CancellationToken.None);
-        // The replica forgets a transaction at once if its block also began the epoch in which it expires.
+        // The replica discards a transaction's effects immediately if its block also began the epoch in which it expires.
         return FindOwn(transaction) ?? (arrived && isContact
             ? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
             : throw new IOException($"Block {effects.Height} has not reached this process. {replica.Trouble}"));

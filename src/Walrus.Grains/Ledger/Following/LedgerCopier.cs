@@ -10,15 +10,15 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Copies a ledger that another operator orders into this process's journal. It takes the place of the orderer: it is the journal's writer
-/// and leads the replica. It waits for blocks at every contact, and turns to the committee's members when none of them delivers.
+/// Copies a ledger that another operator orders into this process's journal. It replaces the orderer as the journal's writer and the
+/// replica's leader. It long-polls every contact for blocks, and falls back to the committee's members if no contact delivers.
 /// </summary>
 internal sealed class LedgerCopier : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BlockWait = TimeSpan.FromSeconds(5);
 
-    // Longer than an idle orderer pauses between two blocks.
+    // This is longer than the interval between two blocks of an idle orderer.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(45);
 
     private readonly LedgerFounding _founding;
@@ -38,22 +38,24 @@ internal sealed class LedgerCopier : BackgroundService
         (replica.Copier, replica.Retention) = (this, retention);
     }
 
-    /// <summary>Holds back blocks that are dated ahead.</summary>
+    /// <summary>Delays blocks that are dated in the future.</summary>
     public BlockDates Dates { get; }
 
-    /// <summary>Copying ends for good at the first state for which this holds. The journal and the replica are then free.</summary>
+    /// <summary>Returns whether copying should stop permanently, which releases the journal and the replica.</summary>
     private static bool Until(LedgerMachine machine) => machine.OrdersByCommittee;
 
     private ulong Height => _replica.Read(static machine => machine.Head.Height);
 
-    /// <summary>Starts once, however often it is called.</summary>
+    /// <summary>Starts the copier. Further calls have no effect.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
             return _started ??= base.StartAsync(CancellationToken.None);
     }
 
-    /// <summary>Waits for the blocks that a contact has now. Returns false if no contact answers, or its blocks cannot be taken.</summary>
+    /// <summary>
+    /// Waits for the blocks that a contact currently has. Returns false if no contact responds, or if its blocks cannot be applied.
+    /// </summary>
     public async Task<bool> CatchUpAsync(CancellationToken cancellationToken)
     {
         await _replica.WaitForPositionAsync(1, cancellationToken);
@@ -65,14 +67,14 @@ internal sealed class LedgerCopier : BackgroundService
             }
             catch (LedgerApiException)
             {
-                // The loop that follows this contact reports it.
+                // The loop that follows this contact reports the failure.
             }
         }
 
         return false;
     }
 
-    /// <summary>Waits for a height for as long as blocks keep coming.</summary>
+    /// <summary>Waits for the replica to reach a height. Returns false if blocks stop arriving.</summary>
     public async Task<bool> ReachAsync(ulong height, CancellationToken cancellationToken)
     {
         for (Task moved = _replica.NextMove(); Height < height; moved = _replica.NextMove())
@@ -118,7 +120,7 @@ internal sealed class LedgerCopier : BackgroundService
         _replica.Copier = null;
     }
 
-    /// <summary>Copies until the journal fails, the process stops, or <see cref="Until"/> holds.</summary>
+    /// <summary>Copies blocks until the journal fails, the process stops, or <see cref="Until"/> returns true.</summary>
     private async Task CopyAsync(CancellationToken stopping)
     {
         await using JournalWriter writer = await _replica.LeadAsync(_founding, stopping);
@@ -144,7 +146,7 @@ internal sealed class LedgerCopier : BackgroundService
             ulong before = Height;
             try
             {
-                // A contact that failed answers at once, so that its return shows at once.
+                // Do not long-poll a contact that has failed, so that its recovery is detected immediately.
                 TimeSpan wait = contact.Failure is null ? BlockWait : TimeSpan.Zero;
                 LedgerSource source = _sources.Reach(contact);
                 BlockRange range = await source.GetBlocksAsync(before + 1, BlockRange.MaxBlocks, wait, ending);
@@ -173,7 +175,7 @@ internal sealed class LedgerCopier : BackgroundService
         BlockHeader? own = await _archive.FindHeaderAsync(height, cancellationToken);
         if (own is not null && (range.Blocks is [Block next, ..] ? next.Header.Previous : range.Head.ComputeHash()) != own.ComputeHash())
             throw new LedgerForkedException(source, height);
-        // A source that is only behind catches up while it waits.
+        // A source that was merely lagging would have caught up during the long poll.
         if (range.Blocks.IsEmpty && height < ours)
             throw new InvalidDataException($"It ends at block {height}, but this process has followed the ledger to block {ours}.");
     }
@@ -199,7 +201,7 @@ internal sealed class LedgerCopier : BackgroundService
             await Task.Delay(Pause, _time, ending);
             if (_sources.Working.Any() && _time.GetElapsedTime(blocks.LastWrite) < Silence)
                 continue;
-            // One member serves for as long as it has news.
+            // Keep using the same member as long as it has new blocks.
             LedgerSource member = _sources.Members(1).Single();
             while (await signed.TryCopyAsync(member, BlockWait, ending))
                 ending.ThrowIfCancellationRequested();

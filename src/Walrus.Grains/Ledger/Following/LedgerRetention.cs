@@ -7,12 +7,13 @@ using Walrus.Storage.Bookmarks;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Decides when nodes may delete by a ledger that others order: once the committee has signed the block, and once the epoch could have
-/// started by this machine's clock. An orderer could hold time back and then release ten epochs, all dated in the past. So this records the
-/// time of the last confirmation in each epoch c. Epoch E is early until E − c − 1 epoch durations have passed since then.
+/// Decides when nodes may delete data based on a ledger that others order. The committee must have signed the block, and the epoch must be
+/// plausible by this machine's clock. An orderer could otherwise hold back time and then release ten epochs that are all dated in the past.
+/// To prevent that, this class records the time of the last confirmation in each epoch c, and treats epoch E as early until E − c − 1 epoch
+/// durations have passed since then.
 /// </summary>
-/// <param name="note">Keeps the times across starts.</param>
-/// <param name="genesis">Gives the duration of an epoch.</param>
+/// <param name="note">Persists the confirmation times across restarts.</param>
+/// <param name="genesis">Provides the epoch duration.</param>
 /// <param name="time">The machine's clock, without the network's offset.</param>
 internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, TimeProvider time) : IDisposable
 {
@@ -22,7 +23,7 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
     private volatile ImmutableDictionary<uint, long>? _confirmedMs;
     private ulong _signedHeight;
 
-    /// <summary>Whether any epoch is on time (development).</summary>
+    /// <summary>Whether every epoch is treated as on time. This is for development networks.</summary>
     public bool FollowsAnyClock { get; init; }
 
     /// <summary>The height of the newest checkpoint that this process has verified.</summary>
@@ -30,23 +31,29 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Whether a blob that ended as this epoch began must still be kept and served. True until the times are loaded.</summary>
+    /// <summary>
+    /// Returns whether a blob that expired at the start of this epoch must still be kept and served. Returns true until the times have been
+    /// loaded.
+    /// </summary>
     public bool IsEarly(Epoch epoch) => !FollowsAnyClock && (_confirmedMs?.Any(entry => NowMs < DueMs(entry, epoch.Value)) ?? true);
 
-    /// <summary>Whether something that ended at this block, in this epoch, may be deleted now.</summary>
+    /// <summary>Returns whether data that expired at this block and epoch may be deleted now.</summary>
     public bool Allows(ulong height, Epoch epoch) => height <= SignedHeight && !IsEarly(epoch);
 
-    /// <summary>Reads the times of earlier runs, once.</summary>
+    /// <summary>Loads the confirmation times from earlier runs, unless they are already loaded.</summary>
     public Task LoadAsync() => _confirmedMs is null ? UpdateAsync(epoch: null) : Task.CompletedTask;
 
-    /// <summary>Records a confirmation durably. The time is rounded up, so that one write serves for up to a minute.</summary>
+    /// <summary>Records a confirmation durably. The time is rounded up, so that one write covers up to a minute.</summary>
     public Task RecordConfirmationAsync(Epoch epoch) => FollowsAnyClock || IsRecorded(epoch) ? Task.CompletedTask : UpdateAsync(epoch);
 
     public void Dispose() => _writing.Dispose();
 
     private bool IsRecorded(Epoch epoch) => _confirmedMs?.GetValueOrDefault(epoch.Value) >= NowMs;
 
-    /// <summary>No blob is paid for more than the genesis allows, so old confirmations stop counting.</summary>
+    /// <summary>
+    /// Returns the earliest time at which an epoch may start, given one confirmation. The genesis limits how many epochs a blob can be paid
+    /// for, so old confirmations stop having an effect.
+    /// </summary>
     private long DueMs(KeyValuePair<uint, long> confirmed, uint end) => end <= confirmed.Key
         ? 0
         : confirmed.Value + Math.Min(end - confirmed.Key - 1, genesis.MaxEpochsAhead) * (long)genesis.EpochDurationMs;

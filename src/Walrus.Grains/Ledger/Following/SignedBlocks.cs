@@ -6,10 +6,12 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Copies blocks from an untrusted member: only those that lead to a checkpoint of the current committee.</summary>
+/// <summary>Copies blocks from an untrusted member. It accepts only blocks that lead to a checkpoint of the current committee.</summary>
 internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, FollowedBlocks writer)
 {
-    /// <summary>Returns whether the ledger grew. If a member is down, behind or dishonest, the next one is asked.</summary>
+    /// <summary>
+    /// Copies new blocks and returns whether the ledger grew. If the member is down, behind or dishonest, the caller tries the next one.
+    /// </summary>
     public async Task<bool> TryCopyAsync(LedgerSource member, TimeSpan wait, CancellationToken cancellationToken)
     {
         (LedgerHead head, CommitteeRoster committee) =
@@ -33,7 +35,10 @@ internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding foundin
         return replica.Read(static machine => machine.Head.Height) > head.Height;
     }
 
-    /// <summary>An epoch's blocks may not fit in memory. So a first pass checks the chain and keeps one hash for each range.</summary>
+    /// <summary>
+    /// Copies blocks in two passes, because an epoch's blocks may not fit in memory. The first pass verifies the chain and keeps one hash
+    /// for each range.
+    /// </summary>
     private async Task CopyAsync(LedgerSource member, LedgerHead head, BlockHeader signed, CancellationToken cancellationToken)
     {
         List<Link> links = [new(head.Height, head.Hash)];
@@ -57,7 +62,7 @@ internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding foundin
         await writer.WriteAsync(last, cancellationToken);
     }
 
-    /// <summary>At least one block, each naming the one before it.</summary>
+    /// <summary>Fetches at least one block, and verifies that each block links to its predecessor.</summary>
     private static async Task<Block[]> FetchAsync(LedgerSource member, Link after, ulong upTo, CancellationToken cancellationToken)
     {
         int limit = (int)Math.Min(upTo - after.Height, BlockRange.MaxBlocks);

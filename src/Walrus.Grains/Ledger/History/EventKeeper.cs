@@ -8,8 +8,8 @@ using Walrus.Storage.Events;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Keeps what the machine no longer remembers: after every block its events go to the log. When the log fails, the ledger continues without
-/// it; the next start restarts the log where its snapshot ends. Used only while holding the replica's turn.
+/// Appends each block's events to the event log, so that they remain available after the machine discards them. If the log fails, the
+/// ledger continues without it, and the next startup restarts the log where its snapshot ends. Callers must hold the replica's writer lock.
 /// </summary>
 internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 {
@@ -19,7 +19,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
     private bool _started;
     private volatile string? _failure;
 
-    /// <summary>Why no more events are kept; null while they are.</summary>
+    /// <summary>The reason why events are no longer being written, or null if the log is working.</summary>
     public string? Failure => _failure;
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
         }
     }
 
-    /// <summary>Makes what was appended durable: a snapshot that skips these blocks may be written now.</summary>
+    /// <summary>Makes the appended events durable, so that a snapshot that skips these blocks can be written.</summary>
     public async ValueTask FlushAsync()
     {
         if (_failure is not null)
@@ -60,7 +60,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 
     private static bool IsOfStorage(Exception failure) => failure is StorageException or IOException or UnauthorizedAccessException;
 
-    // The events of block 0 are remembered; a machine that was restored remembers none before its next block.
+    // A new machine has the events of block 0, but a restored machine has no events until its next block.
     private static EventLogStart StartOf(LedgerMachine machine) =>
         machine.Head.Height == 0 ? default : new EventLogStart(machine.NextEventPosition, machine.Head.Height + 1);
 
@@ -76,7 +76,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
             _bytes.Value(events[i]);
         }
 
-        // Cut only now: the buffer moves while it grows.
+        // Slice the buffer only now, because it is reallocated as it grows.
         begins.Add((events.Count, _bytes.Written.Length));
         List<EventRun> runs = [];
         foreach (((int index, int offset), (int end, int behind)) in begins.Zip(begins.Skip(1)))

@@ -6,19 +6,19 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Finds blocks in a journal. A block lies at its height, or behind it by the number of clock moves before it. In a journal that began with
-/// a snapshot it lies earlier, by the number of blocks that were skipped.
+/// Finds blocks in a journal. A block's position is its height plus the number of clock changes before it. In a journal that began with a
+/// snapshot, the number of skipped blocks is subtracted.
 /// </summary>
 public static class JournalBlocks
 {
-    /// <summary>The block at a height above 0; null when the journal does not have it.</summary>
+    /// <summary>Returns the block at a height above 0, or null if the journal does not have it.</summary>
     public static async Task<Block?> FindAsync(ILedgerJournal journal, ulong height, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(journal);
         return (await LocateAsync(journal, height, cancellation))?.Block;
     }
 
-    /// <summary>The block at a height above 0 and its position; null when the journal does not have it.</summary>
+    /// <summary>Returns the block at a height above 0 and its position, or null if the journal does not have it.</summary>
     internal static async Task<(long Position, Block Block)?> LocateAsync(
         ILedgerJournal journal, ulong height, CancellationToken cancellationToken)
     {
@@ -29,7 +29,7 @@ public static class JournalBlocks
             (long Position, Block Block)? found = await FindFromAsync(journal, place, high, cancellationToken);
             if (found?.Block.Header.Height == height)
                 return found;
-            // Every block between the two takes a position. Most journals have no moves, so the second look is at that bound.
+            // Each block in between takes one position, which gives a bound. Most journals have no clock changes, so try that bound next.
             bool isBefore = found?.Block.Header.Height < height;
             if (isBefore)
                 low = found!.Value.Position + (long)Math.Min(height - found.Value.Block.Header.Height, (ulong)high);
@@ -45,7 +45,7 @@ public static class JournalBlocks
     internal static async Task<ulong> FindFirstHeightAsync(ILedgerJournal journal, CancellationToken cancellationToken) =>
         (await FindFromAsync(journal, 1, await journal.GetHeadAsync(cancellationToken) - 1, cancellationToken))?.Block.Header.Height ?? 1;
 
-    /// <summary>The last block; null when there is none but the genesis.</summary>
+    /// <summary>Returns the last block, or null if the journal contains only the genesis.</summary>
     public static async Task<Block?> FindLastAsync(ILedgerJournal journal, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(journal);
@@ -58,7 +58,7 @@ public static class JournalBlocks
         return null;
     }
 
-    /// <summary>The first block from a position on; none when only moves of the clock follow.</summary>
+    /// <summary>Returns the first block at or after a position, or null if only clock changes follow.</summary>
     private static async Task<(long Position, Block Block)?> FindFromAsync(
         ILedgerJournal journal, long from, long to, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Blocks of any age, from the journal.</summary>
+/// <summary>Reads blocks of any age from the journal.</summary>
 public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
 {
     private const int RangeBytes = 4 << 20;
@@ -23,11 +23,13 @@ public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
     internal async Task<BlockHeader?> FindHeaderAsync(ulong height, CancellationToken cancellationToken = default) =>
         replica.Headers.Find(height) ?? (await FindAsync(height, cancellationToken))?.Header;
 
-    /// <summary>Whether a block lies before the snapshot with which this journal began.</summary>
+    /// <summary>Returns whether a block precedes the snapshot that this journal began with.</summary>
     internal async Task<bool> IsSkippedAsync(ulong height, CancellationToken cancellationToken = default) =>
         height > 0 && height < await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
 
-    /// <summary>The blocks from one height above 0 to another, cut off after a few megabytes; null if the first is not kept.</summary>
+    /// <summary>
+    /// Reads a range of blocks above height 0, truncated after a few megabytes. Returns null if the first block is not stored.
+    /// </summary>
     internal async Task<List<Block>?> ReadAsync(ulong from, ulong to, CancellationToken cancellationToken)
     {
         if (await JournalBlocks.LocateAsync(journal, from, cancellationToken) is not (long position, Block first))

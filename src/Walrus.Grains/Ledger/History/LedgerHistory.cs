@@ -5,12 +5,12 @@ using Walrus.Storage.Events;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Events of this process's ledger of any age: the newest from memory, older ones from its log.</summary>
+/// <summary>Reads ledger events of any age. The newest events come from memory, and older ones from the event log.</summary>
 public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
 {
     private const int BytesMax = 4 << 20;
 
-    /// <summary>Position of the oldest event that can be read.</summary>
+    /// <summary>The position of the oldest event that can be read.</summary>
     public ulong First
     {
         get
@@ -21,9 +21,10 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
     }
 
     /// <summary>
-    /// Up to <paramref name="limit"/> events from a position on, fewer when they are long; none only when none has happened there yet.
+    /// Returns up to <paramref name="limit"/> events starting at a position, or fewer if they are large. The result is empty only if there
+    /// is no event at that position yet.
     /// </summary>
-    /// <exception cref="EventsNotKeptException">This process has none as old.</exception>
+    /// <exception cref="EventsNotKeptException">This process does not have events that old.</exception>
     /// <exception cref="EventsUnreadableException">The log is damaged, or its device fails.</exception>
     public async Task<IReadOnlyList<LedgerEvent>> ReadAsync(ulong from, int limit, CancellationToken cancellation = default)
     {
@@ -51,17 +52,17 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
         }
         catch (ArgumentOutOfRangeException)
         {
-            // It begins behind the position.
+            // The log starts after the requested position.
         }
 
         return events.Count > 0 ? events : throw new EventsNotKeptException(First);
     }
 
-    /// <summary>All events of a block that this process has executed; null when they are not kept.</summary>
+    /// <summary>Returns all events of a block that this process has executed, or null if they are not stored.</summary>
     /// <exception cref="EventsUnreadableException">The log is damaged, or its device fails.</exception>
     public async Task<IReadOnlyList<LedgerEvent>?> OfBlockAsync(ulong height, CancellationToken cancellation = default)
     {
-        // Looked at first: blocks that come while the log is read do not matter.
+        // Check this first, so that blocks that arrive while the log is being read do not affect the result.
         bool isWhole = replica.Read(machine => log.Next == machine.NextEventPosition && height <= machine.Head.Height);
         List<LedgerEvent> events = [];
         try
@@ -99,13 +100,13 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
     }
 }
 
-/// <summary>This process never had such old events, or has deleted them.</summary>
-/// <param name="first">Position of the oldest that it has.</param>
+/// <summary>Thrown when this process never had the requested events, or has deleted them.</summary>
+/// <param name="first">The position of the oldest stored event.</param>
 public sealed class EventsNotKeptException(ulong first) : Exception($"Events before position {first} are not kept here.")
 {
-    /// <summary>Position of the oldest event that is kept.</summary>
+    /// <summary>The position of the oldest stored event.</summary>
     public ulong First { get; } = first;
 }
 
-/// <summary>Events that are kept cannot be read now.</summary>
+/// <summary>Thrown when stored events cannot currently be read.</summary>
 public sealed class EventsUnreadableException(Exception inner) : Exception("Older events cannot be read here.", inner);

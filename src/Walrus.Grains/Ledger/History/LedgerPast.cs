@@ -10,26 +10,26 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The ledger as it was after a block of the past: it begins with the nearest state that is kept, a snapshot or the genesis, and executes
-/// the blocks from there on again. Both are bounded: one state at a time, and no more than <see cref="MostBlocks"/>.
+/// Reconstructs the ledger's state at a past block by replaying blocks from the nearest snapshot or the genesis. To limit the cost, it
+/// builds one state at a time and replays at most <see cref="MostBlocks"/> blocks.
 /// </summary>
-/// <param name="founding">The network.</param>
-/// <param name="journal">Its blocks.</param>
-/// <param name="replica">The ledger as it is now.</param>
-/// <param name="snapshots">States that are kept; null when there are none.</param>
+/// <param name="founding">The network's founding configuration.</param>
+/// <param name="journal">The journal to read blocks from.</param>
+/// <param name="replica">The current ledger.</param>
+/// <param name="snapshots">The stored snapshots, or null if there are none.</param>
 public sealed class LedgerPast(
     LedgerFounding founding, ILedgerJournal journal, LedgerReplica replica, ILedgerSnapshots? snapshots = null) : IDisposable
 {
-    /// <summary>Blocks that are executed again at most.</summary>
+    /// <summary>The maximum number of blocks to replay.</summary>
     public const long MostBlocks = 2000;
 
-    // A visitor must not fill the disk with a second copy of a large state.
+    // An anonymous request must not be able to fill the disk with a second copy of a large state.
     private const int MaxSnapshotMiB = 64;
 
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>Runs a query on the state after the block at a height.</summary>
-    /// <exception cref="LedgerPastException">There is no such block yet, or no state near enough before it.</exception>
+    /// <exception cref="LedgerPastException">The block does not exist yet, or no stored state is close enough before it.</exception>
     /// <exception cref="IOException">The journal cannot be read now.</exception>
     public async Task<T> ReadAsync<T>(ulong height, Func<LedgerMachine, T> query, CancellationToken cancellation = default)
     {
@@ -95,7 +95,9 @@ public sealed class LedgerPast(
         }
     }
 
-    /// <summary>The newest state up to a height: its own height, and its snapshot unless it is the genesis.</summary>
+    /// <summary>
+    /// Returns the height and snapshot of the newest stored state at or below a height. The snapshot is null for the genesis.
+    /// </summary>
     private async Task<(ulong Height, SavedSnapshot? Snapshot)> FindStartAsync(ulong height, CancellationToken cancellationToken)
     {
         foreach (SavedSnapshot snapshot in await SavedSnapshot.ListAsync([snapshots, replica.OfferedSnapshots], cancellationToken))
@@ -107,7 +109,7 @@ public sealed class LedgerPast(
         return (0, null);
     }
 
-    /// <summary>The height of a snapshot, which its first frame tells; null when it is damaged or gone.</summary>
+    /// <summary>Reads a snapshot's height from its first frame. Returns null if the snapshot is damaged or missing.</summary>
     private static async Task<ulong?> FindHeightAsync(SavedSnapshot snapshot, CancellationToken cancellationToken)
     {
         try
@@ -116,12 +118,12 @@ public sealed class LedgerPast(
         }
         catch (Exception bad) when (bad is ProtocolException or StorageException or FileNotFoundException)
         {
-            // The one before it does as well, as at a start.
+            // Fall back to the previous snapshot, as startup does.
         }
 
         return null;
     }
 }
 
-/// <summary>The ledger cannot be shown as it was at that height.</summary>
+/// <summary>Thrown when the ledger's state at a past height cannot be reconstructed.</summary>
 public sealed class LedgerPastException(string message) : Exception(message);

@@ -25,7 +25,7 @@ internal sealed record SavedSnapshot(ILedgerSnapshots Folder, long Position)
             : throw new InvalidSnapshotException($"it covers {header.JournalPosition} entries, and not {Position} as its name says");
     }
 
-    /// <summary>Blocks its thread, which loading a state keeps busy anyway.</summary>
+    /// <summary>Reads the frames synchronously. Blocking is acceptable because loading a state keeps the thread busy anyway.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> ReadFrames(CancellationToken cancellationToken)
     {
         foreach (ReadOnlyMemory<byte> frame in Folder.ReadAsync(Position, cancellationToken).ToBlockingEnumerable(cancellationToken))

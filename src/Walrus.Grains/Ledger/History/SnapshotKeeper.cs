@@ -14,26 +14,26 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Writes a snapshot once an epoch, and more often if the state is in memory. That runs on another thread, without stopping blocks:
-/// the machine is only touched between two blocks, by its writer, while no query runs and no proposed block is executed.
+/// Writes a snapshot once an epoch, and more often if the state is in memory. The write runs on another thread and does not delay blocks.
+/// The machine is accessed only by its writer, between blocks, while no query or proposed block is being executed.
 /// </summary>
-/// <param name="store">Where they go.</param>
-/// <param name="journal">Tells the epoch of a snapshot.</param>
-/// <param name="options">When one is due.</param>
-/// <param name="clock">The network's clock, whose offset they carry.</param>
-/// <param name="headers">Knows the changes of epoch that are open.</param>
-/// <param name="events">Makes the events durable that a snapshot skips; null when none are kept.</param>
-/// <param name="executing">The lock of executions, which is taken first.</param>
-/// <param name="state">The lock of queries.</param>
+/// <param name="store">The store that snapshots are written to.</param>
+/// <param name="journal">Used to determine a snapshot's epoch.</param>
+/// <param name="options">Controls when a snapshot is due.</param>
+/// <param name="clock">The network's clock, whose offset is saved in each snapshot.</param>
+/// <param name="headers">Provides the epoch changes that still lack a hand-over.</param>
+/// <param name="events">Flushes the events that a snapshot skips, or null if events are not stored.</param>
+/// <param name="executing">The execution lock, which is taken first.</param>
+/// <param name="state">The query lock.</param>
 /// <param name="logger">Logs failed writes.</param>
 internal sealed partial class SnapshotKeeper(
     ILedgerSnapshots store, ILedgerJournal journal, LedgerSnapshotOptions options, NetworkClock clock,
     ExecutedHeaders headers, EventKeeper? events, Lock executing, Lock state, ILogger logger)
 {
-    // Enough for the snapshot of a small ledger.
+    // This is long enough to finish the snapshot of a small ledger.
     private static readonly TimeSpan FinishWait = TimeSpan.FromSeconds(1);
 
-    // A snapshot that has run this long may finish. With short epochs and a large state, none ever would otherwise.
+    // A snapshot that has run this long is allowed to finish. Otherwise, none would finish with short epochs and a large state.
     private static readonly TimeSpan WorthFinishing = TimeSpan.FromSeconds(10);
 
     private Writing? _writing;
@@ -43,21 +43,21 @@ internal sealed partial class SnapshotKeeper(
     private long _bytes;
     private long _lastLength;
 
-    /// <summary>Why the last snapshot was not written; null if it was.</summary>
+    /// <summary>The reason why the last snapshot failed, or null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>A snapshot on its way to the store, and what makes it give up.</summary>
+    /// <summary>A snapshot that is being written, and the source that cancels it.</summary>
     private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp, bool IsOfEpoch);
 
-    /// <summary>The ledger was restored from the snapshot of this position.</summary>
+    /// <summary>Records that the ledger was restored from the snapshot at this position.</summary>
     public void StartAt(long position) => _position = position;
 
-    /// <summary>Takes the snapshot with which each epoch begins; null if this process offers none.</summary>
+    /// <summary>Receives the snapshot at the start of each epoch, or null if this process offers no snapshots.</summary>
     public EpochSnapshots? Epochs { get; set; }
 
     private bool IsDueInMemory => _blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength);
 
-    /// <summary>A block was appended: ends a snapshot that is written, or begins one that is due.</summary>
+    /// <summary>Called after each block. Completes a snapshot that has been written, or starts one that is due.</summary>
     public async ValueTask AfterBlockAsync(LedgerFollower follower, long bytes)
     {
         _blocks++;
@@ -70,7 +70,8 @@ internal sealed partial class SnapshotKeeper(
         bool beginsEpoch = machine.Epoch > machine.Head.Header.Epoch && IsPresent(machine);
         if (beginsEpoch && (Epochs is not null || follower.Store is not null))
         {
-            // This state is needed now or never. Any later one will do for a start.
+            // The epoch's first state can only be captured now, so cancel the current snapshot. A later state works just as well for
+            // startup.
             await GiveUpAsync(machine);
             Begin(follower, Epochs, isOfEpoch: true);
         }
@@ -80,7 +81,7 @@ internal sealed partial class SnapshotKeeper(
         }
     }
 
-    /// <summary>Writes a last snapshot, if there is anything new and it does not take too long.</summary>
+    /// <summary>Writes a final snapshot if there are new blocks, and cancels it if it takes too long.</summary>
     public async Task CloseAsync(LedgerFollower follower)
     {
         await GiveUpAsync(follower.Machine);
@@ -102,11 +103,13 @@ internal sealed partial class SnapshotKeeper(
         await ((Task)underWay.Length).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Epochs that are long over are passed by without a snapshot, as when history is replayed.</summary>
+    /// <summary>
+    /// Returns whether the head is less than an epoch old. No snapshots are taken for older epochs, such as during a replay.
+    /// </summary>
     private bool IsPresent(LedgerMachine machine) =>
         -clock.Behind(machine.Head.Header.TimestampMs).TotalMilliseconds < machine.Genesis.EpochDurationMs;
 
-    /// <summary>Looks now and then whether this epoch lacks a snapshot, as after a stop that has interrupted it.</summary>
+    /// <summary>Periodically checks whether this epoch lacks a snapshot, for example because a shutdown interrupted it.</summary>
     private async ValueTask<bool> IsMissedAsync(LedgerMachine machine)
     {
         if (_blocks % options.BlocksBetweenChecks != 0 || Failure is not null || machine.Epoch.Value == 1 || !IsPresent(machine))
@@ -115,7 +118,7 @@ internal sealed partial class SnapshotKeeper(
         {
             if ((await SavedSnapshot.ListAsync([store, Epochs?.Stores.States], default)).FirstOrDefault() is not { } newest)
                 return true;
-            // A header names the epoch before its block.
+            // A header contains the epoch from before its block was executed, so check the next block.
             SnapshotHeader header = await newest.ReadHeaderAsync(default);
             Block? next = await JournalBlocks.FindAsync(journal, header.Head.Height + 1);
             return next is not null && next.Header.Epoch < machine.Epoch;

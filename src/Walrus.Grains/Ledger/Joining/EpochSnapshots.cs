@@ -17,8 +17,9 @@ namespace Walrus.Grains.Ledger;
 internal sealed record EpochSnapshotStores(ILedgerSnapshots States, ILedgerSnapshots Certificates);
 
 /// <summary>
-/// The snapshots with which epochs begin. Every process computes the same bytes for one, so the committee can sign their hash. They are
-/// served as frames, each behind its length: the block, then the snapshot as a journal would hold it that has only this block.
+/// Manages the snapshots taken at the start of each epoch. Every process computes identical bytes, so the committee can sign their hash. A
+/// snapshot is served as length-prefixed frames: first the block, and then the snapshot as it would be for a journal that contains only
+/// that block.
 /// </summary>
 internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal journal)
 {
@@ -28,7 +29,7 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
     private readonly Channel<long> _written =
         Channel.CreateBounded<long>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
 
-    /// <summary>The positions of snapshots as they are written. Only the newest waits here.</summary>
+    /// <summary>The positions of newly written snapshots. Only the newest position is buffered.</summary>
     public ChannelReader<long> Written => _written.Reader;
 
     /// <summary>The newest snapshot that this process has computed; its nodes sign this one.</summary>
@@ -46,8 +47,8 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         return length;
     }
 
-    /// <summary>The bytes to serve, in pieces.</summary>
-    /// <exception cref="InvalidSnapshotException">The snapshot is not one of this journal.</exception>
+    /// <summary>Reads the bytes to serve, in chunks.</summary>
+    /// <exception cref="InvalidSnapshotException">The snapshot does not belong to this journal.</exception>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         long position, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -66,7 +67,7 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         }
     }
 
-    /// <summary>Whether the snapshot is of this journal, and of the block that the summary names. Reads only its header.</summary>
+    /// <summary>Returns whether the snapshot belongs to this journal and matches the summary's block. Only the header is read.</summary>
     public async Task<bool> FitsAsync(long position, SnapshotSummary summary, CancellationToken cancellationToken)
     {
         SnapshotHeader header = await new SavedSnapshot(stores.States, position).ReadHeaderAsync(cancellationToken);
@@ -88,7 +89,7 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         return new SnapshotSummary(head.Epoch.Plus(1), head.Height, hasher.Finish(), length);
     }
 
-    /// <summary>Replaces what differs between operators in the snapshot's header.</summary>
+    /// <summary>Returns the first two frames: the block, and the snapshot's header with its operator-specific fields normalized.</summary>
     private async Task<ReadOnlyMemory<byte>[]> BeginAsync(long position, ReadOnlyMemory<byte> first, CancellationToken cancellationToken)
     {
         SnapshotHeader header = BcsFormat.FromBytes<SnapshotHeader>(first.Span);

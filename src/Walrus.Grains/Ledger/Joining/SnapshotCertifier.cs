@@ -45,7 +45,7 @@ internal sealed class SnapshotCertifier : BackgroundService
     {
         try
         {
-            // A start does not hash a snapshot again that was certified in an earlier run.
+            // At startup, avoid rehashing a snapshot that was certified in an earlier run.
             Certificate? kept = await FindKeptAsync(position, stopping);
             SnapshotSummary summary = kept is not null && !isNew && await _snapshots.FitsAsync(position, SnapshotSummary.Of(kept), stopping)
                 ? SnapshotSummary.Of(kept)
@@ -60,7 +60,7 @@ internal sealed class SnapshotCertifier : BackgroundService
         }
         catch (InvalidSnapshotException)
         {
-            // It is of blocks that the ledger lost in a restore. The next epoch brings another.
+            // The snapshot covers blocks that the ledger lost in a restore. The next epoch produces a new snapshot.
         }
         catch (Exception failure) when (failure is IOException or StorageException or UnauthorizedAccessException or BcsException)
         {
@@ -76,7 +76,9 @@ internal sealed class SnapshotCertifier : BackgroundService
         return BcsFormat.FromBytes<Certificate>(frame.Span);
     }
 
-    /// <summary>Other operators may take minutes to write theirs. Gives up when the epoch is over.</summary>
+    /// <summary>
+    /// Collects signatures until it has a certificate or the epoch ends. Other operators may take minutes to write their snapshots.
+    /// </summary>
     private async Task<Certificate?> GatherAsync(SnapshotSummary summary, CancellationToken stopping)
     {
         Backoff backoff = new(FirstPause, MaxPause, _time);

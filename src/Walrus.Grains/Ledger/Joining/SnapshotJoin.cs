@@ -17,8 +17,8 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Starts a new operator's ledger from a snapshot that the committee has signed, trusting only the genesis. It leaves what any process
-/// starts from: the hand-overs, one snapshot, and a journal of the genesis and the snapshot's block.
+/// Initializes a new operator's ledger from a snapshot that the committee has signed, trusting only the genesis. It writes everything that
+/// a normal startup needs: the hand-overs, one snapshot, and a journal with the genesis and the snapshot's block.
 /// </summary>
 internal sealed class SnapshotJoin(
     LedgerFounding founding, ILedgerJournal journal, ILedgerSnapshots snapshots, ICheckpointStore checkpoints, TimeProvider time)
@@ -27,7 +27,7 @@ internal sealed class SnapshotJoin(
     private const int MaxFrameBytes = 64 << 20;
     private static readonly TimeSpan FounderWait = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether a snapshot of any date will do.</summary>
+    /// <summary>Whether a snapshot is accepted regardless of its timestamp.</summary>
     public bool FollowsAnyClock { get; init; }
 
     /// <summary>Receives the reason why an offered snapshot was rejected.</summary>
@@ -35,7 +35,10 @@ internal sealed class SnapshotJoin(
 
     public PeerAddresses Peers { get; init; } = new(null);
 
-    /// <summary>The first founder or given peer that answers, as the only contact. While a network is being founded, none may.</summary>
+    /// <summary>
+    /// Returns the first founder or configured peer that responds, to use as the only contact. The result may be empty while a network is
+    /// being founded.
+    /// </summary>
     public async Task<IEnumerable<LedgerSource>> FindFoundersAsync(IStorageNodeConnector nodes, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(FounderWait, time);
@@ -65,7 +68,10 @@ internal sealed class SnapshotJoin(
         }
     }
 
-    /// <summary>Tries each contact and some members that it names. Returns the snapshot's block, or null if none offers one.</summary>
+    /// <summary>
+    /// Tries each contact, and some of the members that it lists. Returns the header of the snapshot's block, or null if none offers a
+    /// snapshot.
+    /// </summary>
     public async Task<BlockHeader?> RunAsync(
         IEnumerable<LedgerSource> contacts, IStorageNodeConnector nodes, CancellationToken cancellationToken)
     {
@@ -130,14 +136,14 @@ internal sealed class SnapshotJoin(
         byte[] block = await DownloadAsync(source, summary, cancellationToken);
         foreach (CommitteeHandover handover in handovers)
             await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
-        // Last: until now, a crash leaves a journal that joins again.
+        // Write the journal last, so that the process joins again after a crash at any earlier point.
         JournalEntry entry = new JournalEntry.Appended(BcsFormat.FromBytes<Block>(block));
         await founding.FoundAsync(journal, cancellationToken);
         await journal.AppendAsync(EpochSnapshots.JoinedPosition - 1, [BcsFormat.ToBytes(entry)], cancellationToken);
         return head;
     }
 
-    /// <summary>Writes the snapshot as it arrives; the store keeps nothing unless the hash is right. Returns its block.</summary>
+    /// <summary>Streams the snapshot to the store, which discards it if the hash does not match. Returns the snapshot's block.</summary>
     private async Task<byte[]> DownloadAsync(LedgerSource source, SnapshotSummary summary, CancellationToken cancellationToken)
     {
         using HttpResponseMessage answer = await source.OpenSnapshotAsync(summary.Height, cancellationToken);

@@ -3,7 +3,7 @@ using Walrus.Client.Watching;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>How long this process's orderer takes for a block.</summary>
+/// <summary>Measures how long this process's orderer takes to produce blocks.</summary>
 internal sealed class BlockMetrics(IMeterFactory meters)
 {
     private readonly Histogram<double> _append = meters.CreateDuration(
@@ -12,11 +12,11 @@ internal sealed class BlockMetrics(IMeterFactory meters)
     private readonly Histogram<double> _block = meters.CreateDuration(
         "walrus.block.duration", "Time from the start of a block until its results are returned.");
 
-    /// <summary>A block became durable.</summary>
-    /// <param name="append">Since it was handed to the journal.</param>
+    /// <summary>Records that a block became durable.</summary>
+    /// <param name="append">The time since the block was passed to the journal.</param>
     public void Appended(TimeSpan append) => _append.Record(append.TotalSeconds);
 
-    /// <summary>A block is on the ledger.</summary>
-    /// <param name="block">Time since the block was started.</param>
+    /// <summary>Records that a block was added to the ledger.</summary>
+    /// <param name="block">The time since the block was started.</param>
     public void Made(TimeSpan block) => _block.Record(block.TotalSeconds);
 }

@@ -6,20 +6,20 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The blocks that the committee decides. The consensus loop takes this operator's transactions from the process's pool. Every process
-/// that has a node brings the blocks that it has seen decided, and each is appended once.
+/// The block source for blocks that the committee decides. The consensus loop takes this operator's transactions from the process's pool.
+/// Every process with a node submits the decided blocks that it sees, and each block is appended once.
 /// </summary>
 internal sealed class CommitteeBlocks(JournalWriter writer, LedgerReplica replica, TransactionPool pool, NetworkClock clock) : IBlockSource
 {
     public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        // The sender may have got its money, or seen a new epoch or proposal, at an operator that is a block ahead.
+        // The sender may have received funds, or seen a new epoch or proposal, at an operator that is a block ahead.
         if (pool.WouldRefuse(signed.Transaction))
             await replica.RequireCaughtUpAsync();
         return await pool.SubmitAsync(signed, fence);
     }
 
-    /// <summary>Records that this operator consents to the move. Its nodes then vote for it.</summary>
+    /// <summary>Records that this operator consents to advancing the clock. Its nodes then vote for the change.</summary>
     public Task<long> AdvanceClockAsync(TimeSpan by) => WatchAsync(writer.AppendOffsetAsync(clock.Offset + by));
 
     public Task<long> AppendAsync(ulong height, byte[] entry) => WatchAsync(writer.AppendDecidedAsync(height, entry));

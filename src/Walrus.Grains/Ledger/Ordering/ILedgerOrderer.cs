@@ -7,27 +7,27 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The ledger's orderer: the actor of this cluster, or another cluster.</summary>
+/// <summary>The ledger's orderer, which is either a grain in this cluster or another cluster.</summary>
 public interface ILedgerOrderer
 {
-    /// <summary>Where the orderer was when it last answered, for messages; null if that is unknown.</summary>
+    /// <summary>The orderer's host when it last responded, for use in messages, or null if it is unknown.</summary>
     string? Host => null;
 
     /// <summary>Ensures that the ledger exists before the first request.</summary>
     Task StartAsync(CancellationToken cancellation);
 
     /// <summary>
-    /// Orders one signed transaction; the reply comes once it is durable. The same bytes sent again are answered the same and applied
-    /// once, so that an unknown outcome, which any other exception means, is resolved by sending again.
+    /// Orders one signed transaction, and replies once it is durable. An exception means that the outcome is unknown, and the caller should
+    /// resend the transaction. Resending the same bytes returns the same reply and applies the transaction only once.
     /// </summary>
     Task<SubmissionReply> SubmitAsync(LedgerSubmission submission);
 
-    /// <summary>Moves the network's clock forward, durably (development only). Returns the journal head afterwards.</summary>
+    /// <summary>Durably advances the network's clock, and returns the new journal head. For development networks only.</summary>
     /// <exception cref="NotSupportedException">Another cluster orders the ledger.</exception>
     Task<long> AdvanceClockAsync(TimeSpan by);
 }
 
-/// <summary>The orderer's actor in this cluster.</summary>
+/// <summary>Submits transactions to the orderer grain in this cluster.</summary>
 public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : ILedgerOrderer
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -67,7 +67,7 @@ public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : I
     public Task<long> AdvanceClockAsync(TimeSpan by) => Grain.AdvanceClockAsync(by);
 }
 
-/// <summary>Another cluster orders the ledger: transactions go to its gateway.</summary>
+/// <summary>Submits transactions to the gateway of another cluster that orders the ledger.</summary>
 public sealed class RemoteOrderer(LedgerClient ledger) : ILedgerOrderer
 {
     /// <inheritdoc/>
@@ -80,7 +80,7 @@ public sealed class RemoteOrderer(LedgerClient ledger) : ILedgerOrderer
         try
         {
             TransactionEffects effects = await ledger.SubmitAsync(SignedTransaction.FromBytes(submission.SignedTransaction));
-            // The gateway had the block before it answered: the block is at or before its current position.
+            // The gateway had the block before it responded, so the block is at or before its current head.
             ulong head = (await ledger.GetInfoAsync()).HeadHeight;
             return new SubmissionReply(null, BcsFormat.ToBytes(effects), RemoteLedgerJournal.PositionAfter(head));
         }

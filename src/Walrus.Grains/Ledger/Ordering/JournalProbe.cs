@@ -3,12 +3,12 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Tells whether this process can reach the journal. A process that cannot must leave ordering to the others, and say so at once: Orleans
-/// may place the orderer there again and again, and no other process gets it while it tries.
+/// Checks whether this process can reach the journal. If it cannot, it must promptly leave ordering to another process, because Orleans may
+/// place the orderer here repeatedly and no other process can order in the meantime.
 /// </summary>
 /// <param name="journal">The journal.</param>
 /// <param name="time">The clock.</param>
-/// <param name="hasPeers">Whether another process could take over. A process that is alone keeps trying.</param>
+/// <param name="hasPeers">Returns whether another process could take over. A process without peers keeps trying.</param>
 internal sealed class JournalProbe(ILedgerJournal journal, TimeProvider time, Func<bool> hasPeers)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
@@ -17,7 +17,9 @@ internal sealed class JournalProbe(ILedgerJournal journal, TimeProvider time, Fu
     private Task _read = Task.CompletedTask;
     private long _started;
 
-    /// <summary>Returns null if the journal answers, or else the reason. While an earlier read is overdue, it returns at once.</summary>
+    /// <summary>
+    /// Returns null if the journal responds, or the reason for the failure. Fails immediately while an earlier read is overdue.
+    /// </summary>
     public async Task<string?> FindFailureAsync(CancellationToken cancellationToken)
     {
         if (!hasPeers())

@@ -8,43 +8,45 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The one writer of an operator's journal, whoever orders the ledger. While it leads the replica, that stops following the journal and
-/// takes up the blocks that were executed on it once they are durable. So no block is visible before it is
-/// in the journal. A full journal refuses an append for certain. Any other failure ends the writer: another process writes, or the outcome
-/// is unknown.
+/// The single writer of an operator's journal, regardless of who orders the ledger. While the writer leads the replica, the replica stops
+/// following the journal and commits each block that was executed on it once the block is durable. No block is therefore visible before it
+/// is in the journal. If the journal is full, the append has definitely failed. Any other failure stops the writer, because either another
+/// process is writing or the outcome is unknown.
 /// </summary>
 /// <param name="replica">The replica, which has applied the whole journal.</param>
 /// <param name="journal">The journal, whose lock this process holds.</param>
 /// <param name="time">Times the appends.</param>
-/// <param name="ending">Set when the process stops: the holder disposes the writer as soon as it can.</param>
+/// <param name="ending">Canceled when the process stops. The owner must then dispose the writer as soon as possible.</param>
 internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journal, TimeProvider time, CancellationToken ending)
     : IAsyncDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Serves all blocks that were executed here.
+    // This buffer is reused for all blocks that are executed here.
     private readonly BcsWriter _entry = new();
     private long _head = replica.Position;
     private ulong _height = replica.MachineOfLead.Head.Height;
     private bool _leads = true;
     private int _disposed;
 
-    /// <summary>The state at the head. Only <see cref="WriteAsync"/> changes it, so its caller reads without a lock.</summary>
+    /// <summary>
+    /// The state at the head. Only <see cref="WriteAsync"/> changes it, so that method's caller can read it without a lock.
+    /// </summary>
     public LedgerMachine Machine => replica.MachineOfLead;
 
     public CancellationToken Ending => ending;
 
-    /// <summary>Number of durable journal entries.</summary>
+    /// <summary>The number of durable journal entries.</summary>
     public long Head => Volatile.Read(ref _head);
 
-    /// <summary>Fails when the writer has ended.</summary>
+    /// <summary>A task that fails when the writer stops.</summary>
     public Task Failure => _ended.Task;
 
-    /// <summary>Writes a block that was executed on <see cref="Machine"/>, and commits it. One call at a time.</summary>
+    /// <summary>Writes a block that was executed on <see cref="Machine"/>, and commits it. Calls must not overlap.</summary>
     /// <param name="block">The block.</param>
     /// <param name="movedTo">The clock's new offset, if it has moved since the last block.</param>
-    /// <param name="cancellationToken">Ends the writer.</param>
+    /// <param name="cancellationToken">Cancels the write, which stops the writer.</param>
     public async Task WriteAsync(PreparedBlock block, TimeSpan? movedTo, CancellationToken cancellationToken = default)
     {
         replica.ThrowIfFailed();
@@ -71,7 +73,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
     /// <summary>Records a clock offset without a block. Returns the journal's head.</summary>
     public Task<long> AppendOffsetAsync(TimeSpan offset) => AppendAsync([EntryOf(offset)], height: null, CancellationToken.None);
 
-    /// <summary>Gives the journal's lock and the replica back.</summary>
+    /// <summary>Releases the journal's lock and the replica.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)
@@ -83,8 +85,8 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
     }
 
     /// <summary>
-    /// Executes a block again, from the bytes that other processes will read, on a layer of its own. Only that result is committed, so the
-    /// nodes of this process sign nothing that was not replayed.
+    /// Executes a block again on a separate layer, from the bytes that other processes will read. Only that result is committed, so this
+    /// process's nodes sign only blocks that were replayed.
     /// </summary>
     private PreparedBlock Replay(Block made, ReadOnlySpan<byte> entry)
     {

@@ -6,8 +6,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Keeps this process's orderer running: lets it catch up with the journal, however long that takes, and restarts it after a failure of the
-/// journal, with everything that was reached before. Ends when another process orders, or may be able to while this one is not.
+/// Keeps this process's orderer running. It lets the orderer catch up with the journal without a time limit, and restarts it after a
+/// journal failure without losing progress. It stops when another process is ordering, or when another process may succeed where this one
+/// cannot.
 /// </summary>
 internal sealed partial class LedgerOrdering : IAsyncDisposable
 {
@@ -27,27 +28,29 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
     private LedgerOrdering(ILedgerJournal journal, LedgerReplica replica, TimeProvider time, LedgerSequencerOptions options) =>
         (_journal, _replica, _time, _options) = (journal, replica, time, options);
 
-    /// <summary>Begins to catch up, and to order then. With a probe, it makes way for other processes when it loses the journal.</summary>
+    /// <summary>
+    /// Starts catching up, and then ordering. If a probe is given, the orderer steps down when it cannot reach the journal.
+    /// </summary>
     public static LedgerOrdering Start(
         ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
         ILogger logger, JournalProbe? probe = null, TransactionPool? committeePool = null)
     {
         LedgerOrdering ordering = new(journal, replica, clock.Underlying, options) { Probe = probe, Logger = logger };
-        // Executing blocks is computation: it has no place in an actor's turn.
+        // Executing blocks is CPU-bound, so it must not run on the grain's scheduler.
         ordering.Completion = Task.Run(() => ordering.RunAsync(
             () => LedgerSequencer.StartAsync(founding, replica, clock, options, logger, ordering._stopping.Token, committeePool)));
         return ordering;
     }
 
-    /// <summary>Ends when nothing is ordered here any more.</summary>
+    /// <summary>Completes when this process has stopped ordering.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
     private JournalProbe? Probe { get; init; }
 
     private ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>The orderer, which is waited for a moment.</summary>
-    /// <exception cref="TimeoutException">It is not ready; the message says what it is doing.</exception>
+    /// <summary>Returns the orderer, waiting briefly for it to become ready.</summary>
+    /// <exception cref="TimeoutException">The orderer is not ready. The message says what it is doing.</exception>
     public async Task<LedgerSequencer> GetAsync()
     {
         try
@@ -62,7 +65,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         }
     }
 
-    /// <summary>Number of durable journal entries, which the journal tells while the orderer is not ready.</summary>
+    /// <summary>Returns the number of durable journal entries. It is read from the journal while the orderer is not ready.</summary>
     public async Task<long> GetHeadAsync()
     {
         if (_sequencer.Task.IsCompletedSuccessfully || await ReadHeadAsync() is not (> 0 and long head))
@@ -93,7 +96,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         _ = _sequencer.Task.Exception;
     }
 
-    /// <summary>Orders until something fails; whether to begin again.</summary>
+    /// <summary>Runs the orderer until it fails, and returns whether to restart it.</summary>
     private async Task<bool> TryAsync(Func<Task<LedgerSequencer>> start)
     {
         try
@@ -108,12 +111,12 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The process stops, or the actor does.
+            // The process is stopping, or the grain is being deactivated.
             return false;
         }
         catch (Exception taken) when (taken is JournalConflictException or JournalLockedException)
         {
-            // Another process orders, or did a moment ago: the next call finds out which.
+            // Another process is ordering, or was until recently. The next call finds out which.
             _frozen = taken is JournalLockedException { IsHolderFrozen: true } locked ? locked : null;
             return false;
         }
@@ -139,14 +142,14 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
             return false;
         if (_hasOrdered)
             Log.StepsDown(Logger, reason);
-        // The actor cannot leave while a call waits for the journal.
+        // The grain cannot deactivate while a call is waiting for the journal.
         await _stopping.CancelAsync();
         return true;
     }
 
     /// <summary>
-    /// Whether another append recently had an unknown outcome.
-    /// A single one is recovered silently: it only means that the database ended the session, or was restarted.
+    /// Returns whether another append recently had an unknown outcome. A single occurrence is not reported, because it only means that the
+    /// database closed the session or was restarted.
     /// </summary>
     private bool IsRepeated()
     {

@@ -10,19 +10,19 @@ namespace Walrus.Grains.Ledger;
 /// <summary>Turns this operator's transactions into blocks for its <see cref="JournalWriter"/>.</summary>
 internal interface IBlockSource
 {
-    /// <summary>Takes a transaction with a valid signature, and answers once it is durable, or refused.</summary>
+    /// <summary>Accepts a transaction with a valid signature, and replies once it is durable or rejected.</summary>
     Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence);
 
-    /// <summary>Moves the network's clock, as far as this operator can. Returns the journal's head.</summary>
+    /// <summary>Advances the network's clock, to the extent that this operator can. Returns the journal's head.</summary>
     Task<long> AdvanceClockAsync(TimeSpan by);
 
-    /// <summary>Feeds the writer. It returns only when the ledger has handed the ordering on.</summary>
+    /// <summary>Passes blocks to the writer. It returns only when the ledger has switched to ordering by the committee.</summary>
     Task RunAsync(CancellationToken stopping);
 }
 
 /// <summary>
-/// One term as the writer of the journal. It checks submissions and passes them to the source of blocks that the ledger asks for:
-/// <see cref="OwnBlocks"/>, and from the vote on <see cref="CommitteeBlocks"/>.
+/// Represents one term as the journal's writer. It validates submissions and passes them to the ledger's current block source:
+/// <see cref="OwnBlocks"/> at first, and <see cref="CommitteeBlocks"/> after the vote to switch.
 /// </summary>
 internal sealed partial class LedgerSequencer : IAsyncDisposable
 {
@@ -41,10 +41,10 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         Completion = Task.Run(() => RunAsync(logger), CancellationToken.None);
     }
 
-    /// <summary>Number of durable journal entries.</summary>
+    /// <summary>The number of durable journal entries.</summary>
     public long Head => _writer.Head;
 
-    /// <summary>Ends when the sequencer can no longer write.</summary>
+    /// <summary>Completes when the sequencer can no longer write.</summary>
     public Task Completion { get; }
 
     /// <summary>Becomes the writer of the journal, founds the network if the journal is empty, and catches up.</summary>
@@ -59,10 +59,10 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         return new LedgerSequencer(writer, checks, own, committee, logger);
     }
 
-    /// <summary>The failure that waiting callers get when the sequencer has ended.</summary>
+    /// <summary>Creates the exception that waiting callers get when the sequencer has stopped.</summary>
     public static OperationCanceledException Stopped() => new("The ledger's orderer stopped; send again.");
 
-    /// <summary>Orders one signed transaction; answers once it is durable, or refused.</summary>
+    /// <summary>Orders one signed transaction, and replies once it is durable or rejected.</summary>
     public Task<SubmissionReply> SubmitAsync(byte[] signedTransaction, PaymentFence? fence = null) =>
         _checks.TryQueue(() => Check(signedTransaction, fence)) ?? TurnAway();
 
@@ -97,7 +97,10 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         return signed.HasValidSignature ? _source.SubmitAsync(signed, fence) : Refuse(Reason.EInvalidSignature);
     }
 
-    /// <summary>The transaction may be a resend of one that other members have, so only a sole orderer can refuse it unseen.</summary>
+    /// <summary>
+    /// Handles a submission that cannot be queued. It may be a resend of a transaction that other members have, so only a sole orderer can
+    /// reject it without checking it.
+    /// </summary>
     private Task<SubmissionReply> TurnAway() => _source == _committee || Completion.IsCompleted
         ? Task.FromException<SubmissionReply>(new TimeoutException("The ledger's orderer is busy, or has stopped; send again."))
         : Refuse(SubmissionRefusals.ResourceExhausted);

@@ -11,8 +11,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The blocks of a sole orderer. One loop makes them of what its pool has, and one sync serves all waiting transactions. They are answered
-/// when their block is durable. The pool ends with this orderer: senders resend their transactions to its successor.
+/// The block source of a sole orderer. A single loop builds blocks from the pool, and one sync covers all waiting transactions. Senders get
+/// their replies when the block is durable. The pool is discarded when this orderer stops, so senders resend their transactions to its
+/// successor.
 /// </summary>
 internal sealed class OwnBlocks : IBlockSource
 {
@@ -39,7 +40,7 @@ internal sealed class OwnBlocks : IBlockSource
 
     public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        // Pairings take milliseconds, which the one loop cannot spare. The verifier remembers what it finds.
+        // Verify here, because pairings take milliseconds and would slow down the block loop. The verifier caches the results.
         if (signed.Transaction.Commands.Any(static command => command is RevealNonce))
         {
             foreach (NonceCheck check in _replica.Read(machine => machine.NoncesToCheck(signed)))
@@ -90,11 +91,11 @@ internal sealed class OwnBlocks : IBlockSource
         }
         catch (InvalidCertificateException)
         {
-            // The transaction is ordered all the same, and its execution says why it aborts.
+            // The transaction is still ordered, and its execution reports why it aborts.
         }
     }
 
-    /// <summary>Returns when there is work, when a block is due without it, or when an early nonce has waited too long.</summary>
+    /// <summary>Waits until there is work, an empty block is due, or a transaction has waited too long for an earlier nonce.</summary>
     private async Task WaitAsync(CancellationToken stopping)
     {
         if (!_news.Reader.TryPeek(out _) && !_pool.HasReady)
@@ -107,19 +108,22 @@ internal sealed class OwnBlocks : IBlockSource
         }
 
         stopping.ThrowIfCancellationRequested();
-        // A block costs a sync, however much is in it: what is about to be checked comes along.
+        // Each block costs one sync regardless of its size, so wait for the submissions that are still being validated.
         if (_checks.Waiting > 0 && _pool.Count < _options.TransactionsToWaitFor)
             await Task.Delay(_options.GatheringWait, _clock.Underlying, stopping);
         _news.Reader.TryRead(out _);
     }
 
-    /// <summary>How long there may be no block: less than usual before a storage challenge's pause and while a round runs.</summary>
+    /// <summary>
+    /// Returns the time until the next empty block. It is shorter than usual before a storage challenge pauses reads, and while a round is
+    /// running.
+    /// </summary>
     private TimeSpan UntilNextBlock()
     {
         double idle = Math.Min(_options.IdleBlock.TotalMilliseconds, _writer.Machine.Genesis.EpochDurationMs / 50.0);
         if (_writer.Machine.ChallengeBlockDueMs is not { } due)
             return TimeSpan.FromMilliseconds(idle);
-        // A moment at least: a full journal takes none of the blocks that are due.
+        // Always wait briefly, because a full journal rejects the blocks that are due.
         double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), MinPauseMs);
         return TimeSpan.FromMilliseconds(Math.Min(idle, wait));
     }
@@ -143,13 +147,13 @@ internal sealed class OwnBlocks : IBlockSource
             moves.ForEach(move => move.Done.TrySetException(failure));
             if (failure is not JournalFullException)
                 throw;
-            // None of it was written, and the next block finds out whether there is room again.
+            // Nothing was written. The next block finds out whether there is free space again.
             _replica.Ordering.Fail(failure);
             _pool.Settle([.. transactions.Select(signed => TransactionOutcome.Refused(signed.Digest, SubmissionRefusals.JournalFull))]);
         }
     }
 
-    /// <summary>Moves the clock now, so that the block is made at the time after it.</summary>
+    /// <summary>Applies the pending clock changes now, so that the next block gets the new time.</summary>
     private List<ClockMove> TakeMoves()
     {
         List<ClockMove> moves = [];
@@ -170,6 +174,6 @@ internal sealed class OwnBlocks : IBlockSource
             move.Done.SetException(failure);
     }
 
-    /// <summary>A move of the network's clock. Its task gets the journal's head once the move is durable.</summary>
+    /// <summary>A request to advance the network's clock. Its task completes with the journal's head once the change is durable.</summary>
     private sealed record ClockMove(TimeSpan By, TaskCompletionSource<long> Done);
 }

@@ -12,13 +12,13 @@ internal sealed class AccountQueue
     private ulong _balance;
     private ulong _firstGap;
 
-    /// <summary>The nonce that the ledger takes next.</summary>
+    /// <summary>The next nonce that the ledger expects.</summary>
     public ulong NextNonce { get; private set; }
 
     /// <summary>When a forwarded transaction last competed for a nonce that was taken.</summary>
     public long? ContestedAt { get; set; }
 
-    /// <summary>How many wait for an earlier nonce that has not arrived.</summary>
+    /// <summary>The number of transactions that are waiting for a missing earlier nonce.</summary>
     public int Early => _byNonce.Count - (int)(_firstGap - NextNonce);
 
     public bool IsEarly(ulong nonce) => nonce > _firstGap;
@@ -39,7 +39,7 @@ internal sealed class AccountQueue
         SkipToGap();
     }
 
-    /// <summary>Gives the entry its nonce's place.</summary>
+    /// <summary>Stores the entry under its nonce, replacing any previous entry.</summary>
     public void Put(PoolEntry entry)
     {
         _byNonce[entry.Nonce] = entry;
@@ -54,7 +54,10 @@ internal sealed class AccountQueue
         _firstGap = Math.Min(_firstGap, entry.Nonce);
     }
 
-    /// <summary>What the next block could take, in order: up to the first that is missing, stuck or not covered.</summary>
+    /// <summary>
+    /// Returns the transactions that the next block could include, in order. It stops at the first one that is missing, stuck or not
+    /// covered by the balance.
+    /// </summary>
     public IEnumerable<PoolEntry> Ready()
     {
         ulong left = _balance;
@@ -85,41 +88,45 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
 
     public ulong Nonce => signed.Transaction.Nonce;
 
-    /// <summary>What it would use and pay in the next block.</summary>
+    /// <summary>The resources that the transaction would use, and the fee that it would pay, in the next block.</summary>
     public Bid Bid { get; set; }
 
-    /// <summary>The most that it pays for a unit.</summary>
+    /// <summary>The maximum price that the transaction pays for one unit.</summary>
     public ulong Price => Bid.MaxFee / Math.Max(Bid.Units, 1);
 
-    /// <summary>Whether it is a duty that would fail now. It may succeed after a block that this process lacks.</summary>
+    /// <summary>
+    /// Whether the transaction is a duty that would currently fail. It may succeed after a block that this process does not have yet.
+    /// </summary>
     public bool IsFailingDuty { get; set; }
 
-    /// <summary>Whether the next block would leave it out, even if its turn has come.</summary>
+    /// <summary>Whether the next block would exclude the transaction even if its nonce is next.</summary>
     public bool IsStuck => Bid.IsUnderpriced || IsFailingDuty;
 
-    /// <summary>Whether it is a member's nonce or answer in a storage challenge.</summary>
+    /// <summary>Whether the transaction is a member's nonce or answer in a storage challenge.</summary>
     public bool IsChallengeStep { get; init; }
 
-    /// <summary>The answer that its senders wait for; null if another process forwarded it.</summary>
+    /// <summary>The reply that the senders are waiting for, or null if another process forwarded the transaction.</summary>
     public TaskCompletionSource<SubmissionReply>? Reply { get; set; }
 
     public PaymentFence? Fence { get; set; }
 
     public bool HasPassed { get; set; }
 
-    /// <summary>Whether it has yet to pass its fence.</summary>
+    /// <summary>Whether the transaction has yet to pass its payment fence.</summary>
     public bool IsFenced => Fence is not null && !HasPassed;
 
-    /// <summary>When it last arrived.</summary>
+    /// <summary>When the transaction was last received.</summary>
     public long Renewed { get; set; }
 
-    /// <summary>When it first left the pool, for a block or a member. From then on, only the ledger can refuse it.</summary>
+    /// <summary>When the transaction was first put in a block or sent to a member. After that, only the ledger can reject it.</summary>
     public long? LeftAt { get; set; }
 
     public NodeId? SentTo { get; set; }
 
     public long? BroadcastAt { get; set; }
 
-    /// <summary>Whether it takes the nonce from a rival: by a higher bid, or because only the rival is stuck.</summary>
+    /// <summary>
+    /// Returns whether this entry replaces a rival with the same nonce, because it bids more or because only the rival is stuck.
+    /// </summary>
     public bool Beats(PoolEntry rival) => IsStuck == rival.IsStuck ? Price > rival.Price : rival.IsStuck;
 }

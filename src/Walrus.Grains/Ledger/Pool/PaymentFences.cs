@@ -3,10 +3,12 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Refuses a payment for a blob that was planned without knowledge of the same account's previous payment for it. A gateway that takes over
-/// a store cannot see a registration that is still on its way; the orderer sees both. Not thread-safe.
+/// Rejects a payment for a blob if it was planned without knowledge of the same account's previous payment for that blob. A gateway that
+/// takes over a store cannot see a registration that is still in flight, but the orderer sees both. This class is not thread-safe.
 /// </summary>
-/// <param name="capacity">Payments remembered. Plans older than a forgotten payment, or than this orderer, are refused.</param>
+/// <param name="capacity">
+/// The number of payments to remember. Plans that are older than a forgotten payment, or than this orderer, are rejected.
+/// </param>
 internal sealed class PaymentFences(int capacity = 50_000)
 {
     private readonly Dictionary<(Address, BlobId), long> _paidAt = [];
@@ -25,7 +27,7 @@ internal sealed class PaymentFences(int capacity = 50_000)
         _knownSince = head;
     }
 
-    /// <summary>Marks a payment that has passed, but is in no block yet.</summary>
+    /// <summary>Marks a payment that has passed its fence but is not in a block yet.</summary>
     public void KeepOpen(Address sender, BlobId blob) => _inBlock.Add((sender, blob));
 
     /// <summary>Records a payment for the current block, unless its plan is stale.</summary>

@@ -3,16 +3,21 @@ using Walrus.Ledger.Fees;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Which of a pool's transactions go into a block first, and which are evicted first (consensus 12).</summary>
+/// <summary>Determines the order in which a pool's transactions are put in blocks and evicted (consensus 12).</summary>
 internal static class PoolOrder
 {
-    // A member cannot fill the pool with transactions that are never evicted.
+    // Limits priority to this many transactions, so that a member cannot fill the pool with transactions that are never evicted.
     private const int ReservedPerAccount = 16;
 
-    /// <summary>The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
-    /// <param name="accounts">What each account has ready.</param>
-    /// <param name="bytes">The most bytes of transactions.</param>
-    /// <param name="paidUnits">The paid units up to which an account gets a second turn; null to keep to no budget in any lane.</param>
+    /// <summary>
+    /// Selects transactions round-robin by account. Accounts with a duty come first, then accounts with a renewal, and then the longest
+    /// waiting.
+    /// </summary>
+    /// <param name="accounts">The ready transactions of each account.</param>
+    /// <param name="bytes">The maximum total size of the transactions.</param>
+    /// <param name="paidUnits">
+    /// The number of paid units up to which an account gets a second turn, or null to ignore the budgets of all lanes.
+    /// </param>
     public static IEnumerable<PoolEntry> ForBlock(IEnumerable<IEnumerable<PoolEntry>> accounts, long bytes, ulong? paidUnits)
     {
         Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
@@ -36,8 +41,9 @@ internal static class PoolOrder
     }
 
     /// <summary>
-    /// What no block could take goes first, then the cheapest, and at one price the ends of the longest queues. No entry ranks above an
-    /// earlier one of its account, so evicting leaves no gaps.
+    /// Returns the entries in eviction order. Entries that no block could include come first, followed by the cheapest. At equal prices,
+    /// the tails of the longest queues come first. An account's later entries are evicted before its earlier ones, so eviction leaves no
+    /// gaps.
     /// </summary>
     public static IEnumerable<PoolEntry> WorstFirst(IEnumerable<PoolEntry> entries, IEnumerable<AccountQueue> accounts)
     {
@@ -57,7 +63,7 @@ internal static class PoolOrder
         return entries.OrderByDescending(entry => (!ranks.ContainsKey(entry), ranks.GetValueOrDefault(entry), entry.Arrived));
     }
 
-    /// <summary>Anybody can send a step for the whole network, but only one of a kind can succeed.</summary>
+    /// <summary>Detects a duplicate network-wide step. Anybody can submit such a step, but only one of each kind can succeed.</summary>
     private static bool IsRepeatedStep(PoolEntry entry, HashSet<Type> seen) =>
         entry is { Bid.Lane: Lane.Duty, Signed.Transaction.Commands: [.., var last] }
         && last is VotingEnd or InitiateEpochChange or ForceSyncDone or OpenChallenge

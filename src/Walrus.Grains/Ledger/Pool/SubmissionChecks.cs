@@ -4,12 +4,12 @@ using Walrus.Grains.Contracts.Ledger;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Checks submissions before they are ordered, one worker to each processor. A worker takes a few at a time and then queues up
-/// behind whatever else the process has to do: checks are most of the ledger's work, and must not hold up the rest of it.
+/// Validates submissions before they are ordered, with one worker per processor. Each worker yields to the thread pool after a few
+/// submissions, because validation is most of the ledger's work and must not starve the rest of the process.
 /// </summary>
 internal sealed class SubmissionChecks
 {
-    /// <summary>The reason of a refusal when the bytes are not a transaction.</summary>
+    /// <summary>The rejection reason for bytes that are not a valid transaction.</summary>
     public const string Malformed = "EMalformedTransaction";
 
     private const int PerTurn = 16;
@@ -26,7 +26,7 @@ internal sealed class SubmissionChecks
 
     public int Waiting => _arrived.Reader.Count;
 
-    /// <summary>Has a worker call <paramref name="check"/>. Returns null if too many wait, or none is taken any more.</summary>
+    /// <summary>Queues <paramref name="check"/> for a worker. Returns null if the queue is full or closed.</summary>
     public Task<SubmissionReply>? TryQueue(Func<Task<SubmissionReply>> check)
     {
         Task<Task<SubmissionReply>> work = new(check);

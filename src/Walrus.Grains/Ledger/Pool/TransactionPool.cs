@@ -11,9 +11,10 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The transactions that wait for a block (consensus 12): this operator's own, whose senders wait for an answer, and those that others
-/// have forwarded. Each kind has its own room. A refusal promises that a transaction is in no block, now or later, so once one has left the
-/// pool, only the ledger can refuse it. Signatures are checked before. Thread-safe; its lock is taken after the replica's.
+/// Holds the transactions that are waiting for a block (consensus 12). These are this operator's own transactions, whose senders wait for a
+/// reply, and transactions that others have forwarded. Each kind has its own quota. A rejection guarantees that a transaction will never be
+/// in a block, so only the ledger can reject a transaction that has left the pool. Callers must verify signatures first. This class is
+/// thread-safe, and its lock is taken after the replica's.
 /// </summary>
 internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options)
 {
@@ -28,30 +29,30 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     private readonly PaymentFences _fences = new();
     private readonly Room _own = new(), _forwarded = new();
 
-    // Own transactions that were given up after they had left. When their senders resend them, they still may get into a block.
+    // This operator's transactions that were dropped after being sent out. If they are resent, they may still get into a block.
     private readonly HashSet<TransactionDigest> _atLarge = [];
     private readonly Queue<TransactionDigest> _atLargeOrder = new();
     private Exception? _closed;
 
     /// <summary>
-    /// Whether it serves a sole orderer. Then no other process can put a transaction into a block, and this replica may be about to take up
-    /// a block that the sender has seen.
+    /// Whether the pool serves a sole orderer. In that case, no other process can put a transaction into a block, and this replica may be
+    /// about to commit a block that the sender has already seen.
     /// </summary>
     public bool IsSole { get; init; }
 
-    /// <summary>Called when a transaction has come in.</summary>
+    /// <summary>Called when a transaction has been added.</summary>
     public Action? Added { get; set; }
 
     public int Count => Locked(() => _entries.Count);
 
-    /// <summary>How full the fuller room is, from 0 to 1.</summary>
+    /// <summary>The utilization of the fuller of the two quotas, from 0 to 1.</summary>
     public double Fullness => Locked(() => Math.Max(FullnessOf(_own), FullnessOf(_forwarded)));
 
-    /// <summary>Whether the next block could take a transaction.</summary>
+    /// <summary>Whether any transaction is ready for the next block.</summary>
     public bool HasReady => Locked(() => _accounts.Values.Any(static account => account.Ready().Any()));
 
-    /// <summary>Takes one of this operator's transactions, and answers once this process has its block.</summary>
-    /// <exception cref="TimeoutException">It is in no block yet, but it still may get into one.</exception>
+    /// <summary>Adds one of this operator's transactions, and replies once this process has its block.</summary>
+    /// <exception cref="TimeoutException">The transaction is not in a block yet, but may still be included in one.</exception>
     public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
         Task<SubmissionReply> reply = Change(machine => AddOwn(machine, signed, fence));
@@ -60,7 +61,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return reply;
     }
 
-    /// <summary>Takes a transaction from another process, if there is room. Returns whether it is new and was taken.</summary>
+    /// <summary>Adds a transaction from another process, if there is space. Returns true if it was new and was accepted.</summary>
     public bool AddForwarded(SignedTransaction signed)
     {
         bool isTaken = Change(machine =>
@@ -75,11 +76,11 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return isTaken;
     }
 
-    /// <summary>Whether the ledger, as far as this process has it, would not take a transaction.</summary>
+    /// <summary>Returns whether the ledger would reject a transaction, based on this process's replica.</summary>
     public bool WouldRefuse(Transaction transaction) =>
         replica.Read(machine => machine.FindRefusal(transaction) is not null || machine.IsFailingDuty(transaction, NowMs(machine)));
 
-    /// <summary>Whether a forwarded transaction could only wait, so that it is not worth the check of its signature.</summary>
+    /// <summary>Returns whether a forwarded transaction cannot make progress, in which case its signature is not worth verifying.</summary>
     public bool IsHeldUp(Transaction transaction) => Change(machine =>
     {
         AccountQueue? account = _accounts.GetValueOrDefault(transaction.Sender);
@@ -88,18 +89,18 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             || machine.FindRefusal(transaction) is not null || machine.BidOf(transaction).IsUnderpriced;
     });
 
-    /// <summary>Lets a transaction skip the check of its signature, if it has passed that here.</summary>
+    /// <summary>Reuses the signature verification of the same transaction if it is already in the pool.</summary>
     public void Recognize(SignedTransaction signed)
     {
         if (Locked(() => _entries.GetValueOrDefault(signed.Digest)) is { } known)
             signed.TakeSignatureCheck(known.Signed);
     }
 
-    /// <summary>Looks at each account's entries that the next block could take, under the pool's lock.</summary>
+    /// <summary>Runs a query, under the pool's lock, on each account's entries that are ready for the next block.</summary>
     public T Read<T>(Func<IEnumerable<IEnumerable<PoolEntry>>, T> look) =>
         Locked(() => look(_accounts.Values.Select(static account => account.Ready())));
 
-    /// <summary>Takes the transactions for a block, in the order of <see cref="PoolOrder.ForBlock"/>.</summary>
+    /// <summary>Selects the transactions for a block, in the order of <see cref="PoolOrder.ForBlock"/>.</summary>
     public List<SignedTransaction> SelectBlock(long bytes, ulong? paidUnits = null) => Read(accounts =>
     {
         List<PoolEntry> block = [.. PoolOrder.ForBlock(accounts, bytes, paidUnits).Take(options.TransactionsPerBlock)];
@@ -108,8 +109,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return block.ConvertAll(static entry => entry.Signed);
     });
 
-    /// <summary>Answers and drops what the ledger has settled, and what has waited too long.</summary>
-    /// <param name="final">What a sole orderer made of the transactions that it took. No other block can have them.</param>
+    /// <summary>Completes and removes the transactions that the ledger has settled or that have timed out.</summary>
+    /// <param name="final">The outcomes of the transactions that a sole orderer selected. No other block can contain them.</param>
     public void Settle(params IReadOnlyList<TransactionOutcome> final) => Change(machine =>
     {
         _fences.StartBlock(replica.Position);
@@ -129,7 +130,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return true;
     });
 
-    /// <summary>Fails every sender, now and later.</summary>
+    /// <summary>Fails all pending and future submissions.</summary>
     public void Close(Exception failure)
     {
         lock (_lock)
@@ -193,7 +194,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return known.Reply.Task;
     }
 
-    /// <summary>Other processes may have the transaction. Its fence can no longer stop it, but must stop a second payment.</summary>
+    /// <summary>
+    /// Marks a transaction that other processes may have. Its fence can no longer stop it, but must still stop a second payment.
+    /// </summary>
     private void MarkAsLeft(PoolEntry entry, PaymentFence? fence)
     {
         entry.LeftAt = _time.GetTimestamp();
@@ -204,8 +207,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     }
 
     /// <summary>
-    /// Returns the reason for a refusal, or null. An own transaction that loses its nonce to a rival still waits for the ledger's answer,
-    /// if another process may have it too.
+    /// Adds an entry, and returns the reason for rejecting it, or null. If one of this operator's transactions loses its nonce to a rival
+    /// but another process may also have it, it still waits for the ledger's outcome.
     /// </summary>
     private string? Add(LedgerMachine machine, PoolEntry entry)
     {
@@ -244,7 +247,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     private bool IsTooEarly(AccountQueue account, ulong nonce) =>
         account.IsEarly(nonce) && account.Early >= options.EarlyPerAccount && account.Find(nonce) is null;
 
-    /// <summary>Trying a forwarded duty can cost a pairing, so an account's rivals come at a limited rate.</summary>
+    /// <summary>
+    /// Limits the rate of competing transactions for each account, because evaluating a forwarded duty can cost a pairing.
+    /// </summary>
     private bool MayContest(AccountQueue account)
     {
         if (account.ContestedAt is { } last && _time.GetElapsedTime(last) < ContestPause)
@@ -253,7 +258,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         return true;
     }
 
-    /// <summary>A payment meets its fence once no gap is before it. Until then it must not shut out a later plan.</summary>
+    /// <summary>
+    /// Checks the fences of payments that have no nonce gap before them. A payment behind a gap must not block a later plan.
+    /// </summary>
     private void PassFences(AccountQueue account, ulong from)
     {
         for (ulong nonce = from; !account.IsEarly(nonce) && account.Find(nonce) is { } entry; nonce++)
@@ -267,7 +274,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
         }
     }
 
-    /// <summary>Frees a sixteenth of a room, so that few arrivals pay for the sorting.</summary>
+    /// <summary>Frees a sixteenth of a quota, so that the cost of sorting is spread over many arrivals.</summary>
     private void Evict(Room room)
     {
         IEnumerable<PoolEntry> worstFirst = PoolOrder.WorstFirst(_entries.Values.Where(entry => RoomOf(entry) == room), _accounts.Values);
@@ -279,7 +286,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     {
         if (!_entries.TryGetValue(outcome.Digest, out PoolEntry? entry))
             return;
-        // The ledger forgets a transaction at once if its block also began the epoch in which it expires.
+        // The ledger discards a transaction's effects immediately if its block also began the epoch in which it expires.
         Finish(entry, outcome.Effects is { } effects
             ? FindEffects(machine, outcome.Digest) ?? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
             : Refusal(outcome.RefusalReason!));
@@ -305,7 +312,9 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             Fail(entry, Undecided());
     }
 
-    /// <summary>Only an account's next transaction is tried, because a later duty may depend on it.</summary>
+    /// <summary>
+    /// Updates an entry's bid and status. Only an account's next transaction is test-executed, because a later duty may depend on it.
+    /// </summary>
     private void Assess(LedgerMachine machine, AccountQueue account, PoolEntry entry)
     {
         if (entry.Nonce < account.NextNonce)
@@ -323,7 +332,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
             _fences.KeepOpen(entry.Signed.Transaction.Sender, fence.Blob);
     }
 
-    /// <summary>Gives up on an entry. That is a refusal only if it has never left the pool.</summary>
+    /// <summary>Drops an entry. The sender gets a rejection only if the transaction has never left the pool.</summary>
     private void Drop(PoolEntry entry, string reason)
     {
         if (entry.LeftAt is null)

@@ -1,11 +1,11 @@
 namespace Walrus.Grains.Ledger;
 
-/// <summary>How a block came to be part of a process's ledger.</summary>
+/// <summary>How a block was added to a process's ledger.</summary>
 internal enum BlockOrigin
 {
-    /// <summary>The orderer of this process made it; its bytes have not been replayed here.</summary>
+    /// <summary>This process's orderer produced the block, and its bytes have not been replayed here.</summary>
     Orderer,
 
-    /// <summary>It was read from the journal and executed.</summary>
+    /// <summary>The block was read from the journal and executed.</summary>
     Journal,
 }

@@ -3,8 +3,9 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Blocks whose signatures this process has checked, until it reads their bytes from the journal: a signature is two thirds of what a
-/// transaction costs, and the same bytes need no second check. Bounded; a block that did not fit is checked again. Thread-safe.
+/// Caches the blocks whose signatures this process has verified, until it reads them back from the journal. Verifying the signature is two
+/// thirds of a transaction's cost, and the same bytes need no second check. The cache is bounded, and a block that does not fit is verified
+/// again. This class is thread-safe.
 /// </summary>
 internal sealed class CheckedSignatures
 {
@@ -14,7 +15,7 @@ internal sealed class CheckedSignatures
     private readonly Dictionary<ulong, Block> _blocks = [];
     private long _bytes;
 
-    /// <summary>Every signature of this block was checked, and is good.</summary>
+    /// <summary>Adds a block whose signatures have all been verified.</summary>
     public void Add(Block block)
     {
         long length = LengthOf(block);
@@ -26,7 +27,7 @@ internal sealed class CheckedSignatures
         }
     }
 
-    /// <summary>Lets the transactions of a block that was read take over what is known of the same transactions.</summary>
+    /// <summary>Copies the cached verification results to the matching transactions of a block that was read from the journal.</summary>
     public void Settle(Block read)
     {
         Block? known;

@@ -7,7 +7,10 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The local replica's committees as snapshots for clients and nodes; renewed with the epoch or a member's profile.</summary>
+/// <summary>
+/// Provides snapshots of the local replica's committees to clients and nodes. They are refreshed when the epoch or a member's profile
+/// changes.
+/// </summary>
 public sealed class CommitteeDirectory(LedgerReplica replica)
 {
     private static readonly Uri Nowhere = new("http://node.invalid");
@@ -20,10 +23,10 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>The committee of the current epoch, with the URLs and network keys that its members have now.</summary>
     public CommitteeSnapshot Current => replica.Read(Follow);
 
-    /// <summary>Makes the next read take a new snapshot. Changes on the ledger do so by themselves.</summary>
+    /// <summary>Forces the next read to take a new snapshot. Changes on the ledger do this automatically.</summary>
     public void Renew() => replica.Read(_ => _current = null);
 
-    /// <summary>The current committee's member of this name, or null.</summary>
+    /// <summary>Returns the current committee member with this name, or null.</summary>
     public Walrus.Client.Committees.CommitteeMember? Find(string node) => Current.Members.FirstOrDefault(member => member.Name == node);
 
     /// <summary>The node with its latest address, if it is in the current or the previous committee.</summary>
@@ -33,7 +36,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         return current.Find(node) ?? current.Previous?.Find(node);
     }
 
-    /// <summary>Shards that the current committee assigns to the node of this name.</summary>
+    /// <summary>Returns the shards that the current committee assigns to the node with this name.</summary>
     public ImmutableArray<ShardIndex> ShardsOf(string node) => Find(node)?.Shards ?? [];
 
     private CommitteeSnapshot Follow(LedgerMachine machine)
@@ -61,7 +64,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         LedgerMachine machine, RedStuffParameters parameters, Committee committee, CommitteeSnapshot? previous) =>
         new(committee.Epoch, parameters, committee.Members.Select(member => Describe(machine, member))) { Previous = previous };
 
-    // The ledger takes any name of a host; a node that gave none that can be asked is one that does not answer.
+    // The ledger accepts any host name. A node with an invalid URL is treated as unreachable.
     private static Uri AddressOf(StorageNode node) => Uri.TryCreate(node.Url, UriKind.Absolute, out Uri? url) ? url : Nowhere;
 
     private static Walrus.Client.Committees.CommitteeMember Describe(LedgerMachine machine, Walrus.Ledger.Committees.CommitteeMember member)

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>The failure, if any, that currently stalls one part of the ledger.</summary>
-/// <param name="part">Which part, as the subject of a sentence.</param>
+/// <param name="part">The name of the part, worded as the subject of a sentence.</param>
 /// <param name="log">Logs the failure. All parts share it, because they often stall for the same reason.</param>
 internal sealed class LedgerCondition(string part, TroubleLog log)
 {
     private volatile string? _trouble;
 
-    /// <summary>The trouble in one sentence; null while there is none.</summary>
+    /// <summary>A one-sentence description of the failure, or null if there is none.</summary>
     public string? Trouble => _trouble;
 
     /// <summary>Records the failure that stalls this part.</summary>
@@ -20,7 +20,7 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
         log.Begin(part, cause.GetType(), trouble);
     }
 
-    /// <summary>It works.</summary>
+    /// <summary>Records that this part is working.</summary>
     public void Clear()
     {
         if (_trouble is null)
@@ -29,7 +29,7 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
         log.End(part, isOver: true);
     }
 
-    /// <summary>It is no longer the business of this process.</summary>
+    /// <summary>Clears the failure because this process is no longer responsible for this part.</summary>
     public void Leave()
     {
         _trouble = null;
@@ -37,16 +37,14 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
     }
 }
 
-/// <summary>
-/// Writes one line when trouble begins and one when it is over, however often and by however many parts it is met in between.
-/// </summary>
+/// <summary>Logs once when a failure begins and once when it ends, no matter how often it occurs or how many parts it affects.</summary>
 internal sealed partial class TroubleLog(ILogger logger)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<string> _waiting = [];
     private readonly HashSet<Type> _causes = [];
 
-    /// <summary>A part waits. Another kind of cause is another trouble.</summary>
+    /// <summary>Records that a part is stalled. Each new exception type is logged as a separate failure.</summary>
     public void Begin(string part, Type cause, string trouble)
     {
         lock (_lock)
@@ -59,7 +57,7 @@ internal sealed partial class TroubleLog(ILogger logger)
         Log.Begins(logger, trouble);
     }
 
-    /// <summary>A part has stopped waiting, because the trouble is over or because it has nothing to do.</summary>
+    /// <summary>Records that a part is no longer stalled, either because it has recovered or because it has nothing to do.</summary>
     public void End(string part, bool isOver)
     {
         lock (_lock)

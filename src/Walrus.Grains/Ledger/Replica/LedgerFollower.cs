@@ -15,21 +15,21 @@ internal sealed class LedgerFollower(
     private readonly TaskCompletionSource _committeeOrders = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private LedgerMachine? _machine;
 
-    /// <summary>Completes when the committee decides the next block. Any thread may wait for it.</summary>
+    /// <summary>Completes when the ledger has switched to ordering by the committee. Any thread may await it.</summary>
     public Task CommitteeOrders => _committeeOrders.Task;
 
     public bool OrdersByCommittee => CommitteeOrders.IsCompleted;
 
-    /// <summary>The state after everything applied so far.</summary>
+    /// <summary>The state after all entries that have been applied so far.</summary>
     public LedgerMachine Machine => _machine ?? throw new InvalidOperationException("The journal's genesis has not been read yet.");
 
-    /// <summary>Whether there is a state.</summary>
+    /// <summary>Whether the machine has been created.</summary>
     public bool HasStarted => _machine is not null;
 
-    /// <summary>How many entries were applied: the position of the next.</summary>
+    /// <summary>The number of applied entries, which is also the position of the next entry.</summary>
     public long Position { get; private set; }
 
-    /// <summary>How many of them were executed here, and not taken from a snapshot.</summary>
+    /// <summary>The number of entries that were executed here rather than loaded from a snapshot.</summary>
     public long Executed { get; private set; }
 
     /// <summary>Where the state is kept; null if it is in memory.</summary>
@@ -45,8 +45,8 @@ internal sealed class LedgerFollower(
         FollowOrdering();
     }
 
-    /// <summary>Applies the entry at <see cref="Position"/>; entries before it are passed over.</summary>
-    /// <returns>Whether it was a block.</returns>
+    /// <summary>Applies the entry at <see cref="Position"/>. Earlier entries are skipped.</summary>
+    /// <returns>Whether the entry was a block.</returns>
     public bool Apply(JournalRecord record)
     {
         if (record.Position < Position)
@@ -84,9 +84,9 @@ internal sealed class LedgerFollower(
         return entry is JournalEntry.Appended;
     }
 
-    /// <summary>Takes up a block that this process executed and journaled itself, with the entries before it.</summary>
-    /// <param name="block">The block, made on this machine.</param>
-    /// <param name="position">Position behind it.</param>
+    /// <summary>Commits a block that this process executed and journaled itself, along with the entries before it.</summary>
+    /// <param name="block">The block, which was prepared on this follower's machine.</param>
+    /// <param name="position">The journal position after the block.</param>
     public void Commit(PreparedBlock block, long position)
     {
         Machine.Commit(block);

@@ -9,7 +9,7 @@ using Walrus.Ledger.Fees;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The ledger's state as this process knows it. The gauges read the replica only when they are collected.</summary>
+/// <summary>Publishes this process's view of the ledger as metrics. The gauges read the replica only when they are collected.</summary>
 internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, NetworkClock clock) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)
@@ -64,6 +64,6 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
             new Measurement<int>(phase == current ? 1 : 0, new KeyValuePair<string, object?>("phase", phase.ToString())));
     }
 
-    /// <summary>Before the genesis there is nothing to look at.</summary>
+    /// <summary>Whether the genesis has been read. There is no state to measure before that.</summary>
     private bool HasStarted => replica.Position > 0;
 }

@@ -9,10 +9,10 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Executes again what this process's orderer made, from the journal's bytes, on a state of its own, so that the process's nodes sign
-/// nothing that was not replayed. Begins when the orderer does, from the last snapshot; signatures that were checked before a transaction
-/// was ordered are not checked again. It costs a second ledger in memory, and remains for programs that assemble their own
-/// replica. A host replays each block as it writes it.
+/// Replays the blocks of this process's orderer from the journal on a separate state, so that the process's nodes sign only blocks that
+/// were replayed. It starts from the last snapshot when the orderer starts. Signatures that were verified before ordering are not verified
+/// again. This class needs a second ledger in memory, and remains for programs that assemble their own replica. A host replays each block
+/// as it writes it instead.
 /// </summary>
 public sealed class LedgerReplay : BackgroundService
 {
@@ -21,7 +21,7 @@ public sealed class LedgerReplay : BackgroundService
     private readonly CheckedSignatures _signatures = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>A replay of this process's journal.</summary>
+    /// <summary>Creates a replay of this process's journal.</summary>
     public LedgerReplay(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
         ILedgerSnapshots? snapshots = null, ILogger<LedgerReplica>? logger = null)
@@ -32,8 +32,8 @@ public sealed class LedgerReplay : BackgroundService
     }
 
     /// <summary>
-    /// The header that the bytes of the block at <paramref name="height"/> give; null when it was not reached within
-    /// <paramref name="limit"/>.
+    /// Returns the header computed by replaying the block at <paramref name="height"/>, or null if the replay does not reach that block
+    /// within <paramref name="limit"/>.
     /// </summary>
     public async Task<BlockHeader?> FindAsync(ulong height, TimeSpan limit)
     {
@@ -49,10 +49,10 @@ public sealed class LedgerReplay : BackgroundService
         }
     }
 
-    /// <summary>The orderer of this process has taken the lead.</summary>
+    /// <summary>Starts the replay. Called when this process's orderer becomes the leader.</summary>
     internal void Begin() => _started.TrySetResult();
 
-    /// <summary>The orderer has made this block, whose signatures it checked.</summary>
+    /// <summary>Records a block that the orderer has produced, and whose signatures it has verified.</summary>
     internal void Expect(Block block) => _signatures.Add(block);
 
     /// <inheritdoc/>
@@ -74,7 +74,7 @@ public sealed class LedgerReplay : BackgroundService
     {
         await _started.Task.WaitAsync(stoppingToken);
         await _second.StartAsync(stoppingToken);
-        // A block whose bytes give something else than what was made of them ends this process, as it does any other that reads them.
+        // If a replay produces a different header, this process stops, as does any other process that reads the block.
         await (_second.ExecuteTask ?? Task.CompletedTask).WaitAsync(stoppingToken);
     }
 }

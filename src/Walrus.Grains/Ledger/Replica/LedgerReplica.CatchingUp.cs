@@ -7,19 +7,19 @@ public sealed partial class LedgerReplica
 {
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1), CommitteeLimit = TimeSpan.FromSeconds(2);
 
-    // Strangers can make a block slow, and that must not fail a store.
+    // Other users can make a block slow to execute, and that must not cause a store to fail.
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
     internal LedgerCopier? Copier { get; set; }
 
-    /// <summary>Whether blocks that the journal has lost come back from other operators.</summary>
+    /// <summary>Whether blocks that the journal has lost can be fetched again from other operators.</summary>
     internal bool IsRefilled => Copier is not null || OrdersByCommittee;
 
-    /// <summary>How copying goes.</summary>
+    /// <summary>The health of copying another operator's blocks.</summary>
     internal LedgerCondition Copying { get; }
 
-    /// <summary>Delays what nodes delete by a ledger that others order; null if this operator orders alone.</summary>
+    /// <summary>Delays the nodes' deletions when others order the ledger. Null if this operator is the sole orderer.</summary>
     internal LedgerRetention? Retention { get => field ?? (OrdersByCommittee ? CommitteeRetention : null); set; }
 
     /// <summary>The retention that applies once the committee orders.</summary>
@@ -31,13 +31,13 @@ public sealed partial class LedgerReplica
     /// <summary>Waits for blocks that other operators may have already; null unless the committee orders.</summary>
     internal Func<CancellationToken, Task>? WaitForOthers { get; set; }
 
-    /// <summary>Asks the members how far the ledger is; null unless the committee orders.</summary>
+    /// <summary>Queries the members for the ledger's height. Null unless the committee orders the ledger.</summary>
     internal CommitteeContact? Contact { get => OrdersByCommittee ? field : null; set; }
 
-    /// <summary>Whether the committee is known to be far ahead, so that this state is history.</summary>
+    /// <summary>Whether the committee is known to be far ahead, which means that this state is outdated.</summary>
     internal bool IsBehind => Contact?.IsBehind == true;
 
-    /// <summary>Whether it is behind, or has not been able to rule that out since its start.</summary>
+    /// <summary>Whether the replica is behind, or has not been confirmed as up to date since startup.</summary>
     internal bool MayBeOutdated => Contact is { IsBehind: true } or { IsConfirmed: false };
 
     /// <summary>Why this process cannot read or write its journal; null if it can.</summary>
@@ -59,29 +59,35 @@ public sealed partial class LedgerReplica
     }
 
     /// <summary>
-    /// Applies what is durable now, however long that takes. A follower also takes what its contacts have, if it can reach them.
-    /// Request handlers use <see cref="RequireCaughtUpAsync"/>.
+    /// Applies all entries that are currently durable, without a time limit. A follower also fetches the blocks of its contacts, if it can
+    /// reach them. Request handlers should use <see cref="RequireCaughtUpAsync"/> instead.
     /// </summary>
     /// <exception cref="IOException">The journal cannot be read now.</exception>
     public Task CatchUpAsync(CancellationToken cancellation = default) => TryCatchUpAsync(cancellation);
 
     /// <summary>
-    /// Call this before answering "not found".
-    /// If it fails, the answer is "not known yet", which callers answer with 503 and <c>Retry-After</c>.
+    /// Ensures that the replica is up to date. Call it before responding with "not found". If it fails, the result is not known yet, and
+    /// callers respond with 503 and <c>Retry-After</c>.
     /// </summary>
-    /// <exception cref="LedgerBehindException">It has not caught up within a second, or two if it has to ask the committee.</exception>
+    /// <exception cref="LedgerBehindException">
+    /// The replica did not catch up within one second, or two if it must query the committee.
+    /// </exception>
     public Task RequireCaughtUpAsync(CancellationToken cancellation = default) =>
         RequireAsync(Contact, Contact is null ? CatchUpLimit : CommitteeLimit, cancellation);
 
     /// <summary>
-    /// As <see cref="RequireCaughtUpAsync"/>, but saves the round trip to the committee. For writes, which the ledger checks anyway.
+    /// Works like <see cref="RequireCaughtUpAsync"/>, but skips the round trip to the committee. Use it for writes, which the ledger
+    /// validates anyway.
     /// </summary>
     internal Task RequireKnownBlocksAsync(CancellationToken cancellationToken) => MayBeOutdated
         ? RequireCaughtUpAsync(cancellationToken)
         : RequireAsync(committee: null, OrdersByCommittee && JournalTrouble is null ? BusyLimit : CatchUpLimit, cancellationToken);
 
-    /// <summary>Call this before answering with what the state has. A process that is merely cut off keeps serving that.</summary>
-    /// <exception cref="LedgerBehindException">The state is history, or only what a new process begins with.</exception>
+    /// <summary>
+    /// Ensures that the state is recent enough to serve. Call it before responding with data from the state. A process that is merely
+    /// partitioned keeps serving its data.
+    /// </summary>
+    /// <exception cref="LedgerBehindException">The state is outdated, or is only the initial state of a new process.</exception>
     internal Task RequireRecentAsync(CancellationToken cancellationToken) =>
         IsBehind || (MayBeOutdated && (Position <= EpochSnapshots.JoinedPosition || Contact is { HearsOfLaterBlocks: true }))
             ? RequireCaughtUpAsync(cancellationToken)
@@ -99,14 +105,15 @@ public sealed partial class LedgerReplica
             }
             catch (LedgerBehindException)
             {
-                // The health checks report why.
+                // The health checks report the cause.
                 await Task.Delay(PauseWhenUnreachable, _time, cancellationToken);
             }
         }
     }
 
     /// <summary>
-    /// Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.
+    /// Completes when the replica has applied all entries that were durable at some point after the call. Journal failures are retried
+    /// indefinitely.
     /// </summary>
     public async Task WaitUntilCaughtUpAsync(CancellationToken cancellation)
     {

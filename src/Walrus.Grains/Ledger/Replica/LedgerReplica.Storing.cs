@@ -20,20 +20,22 @@ public sealed partial class LedgerReplica
     /// <summary>The snapshots that this process offers to new operators; null if it offers none.</summary>
     internal ILedgerSnapshots? OfferedSnapshots => _keeper?.Epochs?.Stores.States;
 
-    /// <summary>Keeps the state on disk. Call this before the start.</summary>
+    /// <summary>Keeps the state on disk. Call this before starting the replica.</summary>
     internal void UseStore(IStateFolder folder)
     {
         if (_keeper is null)
             throw new InvalidOperationException("A ledger on disk needs snapshots to be rebuilt from.");
         _follower.Store = new StoredState(folder, _journal, _founding, _clock!, Headers, _events, failure =>
         {
-            // Until then, the loader handles failures.
+            // Before the follower has started, the loader handles failures.
             if (_follower.HasStarted)
                 Fail(failure);
         });
     }
 
-    /// <summary>Ends the replica, and the host with it. Any thread may call this, with or without the locks.</summary>
+    /// <summary>
+    /// Stops the replica with a failure, which also stops the host. Any thread may call this, with or without holding the locks.
+    /// </summary>
     internal void Fail(Exception failure)
     {
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)

@@ -13,8 +13,8 @@ public sealed partial class LedgerReplica
         : null;
 
     /// <summary>
-    /// Records that the next block needs a later release. The report ends if a block of that height is executed after all, so a source
-    /// that has forged one cannot make it last.
+    /// Records that the next block needs a later release. The report is cleared if a block at that height is executed after all, so a
+    /// forged block cannot make it permanent.
     /// </summary>
     internal void NoteUpgrade(UpgradeRequiredException upgrade)
     {
@@ -22,7 +22,9 @@ public sealed partial class LedgerReplica
         Announce();
     }
 
-    /// <summary>Records whether a later release's rules are on. Its blocks may not even decode, so call this before reading one.</summary>
+    /// <summary>
+    /// Checks whether the rules of a later release are active. Call this before reading a block, because such blocks may not even decode.
+    /// </summary>
     internal void CheckRules()
     {
         if (RequiredUpgrade is null && Read(static machine => machine.FindRequiredUpgrade()) is { } upgrade)
@@ -30,7 +32,7 @@ public sealed partial class LedgerReplica
     }
 
     /// <summary>Waits for the entries of the journal, and treats those that need a later release as unreadable.</summary>
-    /// <exception cref="IOException">This release will never apply them.</exception>
+    /// <exception cref="IOException">This release cannot apply the entries.</exception>
     private async Task ReachJournalAsync(CancellationToken cancellationToken)
     {
         long head = await _journal.GetHeadAsync(cancellationToken);

@@ -16,9 +16,9 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// This process's copy of the ledger: it follows the journal, executes every block again, and answers all reads. Where the orderer runs in
-/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="JournalWriter"/>). Queries run under a
-/// lock, so they are short and copy what they return.
+/// This process's copy of the ledger. It follows the journal, re-executes every block, and serves all reads. If the orderer runs in this
+/// process, it builds its blocks on this copy and commits them once they are durable (<see cref="JournalWriter"/>). Queries run under a
+/// lock, so they must be short and must copy the data that they return.
 /// </summary>
 public sealed partial class LedgerReplica : BackgroundService
 {
@@ -49,17 +49,22 @@ public sealed partial class LedgerReplica : BackgroundService
     private volatile bool _isLed;
     private Task? _started;
 
-    /// <summary>A replica that follows <paramref name="journal"/> once started.</summary>
+    /// <summary>Creates a replica that follows <paramref name="journal"/> once it is started.</summary>
     /// <param name="journal">The journal.</param>
-    /// <param name="founding">The network.</param>
-    /// <param name="clock">The network's clock, which the journal moves.</param>
-    /// <param name="snapshots">Where states are kept so that a start need not execute all history; null to keep none.</param>
-    /// <param name="options">When they are kept.</param>
-    /// <param name="checkpoints">Hand-overs that are kept: a snapshot must not skip what others take; null when none matter.</param>
-    /// <param name="replay">Executes the blocks that this process's orderer makes once more; null when nothing is signed here.</param>
-    /// <param name="events">Where events go that are not remembered any more; null to keep none.</param>
+    /// <param name="founding">The network's founding configuration.</param>
+    /// <param name="clock">The network's clock, which journal entries can advance.</param>
+    /// <param name="snapshots">
+    /// The store for snapshots, which avoid replaying the whole history at startup, or null to disable snapshots.
+    /// </param>
+    /// <param name="options">Controls when snapshots are taken.</param>
+    /// <param name="checkpoints">
+    /// The stored hand-overs, or null if they are not needed. A snapshot is not used if it skips the blocks needed to collect a missing
+    /// hand-over.
+    /// </param>
+    /// <param name="replay">Replays the blocks that this process's orderer produces, or null if this process signs no blocks.</param>
+    /// <param name="events">The log for events that are no longer in memory, or null to discard them.</param>
     /// <param name="logger">Logs snapshots and events that cannot be used or written.</param>
-    /// <param name="meters">Makes the meter for the time that blocks take; null to measure nothing.</param>
+    /// <param name="meters">Creates the meter for block durations, or null to disable metrics.</param>
     public LedgerReplica(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
         ILedgerSnapshots? snapshots = null, LedgerSnapshotOptions? options = null, ICheckpointStore? checkpoints = null,
@@ -86,17 +91,17 @@ public sealed partial class LedgerReplica : BackgroundService
         _follower = new LedgerFollower(founding, clock, Headers, signatures: null);
     }
 
-    /// <summary>A second copy beside that of this process, which begins from its snapshots and writes none.</summary>
+    /// <summary>Creates a second replica that starts from this process's snapshots, but writes none.</summary>
     internal LedgerReplica(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ILedgerSnapshots? snapshots,
         CheckedSignatures signatures, ILogger<LedgerReplica>? logger)
     {
         (_journal, _time) = (journal, clock.Underlying);
-        // What fails here fails the first ledger of the process too, which says so.
+        // Any failure here also affects the primary replica, which reports it.
         Following = Ordering = Answering = Copying = new LedgerCondition("", new TroubleLog(NullLogger<LedgerReplica>.Instance));
         _founding = founding;
         _progress = new StartProgress(NullLogger.Instance, _time);
-        // The first ledger of the process says what cannot be used.
+        // The primary replica logs unusable snapshots.
         _loader = snapshots is null
             ? null
             : new StateLoader(snapshots, journal, founding, checkpoints: null, _progress, NullLogger<LedgerReplica>.Instance);
@@ -122,26 +127,27 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Whether this process orders the ledger.</summary>
     public bool IsLed => _isLed && Copier is null;
 
-    /// <summary>One sentence that says why the ledger is stalled in this process; null if it is not.</summary>
+    /// <summary>A one-sentence reason why the ledger is stalled in this process, or null if it is not stalled.</summary>
     public string? Trouble => JournalTrouble ?? Answering.Trouble;
 
     /// <summary>Why events or snapshots cannot be written; null if they can.</summary>
     internal string? HistoryFailure => _events?.Failure ?? _keeper?.Failure;
 
-    /// <summary>How following the journal goes.</summary>
+    /// <summary>The health of following the journal.</summary>
     internal LedgerCondition Following { get; }
 
-    /// <summary>How ordering goes, where this process does.</summary>
+    /// <summary>The health of ordering, if this process is the orderer.</summary>
     internal LedgerCondition Ordering { get; }
 
-    /// <summary>Whether transactions of this process are answered, wherever the orderer is.</summary>
+    /// <summary>Tracks whether this process's transactions get replies, wherever the orderer runs.</summary>
     internal LedgerCondition Answering { get; }
 
     /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
     internal BlockMetrics? Blocks { get; }
 
     /// <summary>
-    /// Runs a query on the present state. Throws before the genesis was read (<see cref="WaitForPositionAsync"/> with 1).
+    /// Runs a query on the current state. It throws if the genesis has not been read yet; call <see cref="WaitForPositionAsync"/> with 1 to
+    /// wait for that.
     /// </summary>
     public T Read<T>(Func<LedgerMachine, T> query)
     {
@@ -149,7 +155,9 @@ public sealed partial class LedgerReplica : BackgroundService
             return query(_follower.Machine);
     }
 
-    /// <summary>Executes blocks on a layer above the present state. The state cannot change meanwhile, but queries go on.</summary>
+    /// <summary>
+    /// Executes blocks on a layer over the current state. The state cannot change during the call, but queries can still run.
+    /// </summary>
     internal T Execute<T>(Func<LedgerMachine, T> prepare)
     {
         lock (_executing)
@@ -158,7 +166,7 @@ public sealed partial class LedgerReplica : BackgroundService
 
     /// <summary>Completes when <paramref name="position"/> entries are applied.</summary>
     /// <exception cref="Exception">
-    /// The replica has stopped: a corrupt journal, a block that does not follow, or another network.
+    /// The replica has stopped because the journal is corrupt, contains an invalid block, or belongs to another network.
     /// </exception>
     public async Task WaitForPositionAsync(long position, CancellationToken cancellation = default)
     {
@@ -198,13 +206,13 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>
-    /// Hands the replica to the orderer of this process, as the journal's writer, with everything applied that is durable now. A journal
-    /// that is empty is founded.
+    /// Applies all durable entries, and then makes this process's orderer the replica's leader and the journal's writer. If the journal is
+    /// empty, the genesis is written first.
     /// </summary>
     /// <exception cref="OperationCanceledException">The replica has stopped, and can no longer be led.</exception>
     /// <exception cref="JournalLockedException">The orderer is in another process.</exception>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
-    /// <exception cref="Exception">What keeps the replica from following the journal.</exception>
+    /// <exception cref="Exception">Any failure that prevents the replica from following the journal.</exception>
     internal async Task<JournalWriter> LeadAsync(LedgerFounding founding, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -227,7 +235,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
     }
 
-    /// <summary>Journal entries that were executed here, and not taken from a snapshot.</summary>
+    /// <summary>The number of journal entries that were executed here rather than loaded from a snapshot.</summary>
     internal long Executed => _follower.Executed;
 
     internal LedgerMachine MachineOfLead => _follower.Machine;
@@ -243,10 +251,10 @@ public sealed partial class LedgerReplica : BackgroundService
         await KeepAsync(bytes);
     }
 
-    /// <summary>The orderer gives no answer, or makes no blocks. A trouble that this process knows of explains it.</summary>
+    /// <summary>Reports that the orderer is not responding or not producing blocks, unless a known failure already explains that.</summary>
     internal void NoteSilence(Exception cause)
     {
-        // The committee's silence is reported with its reason.
+        // A stalled committee is reported separately, with its cause.
         if (!OrdersByCommittee && (JournalTrouble ?? Copier?.Dates.Trouble) is null)
             Answering.Fail(cause);
     }
@@ -263,19 +271,19 @@ public sealed partial class LedgerReplica : BackgroundService
 
     internal void ReleaseTurn() => _turn.Release();
 
-    /// <summary>Begins to follow the journal; once, however often it is called.</summary>
+    /// <summary>Starts following the journal. Further calls have no effect.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         lock (_waiters)
             return _started ??= base.StartAsync(cancellationToken);
     }
 
-    /// <summary>Stops following, has the orderer of this process stop, and saves the state.</summary>
+    /// <summary>Stops following the journal, stops this process's orderer, and saves the state.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
         await _ending.CancelAsync();
-        // An orderer that does not give the replica back is not waited for: a journal may keep it from finishing its block.
+        // Limit the wait for the orderer to release the replica, because a hung journal may keep it from finishing its block.
         if (_keeper is null || !await _turn.WaitAsync(_options.StopWait, CancellationToken.None))
             return;
         try
@@ -332,7 +340,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
         catch (UpgradeRequiredException upgrade)
         {
-            // The process stays up, and serves what it has.
+            // The process stays up and serves its current state.
             Following.Fail(upgrade);
             NoteUpgrade(upgrade);
         }
@@ -356,7 +364,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
     }
 
-    /// <summary>Applies everything that is durable now. The caller holds the turn.</summary>
+    /// <summary>Applies all entries that are currently durable. The caller must hold the writer lock.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
         ThrowIfFailed();
@@ -383,14 +391,16 @@ public sealed partial class LedgerReplica : BackgroundService
         _progress.End(_follower.Machine.Head.Height);
     }
 
-    /// <summary>A block that comes from another process says that one orders the ledger.</summary>
+    /// <summary>Clears ordering failures, because a block from another process shows that an orderer is running.</summary>
     private void NoteOrderer()
     {
         Ordering.Clear();
         Answering.Clear();
     }
 
-    /// <summary>The events go to the log first, because a start from a saved state does not produce them again.</summary>
+    /// <summary>
+    /// Saves the events and then the state. The events come first because starting from a saved state does not produce them again.
+    /// </summary>
     private async ValueTask KeepAsync(long blockBytes)
     {
         if (_events is not null)

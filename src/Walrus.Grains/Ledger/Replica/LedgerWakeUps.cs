@@ -6,12 +6,12 @@ using Walrus.Ledger.Events;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Tells the drivers of grains when to wake them. Every store adds two blocks, and waking all grains for each would slow the store down.
-/// So blocks that only store blobs are collected for a moment; any other change wakes the grains at once.
+/// Tells the grain drivers when to wake their grains. Every store adds two blocks, and waking all grains for each block would slow the
+/// store down. Blocks that only store blobs are therefore batched briefly, while any other change wakes the grains immediately.
 /// </summary>
 /// <param name="replica">The ledger.</param>
-/// <param name="pause">How long such blocks are collected.</param>
-/// <param name="time">The clock of the pause.</param>
+/// <param name="pause">How long such blocks are batched.</param>
+/// <param name="time">The clock that times the delay.</param>
 internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeProvider time)
 {
     private const int PageSize = 256;
@@ -19,7 +19,7 @@ internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeP
     private readonly Lock _gate = new();
     private Task _next = Task.CompletedTask;
 
-    /// <summary>Completes at most one pause after the ledger's next move. It may also complete without one.</summary>
+    /// <summary>Completes at most one batching delay after the ledger next advances. It may also complete spuriously.</summary>
     public Task Next()
     {
         if (pause == TimeSpan.Zero)
@@ -48,7 +48,9 @@ internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeP
     {
         public static Mark Of(LedgerMachine machine) => new(machine.NextEventPosition, machine.EpochStatus, machine.Challenge);
 
-        /// <summary>The mark of now, if blobs were stored since this one and nothing else has happened.</summary>
+        /// <summary>
+        /// Returns a mark for the current state if the only change since this mark is that blobs were stored. Otherwise, returns null.
+        /// </summary>
         public Mark? AfterStores(LedgerMachine machine) =>
             machine.NextEventPosition - NextEvent is > 0 and <= PageSize && NextEvent >= machine.FirstRetainedEvent
             && machine.EpochStatus == Status && ReferenceEquals(machine.Challenge, Challenge)

@@ -9,13 +9,13 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The journal of a ledger that another cluster orders, read from its gateway: the genesis at position 0, the block of height h at
-/// position h. The reader executes the blocks, and checks them against the checkpoints of the committee as those come; the gateway can
-/// give nothing that does not follow. Nothing is appended here.
+/// A read-only journal for a ledger that another cluster orders, read from that cluster's gateway. The genesis is at position 0, and the
+/// block at height h is at position h. The reader executes the blocks and verifies them against the committee's checkpoints as those
+/// arrive, so the gateway cannot supply an invalid block.
 /// </summary>
-/// <param name="ledger">Reaches the gateway.</param>
-/// <param name="genesis">The network, from a file that this cluster trusts.</param>
-/// <param name="time">Clock of the polling.</param>
+/// <param name="ledger">The client for the gateway.</param>
+/// <param name="genesis">The network's genesis, from a file that this cluster trusts.</param>
+/// <param name="time">The clock used for polling.</param>
 public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, TimeProvider time) : ILedgerJournal
 {
     private const int FetchedAhead = 8;
@@ -76,12 +76,12 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>The head of a journal whose last block is that of <paramref name="height"/>.</summary>
+    /// <summary>Returns the head of a journal whose last block is at <paramref name="height"/>.</summary>
     internal static long PositionAfter(ulong height) => (long)height + 1;
 
     private static JournalRecord Record(long position, JournalEntry entry) => new(position, BcsFormat.ToBytes(entry));
 
-    /// <summary>A gateway that cannot be reached now may be reached later, as a disk or a database.</summary>
+    /// <summary>Reports gateway failures as I/O errors, because they may be transient like those of a disk or a database.</summary>
     private static async Task<T> AskAsync<T>(Task<T> asked)
     {
         try

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Makes a process execute the ledger before it hosts actors. Others see a silo as one of them as soon as it is active, and place actors on
-/// it, which would wait, and callers with them, for a replica that is still executing what it missed.
+/// Makes a process catch up with the ledger before it hosts actors. Other silos place actors on a silo as soon as it is active, and those
+/// actors and their callers would otherwise wait for a replica that is still catching up.
 /// </summary>
 internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger<ReplicaBeforeActors> logger, LedgerCopier? copier = null)
     : ILifecycleParticipant<ISiloLifecycle>
@@ -14,7 +14,7 @@ internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger
 
     private async Task CatchUpAsync(CancellationToken cancellationToken)
     {
-        // It follows for as long as the process lives, not only while the silo starts.
+        // Do not pass the startup token, because the replica runs for the lifetime of the process.
         await replica.StartAsync(CancellationToken.None);
         if (copier is not null)
             await copier.StartAsync(CancellationToken.None);
@@ -28,7 +28,7 @@ internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger
         }
         catch (Exception failure) when (replica.HasFailed)
         {
-            // The host watches the replica, and ends with what it says.
+            // The host monitors the replica, and exits with its error.
             Log.Failed(logger, failure);
         }
     }

@@ -2,27 +2,27 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The place on disk where a process keeps its ledger's state. Failures are <see cref="StateStoreException"/>s.</summary>
+/// <summary>The folder where a process stores its ledger's state. Failures are thrown as <see cref="StateStoreException"/>.</summary>
 internal interface IStateFolder
 {
     /// <summary>The open store. <see cref="Clear"/> replaces it.</summary>
     StoreOptions Options { get; }
 
-    /// <summary>A sentence that says why the store of an earlier run is gone; null if none was lost.</summary>
+    /// <summary>A message that explains why the store from an earlier run was lost, or null if none was lost.</summary>
     string? Loss { get; }
 
-    /// <summary>Whether to flush before the next block. The store would otherwise choose its own moment.</summary>
+    /// <summary>Whether to flush before the next block. Otherwise, the store would flush on its own at an arbitrary point.</summary>
     bool NeedsFlush { get; }
 
-    /// <summary>Makes the present state the one that the next start finds.</summary>
+    /// <summary>Persists the current state, so that the next startup resumes from it.</summary>
     void Flush(bool wait);
 
     /// <summary>Replaces the store with an empty one.</summary>
     void Clear();
 
-    /// <summary>Records the failure that stops the replica. If it is damage, the next start discards the store.</summary>
+    /// <summary>Records the failure that stops the replica. If the store is damaged, the next startup discards it.</summary>
     void Fail(StateStoreException failure);
 
-    /// <summary>Lends a second, empty store to one caller at a time.</summary>
+    /// <summary>Runs a callback with a temporary, empty store. Only one caller can use it at a time.</summary>
     Task<T> WithScratchAsync<T>(Func<StoreOptions, Task<T>> use);
 }

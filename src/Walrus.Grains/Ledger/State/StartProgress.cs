@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Logs a rebuild of the ledger's state, and any start that takes long. It uses warnings, which the console shows.</summary>
+/// <summary>Logs the progress of a state rebuild or a slow startup. It logs warnings, so that they appear on the console.</summary>
 internal sealed partial class StartProgress(ILogger logger, TimeProvider time)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);

@@ -14,8 +14,9 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Finds the state to start from: the store, or else the newest snapshot that is intact and fits the journal. The others are skipped with a
-/// warning, because an older one, or the whole journal, gives the same state. A journal that cannot be read is no reason to skip any.
+/// Finds the state to start from, which is the store or else the newest intact snapshot that matches the journal. Unusable snapshots are
+/// skipped with a warning, because an older snapshot or a full replay produces the same state. A failure to read the journal does not cause
+/// a snapshot to be skipped.
 /// </summary>
 internal sealed partial class StateLoader(
     ILedgerSnapshots snapshots, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore? checkpoints,
@@ -111,7 +112,10 @@ internal sealed partial class StateLoader(
         return null;
     }
 
-    /// <summary>The head's hash covers all blocks before it, so one journal entry shows whether a state is of this history.</summary>
+    /// <summary>
+    /// Returns why a state does not match the journal, or null if it does. The head's hash covers all earlier blocks, so checking one
+    /// journal entry is enough.
+    /// </summary>
     private async Task<string?> FindMismatchAsync(SnapshotHeader header, CancellationToken cancellationToken)
     {
         long position = (long)header.JournalPosition;
@@ -122,7 +126,9 @@ internal sealed partial class StateLoader(
             : $"the journal does not have its head block at entry {position - 1}";
     }
 
-    /// <summary>Only replaying an epoch change finds out how to gather its hand-over again.</summary>
+    /// <summary>
+    /// Reports a missing hand-over that this state would skip. It can be collected again only by replaying its epoch change.
+    /// </summary>
     private string? FindLostHandover(RestoredLedger ledger)
     {
         if (checkpoints is null)
@@ -146,9 +152,9 @@ internal sealed partial class StateLoader(
     }
 }
 
-/// <summary>The ledger as the store or a snapshot has it.</summary>
+/// <summary>A ledger that was loaded from the store or a snapshot.</summary>
 /// <param name="Machine">The state.</param>
-/// <param name="Header">Its place in the journal.</param>
+/// <param name="Header">The state's position in the journal.</param>
 internal sealed record RestoredLedger(LedgerMachine Machine, SnapshotHeader Header)
 {
     public bool IsFromStore { get; init; }

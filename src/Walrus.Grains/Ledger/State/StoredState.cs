@@ -9,14 +9,14 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The replica's state on disk. Each block goes to the store once the journal has it. Now and then the store is saved, with a note that
-/// says where in the journal to resume. Used only while holding the replica's turn.
+/// The replica's state on disk. Each block is written to the store once it is in the journal. The store is saved periodically, with a
+/// marker that records where to resume in the journal. Callers must hold the replica's writer lock.
 /// </summary>
 internal sealed class StoredState(
     IStateFolder folder, ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ExecutedHeaders headers,
     EventKeeper? events, Action<StateStoreException> failed)
 {
-    // These bound the replay after a crash: to so many blocks, and to a few seconds of a busy ledger.
+    // These limit the replay after a crash to this many blocks, or to a few seconds of traffic on a busy ledger.
     public const int MaxUnsavedBlocks = 500;
     private const int BusyBytes = 256 << 10;
     private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(5);
@@ -26,7 +26,7 @@ internal sealed class StoredState(
     private long _bytes;
     private long _savedAt = clock.Underlying.GetTimestamp();
 
-    /// <summary>The key of the note, which has the format of a snapshot's header.</summary>
+    /// <summary>The key of the resume marker, which has the format of a snapshot header.</summary>
     public static byte[] NoteKey => [0xFF];
 
     public IStateFolder Folder => folder;
@@ -37,7 +37,7 @@ internal sealed class StoredState(
         || _blocks >= MaxUnsavedBlocks
         || (_bytes >= BusyBytes && clock.Underlying.GetElapsedTime(_savedAt) >= BusyInterval);
 
-    /// <summary>The state as it was last saved; null if it never was.</summary>
+    /// <summary>Opens the last saved state, or returns null if the state was never saved.</summary>
     public RestoredLedger? Open()
     {
         if (Options.Store.Find(NoteKey) is not { } bytes)
@@ -87,8 +87,8 @@ internal sealed class StoredState(
     }
 
     /// <summary>
-    /// A power failure must not leave the store ahead of the events, or of what the journal shows to a reader. An event log that has failed
-    /// does not hold the store back, and restarts with the process.
+    /// Syncs the event log and the journal's head, so that a power failure cannot leave the store ahead of either. A failed event log does
+    /// not block the save, and restarts with the process.
     /// </summary>
     private async ValueTask SyncHistoryAsync()
     {
