@@ -8,7 +8,9 @@ using Walrus.Hosting.Transport;
 
 namespace Walrus.Testing;
 
-/// <summary>Storage nodes in memory: the same endpoints without ports, shared by all silos of a test network.</summary>
+/// <summary>
+/// An in-memory transport for storage nodes, which serves the same endpoints without ports. All silos of a test network share it.
+/// </summary>
 internal sealed class MemoryTransport : INodeTransport
 {
     private readonly ConcurrentDictionary<string, HttpMessageHandler> _open = new(StringComparer.Ordinal);
@@ -33,7 +35,7 @@ internal sealed class MemoryTransport : INodeTransport
                 new SocketException((int)SocketError.ConnectionRefused));
 }
 
-/// <summary>Finds the server again for each request, as a connection would, so that it survives restarts.</summary>
+/// <summary>Resolves the server again for each request, like a real connection, so that the handler survives server restarts.</summary>
 internal sealed class RoutingHandler(Func<Uri, HttpMessageHandler> connect) : HttpMessageHandler
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -13,8 +13,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Testing;
 
 /// <summary>
-/// The way from one operator to the nodes of a test network. Its faults act here, on the requests, so that the server itself has no switch
-/// that makes it dishonest.
+/// The transport from one operator to the nodes of a test network. The operator's faults are applied to the requests here, so that the
+/// server itself needs no option that makes it dishonest.
 /// </summary>
 internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperator sender, INodeTransport shared) : INodeTransport
 {
@@ -39,7 +39,7 @@ internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperato
         return kept.ToArray();
     }
 
-    /// <summary>Returns the delay of the link in each direction.</summary>
+    /// <summary>Applies the operator's faults to a request, and returns the link's one-way delay.</summary>
     private async Task<TimeSpan> InterfereAsync(HttpRequestMessage request)
     {
         Uri url = request.RequestUri!;
@@ -67,7 +67,7 @@ internal sealed class OperatorTransport(WalrusNetwork network, WalrusTestOperato
                 : message);
             if (message is not Vote vote || !sender.Faults.HasFlag(OperatorFaults.VotesTwice))
                 continue;
-            // The signed bytes hold only the committee's epoch.
+            // The signed bytes depend only on the committee's epoch, so a dummy member is enough.
             ValidatorSet committee = new(epoch, [new Member(default, 1)]);
             MessageSigner signer = new(new KeyOnly(network.Keys.Protocol(name)), id.Bytes.ToDigest(), committee, vote.Height);
             MessageFormat.Write(forged, signer.SignVote(vote.Round, vote.Step, new Digest(1, 1), vote.Voter));

@@ -1,6 +1,6 @@
 namespace Walrus.Testing;
 
-/// <summary>A way for a storage node to fail. Every random choice follows from the network's seed.</summary>
+/// <summary>A way for a storage node to fail. Every random choice is derived from the network's seed.</summary>
 public enum TestFault
 {
     /// <summary>The node stops.</summary>
@@ -12,12 +12,12 @@ public enum TestFault
     /// <summary>Bits flip in the slivers that the node holds.</summary>
     BitRot,
 
-    /// <summary>The node answers with wrong bytes.</summary>
+    /// <summary>The node responds with incorrect bytes.</summary>
     Lie,
 
-    /// <summary>The node answers late.</summary>
+    /// <summary>The node responds slowly.</summary>
     Slow,
 
-    /// <summary>The node makes up its answers in storage challenges.</summary>
+    /// <summary>The node fabricates its answers in storage challenges.</summary>
     Cheat,
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Testing;
 
 /// <summary>The addresses at which a test network listens.</summary>
-/// <param name="Gateway">Publisher, aggregator, ledger API and development controls.</param>
+/// <param name="Gateway">The address of the publisher, the aggregator, the ledger API and the development controls.</param>
 public sealed record WalrusAddresses(Uri Gateway)
 {
     /// <summary>The S3 interface.</summary>

@@ -99,13 +99,13 @@ public sealed partial class WalrusNetwork
         HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % Processes == number).Select(Hosted)];
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.AddServiceDefaults();
-        // Each instrument allocates all its series at once: 26 MB a silo with the default limit.
+        // Each instrument preallocates all its series, which takes 26 MB per silo with the default limit.
         builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
             static instrument =>
                 instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
         OrleansDefaults.Apply(builder.Configuration, folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
-        // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
+        // Tests inspect the nodes right after a store, so the gateway waits for them instead of finishing in the background.
         builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts
@@ -154,7 +154,7 @@ public sealed partial class WalrusNetwork
             new IPEndPoint(IPAddress.Loopback, 0));
     }
 
-    /// <summary>Test clusters name their silos by number.</summary>
+    /// <summary>Parses the silo's number from the name that the test cluster gave it.</summary>
     private static int NumberOf(string siloName) =>
         int.Parse(siloName[(siloName.LastIndexOf('_') + 1)..], System.Globalization.CultureInfo.InvariantCulture);
 

@@ -94,16 +94,16 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         Walrus = CreateClient(new() { RetryDelay = TimeSpan.Zero });
     }
 
-    /// <summary>The client that applications use, connected to this network. It retries without a pause.</summary>
+    /// <summary>The application client, connected to this network. It retries without a delay.</summary>
     public WalrusClient Walrus { get; }
 
-    /// <summary>The holder of the development account's WAL, who stakes and pays.</summary>
+    /// <summary>The development account, which holds WAL for staking and payments.</summary>
     public WalrusTestHolder Holder { get; }
 
     /// <summary>The S3 interface.</summary>
     public WalrusTestBuckets S3 { get; }
 
-    /// <summary>The silos.</summary>
+    /// <summary>The Orleans test cluster that hosts the silos.</summary>
     public InProcessTestCluster Cluster { get; private set; } = null!;
 
     /// <summary>An older client, kept for existing tests. Use <see cref="Walrus"/>.</summary>
@@ -117,11 +117,12 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     public IReadOnlyList<WalrusTestNode> Nodes { get; }
 
     /// <summary>
-    /// The independent operators; empty unless the options ask for several. The first one's gateway serves <see cref="Walrus"/>.
+    /// The independent operators. The list is empty unless the options specify several. The first operator's gateway serves
+    /// <see cref="Walrus"/>.
     /// </summary>
     public IReadOnlyList<WalrusTestOperator> Operators { get; }
 
-    /// <summary>Moves the network's time.</summary>
+    /// <summary>Advances the network's time.</summary>
     public ClockDriver Clock => Services(0).GetRequiredService<ClockDriver>();
 
     /// <summary>The ledger as the first silo sees it.</summary>
@@ -165,10 +166,12 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Another client of this network, for example with an account or encryption. The caller disposes it.</summary>
+    /// <summary>Creates another client for this network, for example with an account or encryption. The caller must dispose it.</summary>
     public WalrusClient CreateClient(WalrusClientOptions options) => new(_http, options);
 
-    /// <summary>Options for a client that trusts only this network's genesis: with the network's clock, and a way to its nodes.</summary>
+    /// <summary>
+    /// Creates options for a client that trusts only this network's genesis. They include the network's clock and a handler for its nodes.
+    /// </summary>
     public WalrusClientOptions CreateVerifyingOptions() => new()
     {
         TrustedGenesis = BcsFormat.ToBytes(_genesis),
@@ -177,7 +180,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         RetryDelay = TimeSpan.Zero,
     };
 
-    /// <summary>A new account with a balance in FROST, by default 100 WAL. The caller disposes it.</summary>
+    /// <summary>Creates an account with a balance in FROST, which defaults to 100 WAL. The caller must dispose it.</summary>
     public async Task<WalrusAccount> CreateAccountAsync(ulong balance = 100_000_000_000)
     {
         WalrusAccount account = WalrusAccount.FromSeed(
@@ -198,7 +201,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         return new WalrusAddresses(new Uri(host.Application.Urls.Single())) { S3 = await S3.ListenAsync() };
     }
 
-    /// <summary>Gives a number of nodes one fault each. The seed chooses the nodes and their faults.</summary>
+    /// <summary>Injects one fault into each of the given number of nodes. The seed determines the nodes and their faults.</summary>
     public async Task<IReadOnlyList<(WalrusTestNode Node, TestFault Fault)>> InjectFaultsAsync(int nodes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(nodes);
@@ -213,7 +216,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     }
 
     /// <summary>Asserts that the gateway returns a blob, and that the bytes encode to its id.</summary>
-    /// <exception cref="WalrusAssertionException">It does not.</exception>
+    /// <exception cref="WalrusAssertionException">The blob cannot be read, or its bytes do not match its id.</exception>
     public async Task AssertAvailableAsync(BlobId blob)
     {
         using MemoryStream bytes = new();
@@ -239,10 +242,10 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         ? Task.FromException(Failure($"The ledger violates its invariants: {string.Join("; ", violations)}."))
         : Task.CompletedTask;
 
-    /// <summary>Services of the silo with this number.</summary>
+    /// <summary>Returns the services of the silo with this number.</summary>
     public IServiceProvider Services(int silo) => _silos[silo].ServiceProvider;
 
-    /// <summary>Reaches the gateway for programs that make their own HTTP client.</summary>
+    /// <summary>Creates a handler that connects to the gateway, for programs that create their own HTTP client.</summary>
     public HttpMessageHandler CreateGatewayHandler() => CreateGatewayHandler(silo: 0);
 
     /// <summary>Kills a silo with all storage nodes on it, as a crash would.</summary>
@@ -278,7 +281,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         foreach (ISliverStore store in _stores)
             await store.DisposeAsync();
         await _journal.DisposeAsync();
-        // Only this network's pool: others may be running.
+        // Clear only this network's connection pools, because other networks may be running.
         foreach (string folder in Enumerable.Range(0, _options.Operators).Select(FolderOf))
         {
             SqliteConnectionStringBuilder file = new() { DataSource = Path.Combine(folder, OrleansDefaults.FileName) };
@@ -291,7 +294,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
 
     internal ISliverStore StoreOf(int node) => _stores[node];
 
-    /// <summary>Gives a node another store from the next start of its silo on.</summary>
+    /// <summary>Replaces a node's store, with effect from the next start of its silo.</summary>
     internal void ReplaceStore(int node, ISliverStore store) => _stores[node] = store;
 
     internal KeyRing Keys => _keys;
@@ -319,5 +322,5 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         cause);
 }
 
-/// <summary>An assertion about a network failed. The message has the seed and the faults that were injected.</summary>
+/// <summary>Thrown when an assertion about a network fails. The message includes the seed and the injected faults.</summary>
 public sealed class WalrusAssertionException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -8,31 +8,33 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Testing;
 
-/// <summary>Options of a <see cref="WalrusNetwork"/>.</summary>
+/// <summary>Options for a <see cref="WalrusNetwork"/>.</summary>
 public sealed record WalrusNetworkOptions
 {
     /// <summary>The number of storage nodes.</summary>
     public int Nodes { get; init; } = 10;
 
     /// <summary>
-    /// Storage nodes that run beside those of the genesis and are not on the ledger yet: they can register and be staked with. They follow
-    /// the others in <see cref="WalrusNetwork.Nodes"/>.
+    /// The number of additional storage nodes that run but are not on the ledger yet. They can register and receive stake. In
+    /// <see cref="WalrusNetwork.Nodes"/>, they come after the nodes of the genesis.
     /// </summary>
     public int Newcomers { get; init; }
 
     /// <summary>The number of pieces that a blob is split into. 10 shards hold blobs of 1.8 MB, and 100 hold 149 MB.</summary>
     public int Shards { get; init; } = 10;
 
-    /// <summary>The number of Orleans silos. Node i runs on silo i modulo this. The gateway is on the first.</summary>
+    /// <summary>The number of Orleans silos. Node i runs on silo i modulo this number, and the gateway runs on the first silo.</summary>
     public int Silos { get; init; } = 1;
 
     /// <summary>
-    /// Independent operators, each with its own silo, journal and gateway; node i belongs to operator i modulo this. With more than one,
-    /// the committee orders the ledger, and time also passes by itself.
+    /// The number of independent operators, each with its own silo, journal and gateway. Node i belongs to operator i modulo this number.
+    /// With more than one operator, the committee orders the ledger and the clock also advances in real time.
     /// </summary>
     public int Operators { get; init; } = 1;
 
-    /// <summary>Whether the first operator orders alone, and the others follow it, until the nodes vote for the committee.</summary>
+    /// <summary>
+    /// Whether the first operator is the sole orderer, followed by the others, until the nodes vote for ordering by the committee.
+    /// </summary>
     internal bool StartsWithOneOrderer { get; init; }
 
     /// <summary>
@@ -44,7 +46,9 @@ public sealed record WalrusNetworkOptions
     /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
     internal bool WithoutNewRules { get; init; }
 
-    /// <summary>Whether the nodes state their release, as a server's do. Otherwise tests see no transactions for that.</summary>
+    /// <summary>
+    /// Whether the nodes record their release on the ledger, as a real server's nodes do. If false, tests do not see those transactions.
+    /// </summary>
     internal bool StatesReleases { get; init; }
 
     /// <summary>Seeds every key and every <see cref="TestFault"/>, so that a run can be repeated.</summary>
@@ -56,25 +60,25 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public DateTimeOffset StartTime { get; init; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Epoch duration. Time moves only when the test says so.</summary>
+    /// <summary>The duration of an epoch. Time advances only when the test advances it.</summary>
     public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>How the nodes scan their disks for damage. By default they find it only when reading.</summary>
     public ScrubPlan? Scrub { get; init; }
 
-    /// <summary>When the gateway settles what readers owe it.</summary>
+    /// <summary>Controls when the gateway settles the payments that readers owe it.</summary>
     public SettlementOptions Settlement { get; init; } = new();
 
-    /// <summary>Bytes of expanded slivers that uploads may hold at once.</summary>
+    /// <summary>The memory limit for the encoded slivers of concurrent uploads, in bytes.</summary>
     public long EncodeMemory { get; init; } = 256 << 20;
 
     /// <summary>The token of the gateway's admin API, which is off by default.</summary>
     public AdminToken? AdminToken { get; init; }
 
-    /// <summary>Settings of the S3 interface.</summary>
+    /// <summary>The settings of the S3 interface.</summary>
     public S3Settings S3 { get; init; } = new();
 
-    /// <summary>The encoded bytes that each node offers.</summary>
+    /// <summary>The capacity that each node offers, in encoded bytes.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
 
     /// <summary>Creates the disk of each node.</summary>
@@ -86,6 +90,8 @@ public sealed record WalrusNetworkOptions
     /// <summary>A PostgreSQL database for the S3 catalog, instead of SQLite.</summary>
     internal string? S3Connection { get; init; }
 
-    /// <summary>How the nodes listen and are reached; null: in memory, without ports.</summary>
+    /// <summary>
+    /// The transport that the nodes listen on and are reached through, or null to use an in-memory transport without ports.
+    /// </summary>
     public INodeTransport? Transport { get; init; }
 }

@@ -14,7 +14,7 @@ using Walrus.S3.Protocol;
 
 namespace Walrus.Testing;
 
-/// <summary>The S3 interface of a test network. An SDK that takes an HTTP handler reaches it without a port.</summary>
+/// <summary>The S3 interface of a test network. An SDK that accepts an HTTP handler can reach it without a port.</summary>
 /// <example><code>
 /// using AmazonS3Client s3 = new(network.S3.AccessKey, network.S3.SecretKey, new AmazonS3Config
 ///     { ServiceURL = network.S3.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(network.S3.CreateHandler()) });
@@ -53,14 +53,14 @@ public sealed class WalrusTestBuckets
 
     internal S3Parts Parts { get; }
 
-    /// <summary>A handler that passes requests to S3 in memory. Any number of clients may share and dispose it.</summary>
+    /// <summary>Creates a handler that passes requests to S3 in memory. Any number of clients may share and dispose it.</summary>
     public HttpMessageHandler CreateHandler() => new MemoryHandler(_memory);
 
-    /// <summary>Creates a bucket of the root key, unless it exists, and gives it these settings.</summary>
+    /// <summary>Creates a bucket owned by the root key if it does not exist, and applies these settings to it.</summary>
     /// <param name="name">The bucket's name.</param>
-    /// <param name="publicReads">Anyone may read its objects, but not list them.</param>
-    /// <param name="versioning">It keeps overwritten and deleted objects as versions.</param>
-    /// <param name="corsOrigins">The web pages that may call it, such as <c>https://app.example</c>.</param>
+    /// <param name="publicReads">Whether anyone may read the bucket's objects. This does not allow listing them.</param>
+    /// <param name="versioning">Whether overwritten and deleted objects are kept as versions.</param>
+    /// <param name="corsOrigins">The origins that may call the bucket from a browser, such as <c>https://app.example</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">The name or an origin is invalid.</exception>
     public async Task CreateBucketAsync(
@@ -106,7 +106,9 @@ public sealed class WalrusTestBuckets
         return application;
     }
 
-    /// <summary>Gives the server what a socket would: the raw target, and each header as one line. Signatures cover both.</summary>
+    /// <summary>
+    /// Passes the raw target and each header as a single line to the server, as a socket would. Request signatures cover both.
+    /// </summary>
     private sealed class MemoryHandler(Lazy<Task<WebApplication>> server) : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -123,7 +125,7 @@ public sealed class WalrusTestBuckets
                     http.Request.ContentLength = 0;
             }));
 
-            // The test server cannot take a URL apart that was left as it was written, as those of the AWS SDK are.
+            // The test server cannot parse a URL that was created without canonicalization, as the AWS SDK's URLs are.
             request.RequestUri = new Uri(url.OriginalString);
             try
             {

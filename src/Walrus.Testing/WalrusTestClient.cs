@@ -7,20 +7,20 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Testing;
 
 /// <summary>A blob that was stored.</summary>
-/// <param name="BlobId">Its id.</param>
-/// <param name="Object">The new blob object; null when a sufficient copy was there already.</param>
-/// <param name="EndEpoch">First epoch in which it is gone.</param>
+/// <param name="BlobId">The blob's id.</param>
+/// <param name="Object">The new blob object, or null if a sufficient copy already existed.</param>
+/// <param name="EndEpoch">The first epoch in which the blob is no longer stored.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoredBlob(BlobId BlobId, ObjectId? Object, Epoch EndEpoch);
 
-/// <summary>The gateway answered with an error.</summary>
+/// <summary>Thrown when the gateway responds with an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusRequestException(HttpStatusCode code, string body) : Exception($"The gateway returned {(int)code}: {body}")
 {
-    /// <summary>HTTP status.</summary>
+    /// <summary>The HTTP status code.</summary>
     public HttpStatusCode Code { get; } = code;
 
-    /// <summary>Body of the answer.</summary>
+    /// <summary>The response body.</summary>
     public string Body { get; } = body;
 }
 

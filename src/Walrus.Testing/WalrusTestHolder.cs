@@ -31,7 +31,7 @@ public sealed class WalrusTestHolder
     /// <summary>Sends FROST to another account.</summary>
     public Task PayAsync(Address recipient, ulong amount) => SubmitAsync(new TransferWal(recipient, amount));
 
-    /// <summary>Stakes FROST with a node; returns the position.</summary>
+    /// <summary>Stakes FROST with a node, and returns the id of the stake.</summary>
     public async Task<ObjectId> StakeAsync(WalrusTestNode node, ulong amount)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -39,7 +39,7 @@ public sealed class WalrusTestHolder
         return effects.Created.Single();
     }
 
-    /// <summary>Asks to withdraw a stake.</summary>
+    /// <summary>Requests the withdrawal of a stake.</summary>
     public Task RequestWithdrawalAsync(ObjectId stake) => SubmitAsync(new RequestWithdrawal(stake));
 
     /// <summary>Withdraws a stake that has been released, with its rewards.</summary>

@@ -23,10 +23,10 @@ public sealed class WalrusTestNode
 
     internal WalrusTestNode(WalrusNetwork network, int index) => (_network, Index) = (network, index);
 
-    /// <summary>Position among the network's nodes; first those of the genesis.</summary>
+    /// <summary>The node's index in the network. The nodes of the genesis come first.</summary>
     public int Index { get; }
 
-    /// <summary>Its disk.</summary>
+    /// <summary>The node's sliver store.</summary>
     public ISliverStore Store => _network.StoreOf(Index);
 
     /// <summary>Stops the node: it refuses connections and signs nothing.</summary>
@@ -35,7 +35,7 @@ public sealed class WalrusTestNode
     /// <summary>Starts the node again. It catches up on what it missed.</summary>
     public Task StartAsync() => Control("start").StartAsync(Index, CancellationToken.None);
 
-    /// <summary>Damages what it stores, or how it answers from now on.</summary>
+    /// <summary>Injects a fault into the node's stored data or its future responses.</summary>
     [OverloadResolutionPriority(1)]
     public Task InjectAsync(NodeFault fault)
     {
@@ -43,9 +43,9 @@ public sealed class WalrusTestNode
         return Control(fault.Name).InjectAsync(Index, fault, CancellationToken.None);
     }
 
-    /// <summary>Makes the node fail until <see cref="HealAsync"/>.</summary>
+    /// <summary>Makes the node fail until <see cref="HealAsync"/> is called.</summary>
     /// <param name="fault">The kind of failure.</param>
-    /// <param name="rate">The share of slivers that rot, or of answers that are wrong or late, from 0 to 1.</param>
+    /// <param name="rate">The fraction of slivers that are corrupted, or of responses that are wrong or slow, from 0 to 1.</param>
     public Task InjectAsync(TestFault fault, double rate = 1)
     {
         if (rate is not (>= 0 and <= 1))
@@ -64,7 +64,7 @@ public sealed class WalrusTestNode
         Task SeededAsync(NodeFaultKind kind) => InjectAsync(new NodeFault(kind, rate, _network.DrawSeed()));
     }
 
-    /// <summary>Ends all faults of the node and starts it. It repairs damaged slivers as it finds them.</summary>
+    /// <summary>Clears all of the node's faults and starts it. The node repairs damaged slivers as it finds them.</summary>
     public async Task HealAsync()
     {
         _network.Memory?.SetPartitioned(WalrusNetwork.UrlOf(Index), false);
@@ -73,22 +73,22 @@ public sealed class WalrusTestNode
         await controls.InjectAsync(Index, new NodeFault(NodeFaultKind.None), CancellationToken.None);
     }
 
-    /// <summary>Services of the silo that hosts it.</summary>
+    /// <summary>The services of the silo that hosts the node.</summary>
     public IServiceProvider Services => _network.ServicesOfNode(Index);
 
-    /// <summary>Its own report of its state.</summary>
+    /// <summary>Returns the node's report of its own state.</summary>
     public Task<NodeReport> ReportAsync() =>
         _network.ServicesOfNode(Index).GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>($"node-{Index}").ReportAsync();
 
-    /// <summary>Its operator's name for it.</summary>
+    /// <summary>The name that the operator gave the node.</summary>
     public string Name => NetworkFounder.NodeName(Index);
 
-    /// <summary>The node on the ledger.</summary>
-    /// <exception cref="InvalidOperationException">It has not registered.</exception>
+    /// <summary>The node's id on the ledger.</summary>
+    /// <exception cref="InvalidOperationException">The node has not registered.</exception>
     public ObjectId Id => _network.Ledger.Read(machine => machine.Nodes().FirstOrDefault(node => node.Name == Name))?.Id
         ?? throw new InvalidOperationException($"{Name} is not registered.");
 
-    /// <summary>The shards it has in the current committee.</summary>
+    /// <summary>The number of shards that the node has in the current committee.</summary>
     public int Weight
     {
         get
@@ -114,7 +114,7 @@ public sealed class WalrusTestNode
             votes));
     }
 
-    /// <summary>Changes its votes on prices and capacity.</summary>
+    /// <summary>Changes the node's votes on prices and capacity.</summary>
     public Task VoteAsync(NodeVotes votes) => SubmitAsync(new SetNodeVotes(Id, votes));
 
     /// <summary>Stops accepting stake.</summary>

@@ -12,23 +12,23 @@ namespace Walrus.Testing;
 [Flags]
 public enum OperatorFaults
 {
-    /// <summary>They are honest.</summary>
+    /// <summary>The nodes are honest.</summary>
     None = 0,
 
-    /// <summary>They date their blocks 30 seconds ahead.</summary>
+    /// <summary>The nodes timestamp their blocks 30 seconds in the future.</summary>
     DatesAhead = 1,
 
-    /// <summary>They date their blocks as far behind as the others still accept.</summary>
+    /// <summary>The nodes timestamp their blocks as far in the past as the other nodes accept.</summary>
     DatesBehind = 2,
 
-    /// <summary>They propose blocks that do not execute.</summary>
+    /// <summary>The nodes propose invalid blocks.</summary>
     ProposesInvalidBlocks = 4,
 
-    /// <summary>They sign a second, conflicting vote with each one.</summary>
+    /// <summary>The nodes sign a second, conflicting vote along with each vote.</summary>
     VotesTwice = 8,
 }
 
-/// <summary>An independent operator of a test network. Its disks outlast a stop.</summary>
+/// <summary>An independent operator of a test network. Its data survives a restart.</summary>
 public sealed class WalrusTestOperator
 {
     private readonly WalrusNetwork _network;
@@ -39,16 +39,16 @@ public sealed class WalrusTestOperator
         (Transport, Time) = (new OperatorTransport(network, this, shared), new WrongClock(this));
     }
 
-    /// <summary>Its number, which is also that of its silo.</summary>
+    /// <summary>The operator's index, which is also the number of its silo.</summary>
     public int Index { get; }
 
     /// <summary>The ledger as this operator sees it.</summary>
     public LedgerReplica Ledger => _network.Services(Index).GetRequiredService<LedgerReplica>();
 
-    /// <summary>Whether it is cut off from all other operators, in both directions.</summary>
+    /// <summary>Whether the operator is cut off from all other operators, in both directions.</summary>
     public bool IsCutOff { get; set; }
 
-    /// <summary>The time that the network adds to each of its requests to another operator, half in each direction.</summary>
+    /// <summary>The latency added to each of this operator's requests to another operator, half in each direction.</summary>
     internal TimeSpan RoundTrip { get; set; }
 
     internal OperatorFaults Faults { get; private set; }
@@ -65,24 +65,24 @@ public sealed class WalrusTestOperator
 
     internal TimeProvider Time { get; }
 
-    /// <summary>An HTTP client of this operator's gateway. The caller disposes it.</summary>
+    /// <summary>Creates an HTTP client for this operator's gateway. The caller must dispose it.</summary>
     public HttpClient CreateHttpClient() =>
         new(new RoutingHandler(_ => _network.CreateGatewayHandler(Index))) { BaseAddress = new Uri("http://localhost") };
 
-    /// <summary>Kills its process, as a crash would.</summary>
+    /// <summary>Kills the operator's process, as a crash would.</summary>
     public Task StopAsync() => _network.StopOperatorAsync(Index);
 
-    /// <summary>Starts it again. It catches up from the others.</summary>
+    /// <summary>Restarts the operator, which then catches up from the others.</summary>
     public Task StartAsync() => _network.StartOperatorAsync(Index);
 
-    /// <summary>Replaces the faults of its nodes.</summary>
+    /// <summary>Sets the faults of the operator's nodes, replacing any previous faults.</summary>
     public void Corrupt(OperatorFaults faults)
     {
         _network.Record($"operator {Index} {faults}");
         Faults = faults;
     }
 
-    /// <summary>Has its blocks omit the transactions that other operators forward for an account.</summary>
+    /// <summary>Makes the operator's blocks omit the transactions that other operators forward for an account.</summary>
     public void Censor(string address)
     {
         _network.Record($"operator {Index} censors {address}");
