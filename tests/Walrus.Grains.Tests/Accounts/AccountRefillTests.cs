@@ -74,7 +74,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
         Assert.Equal(1000ul, BalanceInWal);
     }
 
-    /// <summary>A refill without any memory, as after a restart.</summary>
+    /// <summary>Creates a refill with no cached state, as after a restart.</summary>
     private AccountRefill Start(int silo = 0, int? cap = null)
     {
         SpendingParts parts = new() { Treasury = _network.Keys.Account(NetworkFounder.TreasuryAccount), RefillWalPerYear = cap };

@@ -77,7 +77,7 @@ public sealed class FeeBudgetTests
         Assert.NotNull(_budget.TryOffer(registration, MaxDelay));
     }
 
-    /// <summary>The ledger's price rule with its default target, and a client that would send 16 stores a second.</summary>
+    /// <summary>Simulates the ledger's pricing rule with its default target, and a client that tries to store 16 blobs a second.</summary>
     [Fact]
     public void A_bulk_upload_slows_to_the_ledgers_target_and_stays_cheap()
     {

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Accounts;
 
-/// <summary>Operators that charge fees, with the default targets and the default budget.</summary>
+/// <summary>Tests fee limits on a network that charges fees, with the default targets and the default budget.</summary>
 public sealed class FeeLimitTests : IAsyncLifetime
 {
     private const ulong Wal = SpendingParts.Wal, Bucket = 25 * Wal;
@@ -42,7 +42,7 @@ public sealed class FeeLimitTests : IAsyncLifetime
         await RaiseStoreFeeAsync(3 * Wal / 2);
         ulong before = Balance;
 
-        // Its long name makes the second transaction cost eleven times as much as the first.
+        // The long file name makes the second transaction cost eleven times as much as the first.
         Task<HttpResponseMessage> named = PutAsync(length: 500, name: new string('n', 8000));
         await Until("the named blob is registered", () => Balance < before);
         HttpResponseMessage response;
@@ -55,7 +55,7 @@ public sealed class FeeLimitTests : IAsyncLifetime
         foreach (HttpResponseMessage refused in (HttpResponseMessage[])[response, await named])
             Assert.Equal((HttpStatusCode.TooManyRequests, "5"), (refused.StatusCode, $"{refused.Headers.RetryAfter}"));
 
-        // Once one has waited in vain, the next is refused without a wait.
+        // After one transaction has timed out, the next is rejected immediately.
         TransactionBuilder expensive = new TransactionBuilder().Add(new SetAttribute(due, "name", new string('n', 50_000)));
         await Assert.ThrowsAsync<LedgerRefusedException>(() => Gateway.SubmitAsync(expensive, Cancel));
         Assert.True(Limit.OfferAsync(Gateway.Address, expensive, isStore: true, Cancel).AsTask().IsFaulted);
@@ -100,7 +100,9 @@ public sealed class FeeLimitTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Each of these transactions aborts, but counts 240 KB of state, which almost doubles the price.</summary>
+    /// <summary>
+    /// Raises the store fee by sending transactions that abort. Each one counts as 240 KB of state, which almost doubles the price.
+    /// </summary>
     private async Task RaiseStoreFeeAsync(ulong fee)
     {
         AccountSubmitter rich = _network.SubmitterOf(_network.Keys.Account(NetworkFounder.DevelopmentAccount));

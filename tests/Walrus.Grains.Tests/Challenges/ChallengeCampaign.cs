@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>Twenty epochs in a row, each with a storage challenge, while clients store and read.</summary>
+/// <summary>Runs twenty consecutive epochs, each with a storage challenge, while clients store and read blobs.</summary>
 [Suite(Suite.Epochs)]
 public sealed class ChallengeCampaign
 {
@@ -50,7 +50,7 @@ public sealed class ChallengeCampaign
         Assert.True(load.Reads > 0 && load.Writes > 0);
     }
 
-    /// <summary>So late that it has no time to recover what it lost.</summary>
+    /// <summary>Wipes a node just before the challenge, so that it has no time to recover its data.</summary>
     private static async Task WipeBeforePauseAsync(WalrusNetwork network)
     {
         ulong pause = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0);
@@ -58,7 +58,10 @@ public sealed class ChallengeCampaign
         await network.Nodes[Wiped].Store.DropAllAsync(Test);
     }
 
-    /// <summary>The challenge has shown the node only a sample of its loss. A wipe that it knows of makes it recover everything.</summary>
+    /// <summary>
+    /// Asserts that the wiped node was not paid, and restores it. The challenge revealed only a sample of the loss, so this injects a wipe
+    /// that the node notices, which makes it recover everything.
+    /// </summary>
     private static async Task RecoverUnpaidAsync(WalrusNetwork network)
     {
         AssertWipedUnpaid(network);

@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>A process that is lost at any moment of a storage challenge, and comes back, costs nobody a reward.</summary>
+/// <summary>Verifies that no node loses its reward when a process crashes and restarts at any point in a storage challenge.</summary>
 public sealed class ChallengeCrashTests
 {
     private static readonly (string When, Func<EpochChallenge, bool> IsReached)[] Moments =

@@ -29,7 +29,7 @@ public sealed class EpochChallengeTests
         Assert.True(first.Applied);
         Assert.All(first.Members, static member => Assert.Empty(member.Unproven));
 
-        // A minute before the pause: later than that, nothing can be recovered.
+        // Wipe the node a minute before reads are paused. After that, it cannot recover anything.
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(44), Test);
         await network.Nodes[3].Store.DropAllAsync(Test);
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(14), Test);
@@ -67,7 +67,7 @@ public sealed class EpochChallengeTests
         Task advancing = network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("the round has its nonces", () => network.Ledger.Read(static machine => machine.RunningRound?.Nonces.Count == 4));
         ClockReading waiting = network.Clock.Read();
-        // Longer than the clock waits for another process.
+        // This is longer than the clock would wait for another process.
         await Assert.ThrowsAsync<TimeoutException>(() => advancing.WaitAsync(TimeSpan.FromSeconds(7), Test));
         Assert.Equal(waiting, network.Clock.Read());
 
@@ -107,7 +107,7 @@ public sealed class EpochChallengeTests
         network.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", "a-token-of-this-test");
         StoredBlob blob = (await NodeWatch.StoreAsync(network, 40_000))[0];
         Assert.Equal((1, 0, 0), await RehearseAsync(network, 2));
-        // Peers that are away cannot help it to recover.
+        // Stop the peers, so that the node cannot recover from them.
         await Task.WhenAll(new[] { 0, 1, 3 }.Select(index => network.Nodes[index].StopAsync()));
         await network.Nodes[2].InjectAsync(new NodeFault(NodeFaultKind.DropSlivers));
         Assert.Empty(network.Nodes[2].Store.ListSlivers(blob.BlobId));
@@ -126,7 +126,7 @@ public sealed class EpochChallengeTests
             report.RootElement.GetProperty("lacking").GetArrayLength());
     }
 
-    /// <summary>The gateway shows what there is to know before the epoch ends, and anybody can check it.</summary>
+    /// <summary>Downloads the challenge's transcript from the gateway before the epoch ends, and audits it.</summary>
     private static async Task<ChallengeAuditReport> AuditAsync(WalrusNetwork network)
     {
         await using Stream json =

@@ -16,9 +16,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>
-/// Nodes prove that they hold blobs of which the ledger has no object of their own: those in storage pools, and shared ones.
-/// </summary>
+/// <summary>Tests storage challenges for blobs that have no ledger object of their own: pooled blobs and shared blobs.</summary>
 public sealed class PooledChallengeTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

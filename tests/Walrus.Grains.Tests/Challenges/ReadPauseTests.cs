@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>The network's clock stands still in these tests, so a pause with a later clock sees a silent ledger.</summary>
+/// <summary>The network's clock is frozen in these tests, so a read pause with a later clock sees a stalled ledger.</summary>
 public sealed class ReadPauseTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -25,14 +25,14 @@ public sealed class ReadPauseTests
         await MoveToAsync(network, schedule.PauseMs(0) - 60_000);
         Assert.Equal(once, instants.Select(instant => PauseAt(network, instant, new FakeTimeProvider()).IsOn));
 
-        // A read that waits is released by the clock, without a block.
+        // A waiting read is released on a deadline, without a new block.
         FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeMilliseconds((long)over - 100));
         Task read = new ReadPause(network.Ledger, new NetworkClock(time)).WaitAsync(blob, Test).AsTask();
         Assert.False(read.IsCompleted);
         time.Advance(TimeSpan.FromSeconds(1));
         await read;
 
-        // The ledger falls silent in the middle of a round.
+        // The ledger stalls in the middle of a round.
         await MoveToAsync(network, schedule.PauseMs(0));
         Assert.NotNull(network.Ledger.Read(static machine => machine.RunningRound));
         Assert.Equal(once[1..], instants[1..].Select(instant => PauseAt(network, instant, new FakeTimeProvider()).IsOn));

@@ -3,15 +3,15 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>What the ledger made of the storage challenges.</summary>
+/// <summary>Reads the ledger's settlements of storage challenges.</summary>
 internal static class Settlements
 {
-    /// <summary>Those that the ledger still keeps the events of, oldest first.</summary>
+    /// <summary>Returns the settlements whose events the ledger still has, oldest first.</summary>
     public static IEnumerable<ChallengeSettled> Of(WalrusNetwork network) =>
         network.Ledger.Read(static machine => machine.Events(machine.FirstRetainedEvent, int.MaxValue))
             .Select(static entry => entry.Body).OfType<ChallengeSettled>();
 
-    /// <summary>The last one paid every shard.</summary>
+    /// <summary>Asserts that the last settlement paid every shard.</summary>
     public static void AssertAllProven(WalrusNetwork network, string when)
     {
         ChallengeSettled settled = Of(network).Last();

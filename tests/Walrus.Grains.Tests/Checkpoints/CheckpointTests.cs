@@ -30,7 +30,7 @@ public sealed class CheckpointTests
         Assert.Equal(new Epoch(2), verifier.RequireCertified(early, brief.BlobId).Statement.CertifiedUntil);
 
         await network.Clock.AdvanceEpochsAsync(2);
-        // Right after a change of epoch the hand-over is still being signed: a proof waits for it.
+        // Right after an epoch change, the hand-over is still being signed, so the proof waits for it.
         AvailabilityProof proof = await prover.ProveAsync(lasting.BlobId, new Epoch(1));
         VerifiedAvailability verified = verifier.RequireCertified(proof, lasting.BlobId);
         Assert.Equal(2, proof.Handovers.Length);
@@ -76,7 +76,7 @@ public sealed class CheckpointTests
         ICheckpointGrain grain = network.Services(0).GetRequiredService<IGrainFactory>().GetGrain<ICheckpointGrain>(0);
         Checkpoint checkpoint = await CertifyHeadAsync(network, grain);
         Assert.Equal(network.Ledger.Headers.Find(checkpoint.Header.Height), checkpoint.Header);
-        // A block that is not there is not waited for beyond the patience, and not signed.
+        // A request for a block that does not exist times out without a signature.
         Assert.Null(await grain.CertifyAsync(checkpoint.Header.Height + 1_000_000));
     }
 

@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Checkpoints;
 
-/// <summary>One run of a process that follows the ledger of a network, with the data folder that its runs share.</summary>
+/// <summary>One run of a process that follows a network's ledger. Successive runs share a data folder.</summary>
 internal sealed class FollowingProcess : IAsyncDisposable
 {
     private CheckpointKeeper? _keeper;
@@ -45,7 +45,7 @@ internal sealed class FollowingProcess : IAsyncDisposable
         return process;
     }
 
-    /// <summary>Begins to keep signatures.</summary>
+    /// <summary>Starts collecting checkpoints and hand-overs.</summary>
     public async Task<CheckpointKeeper> KeepAsync(ICheckpointSource source)
     {
         _keeper = new CheckpointKeeper(Replica, Founding, Store, Guard, source, Clock, NullLogger<CheckpointKeeper>.Instance);
@@ -55,7 +55,7 @@ internal sealed class FollowingProcess : IAsyncDisposable
 
     public Task SettleAsync() => Until("no change of epoch is open", () => Replica.Headers.OpenTurns().Count == 0);
 
-    /// <summary>Stops as a process does: with a last snapshot.</summary>
+    /// <summary>Stops gracefully and writes a final snapshot, like a real process.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_keeper is not null)

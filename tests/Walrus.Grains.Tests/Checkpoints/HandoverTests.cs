@@ -49,7 +49,7 @@ public sealed class HandoverTests
             await first.SettleAsync();
         }
 
-        // The folder of the signatures is gone.
+        // Simulate the loss of the signatures folder.
         await using FollowingProcess second = await FollowingProcess.StartAsync(network, snapshots, new MemoryCheckpointStore());
         Assert.Equal(Ended, second.Replica.Headers.OpenTurns().Select(static turn => turn.Header.Epoch));
         Assert.Equal(second.Replica.Position, second.Replica.Executed);

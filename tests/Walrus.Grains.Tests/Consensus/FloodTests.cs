@@ -17,7 +17,7 @@ using Walrus.Node.Http;
 
 namespace Walrus.Grains.Tests.Consensus;
 
-/// <summary>What a flood may cost one simulated operator.</summary>
+/// <summary>Tests that a flood of requests has a bounded cost for one simulated operator.</summary>
 public sealed class FloodTests : IDisposable
 {
     private const int StrangersAtOnce = 512;
@@ -67,7 +67,7 @@ public sealed class FloodTests : IDisposable
         for (int poll = 0; poll < 32; poll++)
             Assert.Equal(200, await PollAsync("192.0.2.1"));
 
-        // Four more are due within 100 ms.
+        // The rate limit allows four more requests within 100 ms.
         Task<int>[] flood = [.. Enumerable.Range(0, 100).Select(_ => PollAsync("192.0.2.1"))];
         await Until("the rest are refused", () => flood.Count(static poll => poll is { IsCompleted: true, Result: 429 }) == 96);
         Assert.Equal(200, await PollAsync("192.0.2.2"));
@@ -176,7 +176,7 @@ public sealed class FloodTests : IDisposable
     private SignedTransaction Burn(int stranger, int nonce) => new TransactionBuilder().Add(new BurnWal(1))
         .Sign(NetworkId.Of(_world.Genesis), Cast.Stranger(stranger), (ulong)nonce, new Epoch(2));
 
-    /// <summary>The victim's routes, on a clock that stands still.</summary>
+    /// <summary>Serves the victim's consensus routes with a frozen clock.</summary>
     private async Task<WebApplication> ServeAsync(FakeTimeProvider? time = null)
     {
         time ??= new();

@@ -2,7 +2,9 @@ using Walrus.Grains.Consensus;
 
 namespace Walrus.Grains.Tests.Consensus;
 
-/// <summary>Four members with 25 shards each. A negative height stands for a member that has lost its signing record.</summary>
+/// <summary>
+/// The tests use four members with 25 shards each. A negative height represents a member that has lost its signing record.
+/// </summary>
 public sealed class HeightClaimsTests
 {
     [Theory]

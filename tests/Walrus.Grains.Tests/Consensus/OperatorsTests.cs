@@ -24,7 +24,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Consensus;
 
-/// <summary>Four operators with 4, 3, 3 and 3 shards. Any one may fail, and two halt the ledger.</summary>
+/// <summary>
+/// The tests use four operators with 4, 3, 3 and 3 shards. The ledger survives the loss of any one, and halts if two fail.
+/// </summary>
 public sealed class OperatorsTests
 {
     private static readonly WalrusNetworkOptions Four = new() { Nodes = 4, Shards = 13, Operators = 4 };
@@ -51,7 +53,7 @@ public sealed class OperatorsTests
         Assert.Equal(2, second.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(item => item.Body is BlobRegistered)));
         Assert.Equal("after", await ReadAsync(second, after));
 
-        // Two operators can rule out that a block was decided without them. One cannot.
+        // Two operators together can rule out that a block was decided without them, but a single operator cannot.
         BlobId unknown = new(new byte[32]);
         await Until("the blob is not found", async () => await AskAsync(second, $"/v1/blobs/{unknown}") == HttpStatusCode.NotFound);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(third, $"/v1/blobs/{unknown}"));
@@ -80,7 +82,7 @@ public sealed class OperatorsTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         string blob = await StoreAsync(network.Operators[0], "paid for");
-        // The faulty one has the turn, unless that is the first operator, whose gateway moves the clock.
+        // Corrupt the current proposer, unless it is the first operator, whose gateway advances the clock.
         WalrusTestOperator faulty = network.Operators[Math.Max(1, Status(network, network.Operators[0]).Proposer[^1] - '0')];
         faulty.Censor(network.Services(0).GetRequiredService<ProcessAccount>().Account.Address.ToString());
         faulty.Corrupt(faults);
@@ -107,7 +109,7 @@ public sealed class OperatorsTests
                 static active => active.Problem.Name == "double_vote")));
     }
 
-    /// <summary>In an epoch of four minutes, a round has 2.4 seconds to open, and the wait for a proposer takes two.</summary>
+    /// <summary>In a four-minute epoch, a round has 2.4 seconds to open, and the proposer timeout is two seconds.</summary>
     [Fact]
     [Suite(Suite.Operators)]
     public async Task A_challenge_opens_although_the_next_proposer_is_down()
@@ -208,7 +210,7 @@ public sealed class OperatorsTests
         Assert.True(contact.IsConfirmed);
         Assert.True(members.Answers > members.EarlyAnswers);
 
-        // The pauses double up to 200 ms. Each round also waits 700 ms for a quorum.
+        // The delays double up to 200 ms. Each round also waits 700 ms for a quorum.
         Assert.Equal([10, 20, 40, 80, 160, 200, 700], time.WaitsMs.Distinct().Order());
     }
 
@@ -280,7 +282,7 @@ public sealed class OperatorsTests
         }
     }
 
-    /// <summary>The first answers about health say that the member does not vote yet.</summary>
+    /// <summary>Rewrites the first health responses to say that the member is not voting yet.</summary>
     private sealed class StartingMembers(IStorageNodeConnector inner) : IStorageNodeConnector
     {
         private int _answers;

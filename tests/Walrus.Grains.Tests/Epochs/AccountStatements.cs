@@ -10,7 +10,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>Accounts as somebody sees them who knows only the genesis, the costs of transactions and the events.</summary>
+/// <summary>Computes account balances from only the genesis, the transaction costs and the events.</summary>
 internal sealed class AccountStatements
 {
     private readonly Dictionary<Address, ulong> _balances;
@@ -19,7 +19,7 @@ internal sealed class AccountStatements
         _balances = genesis.Accounts.ToDictionary(static account => account.Address, static account => account.Balance);
 
     /// <summary>
-    /// Executes a journal again on a ledger of its own. After every block each account must have what its entries add up to, and every
+    /// Replays a journal on a separate ledger. After every block, each account's balance must match the sum of its entries, and every
     /// invariant must hold.
     /// </summary>
     public static async Task<LedgerMachine> CheckAsync(ILedgerJournal journal, LedgerMachine machine)

@@ -16,7 +16,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>A process whose clock is ahead takes its steps too early. Each one aborts, which makes a block.</summary>
+/// <summary>A process whose clock is ahead submits its steps too early. Each attempt aborts, which produces a block.</summary>
 public sealed class EarlyClockTests
 {
     private static readonly WalrusNetworkOptions WithFollower = new() { Nodes = 4, Operators = 2, StartsWithOneOrderer = true };
@@ -78,11 +78,11 @@ public sealed class EarlyClockTests
     {
         await network.Operators[1].Ledger.WaitForPositionAsync(network.Ledger.Position, Cancel);
         network.Services(1).GetRequiredService<NetworkClock>().RaiseOffset(offset);
-        // A driver that was just setting its timer has missed the leap. A block wakes it.
+        // A driver that was setting its timer may have missed the clock jump, so wake it with a block.
         await network.Holder.PayAsync(network.Holder.Address, 1);
     }
 
-    /// <summary>The transactions of an account within two seconds. A slow machine only lowers the count.</summary>
+    /// <summary>Counts the transactions that an account sends within two seconds. A slow machine can only lower the count.</summary>
     private static async Task<int> CountAttemptsAsync(WalrusNetwork network, Address account)
     {
         long started = Stopwatch.GetTimestamp();

@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>The steps of an epoch happen once each, whoever drives them and whatever is lost on the way.</summary>
+/// <summary>Verifies that each step of an epoch happens exactly once, despite racing drivers and lost silos.</summary>
 public sealed class EpochStepsTests
 {
     private static readonly TimeSpan Half = TimeSpan.FromMinutes(30);
@@ -27,18 +27,18 @@ public sealed class EpochStepsTests
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });
         StoredBlob stored = await network.Client.StoreAsync(Content.Of(victim, 9_000), epochs: 20);
 
-        // Lost in the open epoch: the voting ends without it.
+        // Kill the silo while the epoch is open. Voting ends without it.
         await network.KillSiloAsync(victim);
         await network.Clock.AdvanceAsync(Half + TimeSpan.FromSeconds(1));
         Assert.Equal(EpochPhaseKind.NextSelected, Phase(network));
         await network.RestartSiloAsync(victim);
 
-        // Lost between selection and change.
+        // Kill the silo between the committee selection and the epoch change.
         await network.KillSiloAsync(victim);
         await network.Clock.AdvanceEpochsAsync(1);
         await network.RestartSiloAsync(victim);
 
-        // Lost while the change is under way.
+        // Kill the silo during the epoch change.
         Task change = network.Clock.AdvanceEpochsAsync(1);
         await network.KillSiloAsync(victim);
         await change;
@@ -85,7 +85,7 @@ public sealed class EpochStepsTests
 
     private static EpochPhaseKind Phase(WalrusNetwork network) => network.Ledger.Read(static machine => machine.EpochStatus.Phase.Kind);
 
-    /// <summary>A step of somebody else, which the ledger takes when it is due and refuses otherwise.</summary>
+    /// <summary>Submits a step from another account. The ledger accepts it if it is due, and rejects it otherwise.</summary>
     private static async Task TryAsync(WalrusNetwork network, Command step)
     {
         try

@@ -9,13 +9,13 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>Fifty epochs of a network in which everything moves.</summary>
+/// <summary>Runs a network for fifty epochs while its stake, committee and blobs change.</summary>
 public sealed class FiftyEpochsTests
 {
     private const int Shards = 31, Epochs = 50;
     private const ulong Wal = 1_000_000_000;
 
-    // As much as all nodes of the genesis have together, so that a move shows.
+    // This equals the total stake of the genesis nodes, so that moving it changes the committee.
     private const ulong Share = 100_000_000 * Wal;
 
     private readonly List<Entry> _stored = [];
@@ -44,7 +44,7 @@ public sealed class FiftyEpochsTests
         Assert.Equal(new Epoch(Epochs + 1), network.Clock.Read().Epoch);
         Assert.Equal(3, _joined.Count);
         Assert.NotEmpty(_left);
-        // Members attest also after a quorum has: until all have, the ledger moves.
+        // Members keep attesting after a quorum is reached, so the ledger keeps changing until all of them have.
         await Until(
             "every member has attested",
             () => network.Ledger.Read(static machine =>
@@ -55,7 +55,7 @@ public sealed class FiftyEpochsTests
         Assert.Equal(network.Ledger.Read(static machine => machine.StateHash()), replayed.StateHash());
     }
 
-    /// <summary>Newcomers register one after the other; stake wanders from node to node, some of it leaves; nodes vote.</summary>
+    /// <summary>Registers newcomers one at a time, moves stake between nodes, withdraws some stake, and changes node votes.</summary>
     private async Task MoveStakeAsync(WalrusNetwork network, Queue<ObjectId> staked, int epoch, Random random)
     {
         int known = 10 + Math.Min(3, epoch / 5);
@@ -80,7 +80,7 @@ public sealed class FiftyEpochsTests
         }
         catch (LedgerRefusedException refused) when (refused.Reason == "EWithdrawDirectly")
         {
-            // Its node is in no committee: nothing to wait for.
+            // The node is not in any committee, so the stake can be withdrawn immediately.
             await WithdrawAsync(network, stake);
         }
     }
@@ -92,7 +92,7 @@ public sealed class FiftyEpochsTests
         Assert.True(network.Holder.Balance >= before + Share, "a staker never loses principal");
     }
 
-    /// <summary>A blob is stored in every epoch; some are extended later and some deleted, the others expire.</summary>
+    /// <summary>Stores a blob in every epoch. Some blobs are later extended or deleted, and the others expire.</summary>
     private async Task ChangeBlobsAsync(WalrusNetwork network, int epoch)
     {
         byte[] bytes = Content.Of(epoch, 500 * epoch);
@@ -133,7 +133,7 @@ public sealed class FiftyEpochsTests
         }
     }
 
-    /// <summary>What has not ended reads back; what has is gone.</summary>
+    /// <summary>Asserts that a sample of the live blobs can be read, and that expired blobs are no longer certified.</summary>
     private async Task ReadSomeAsync(WalrusNetwork network, Random random)
     {
         Epoch now = network.Clock.Read().Epoch;

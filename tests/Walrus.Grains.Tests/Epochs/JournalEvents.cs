@@ -10,7 +10,7 @@ namespace Walrus.Grains.Tests.Epochs;
 
 internal static class JournalEvents
 {
-    /// <summary>Everything that transactions did in a network so far, found by executing its journal again.</summary>
+    /// <summary>Replays a network's journal, and returns the events of all its transactions.</summary>
     public static async Task<List<EventBody>> ReadAsync(WalrusNetwork network)
     {
         List<EventBody> events = [];

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>A network whose shards take too long to move (control plane 4.4).</summary>
+/// <summary>Tests a network whose shard transfers take too long (control plane 4.4).</summary>
 public sealed class OverdueSyncTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -21,7 +21,7 @@ public sealed class OverdueSyncTests
         await PassAsync(network, Hour);
         await SyncEndsAsync(network);
 
-        // The silent nodes are still away, so the next sync needs the same help.
+        // The stopped nodes are still down, so the next sync must also be forced.
         await network.Clock.AdvanceAsync(Hour);
         Assert.Equal(new Epoch(3), Status(network).Epoch);
         await AttestedAsync(network, 5);
@@ -52,7 +52,7 @@ public sealed class OverdueSyncTests
         Assert.InRange(raised.Count, 3, 4);
     }
 
-    /// <summary>A network in the sync of epoch 2, where some of ten nodes are silent and the others have attested.</summary>
+    /// <summary>Starts a network of ten nodes in the sync phase of epoch 2. Some nodes are stopped, and the others have attested.</summary>
     private static async Task<WalrusNetwork> StartSyncAsync(int silent, ulong seed)
     {
         WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Epoch = Hour, Seed = seed });
@@ -70,10 +70,10 @@ public sealed class OverdueSyncTests
     private static Task SyncEndsAsync(WalrusNetwork network) =>
         Until("the sync has ended", () => Status(network).Phase.Kind == EpochPhaseKind.ChangeDone);
 
-    /// <summary>Lets time pass, whatever the epoch waits for.</summary>
+    /// <summary>Advances the clock without waiting for the epoch's steps.</summary>
     private static async Task PassAsync(WalrusNetwork network, TimeSpan time)
     {
-        // An epoch's grain that starts after the leap gives the nodes another minute, which never passes on this clock.
+        // Wake the grain first. If it activated after the jump, it would add a grace minute that never elapses on this clock.
         await WakeAsync(network);
         await network.Ledger.WaitForPositionAsync(await network.Services(0).GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(time));
     }

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>Every epoch pays its subsidies (control plane 2.9).</summary>
+/// <summary>Verifies that subsidies are paid in every epoch (control plane 2.9).</summary>
 public sealed class SubsidyTests
 {
     private const ulong Seed = 68;

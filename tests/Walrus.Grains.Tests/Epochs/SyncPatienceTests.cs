@@ -14,7 +14,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>How long a process waits for nodes to attest before it raises the alarm, on a ledger without nodes.</summary>
+/// <summary>Tests how long a process waits for nodes to attest before it raises the alarm. The ledger has no running nodes.</summary>
 public sealed class SyncPatienceTests : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -55,7 +55,7 @@ public sealed class SyncPatienceTests : IAsyncLifetime
         await sync.RaiseAsync();
         Assert.Equal(begin + 2 * Hour, sync.FindDue());
 
-        // More nodes make it due at once, and then there is nothing more to wait for.
+        // Another attestation makes the alarm due immediately, and a quorum ends the sync.
         await AttestAsync(0);
         Assert.Equal(begin + Hour, sync.FindDue());
         await AttestAsync(1, 2);

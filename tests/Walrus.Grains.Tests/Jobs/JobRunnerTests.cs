@@ -117,7 +117,7 @@ public sealed class JobRunnerTests : IDisposable
     {
         private readonly Channel<double> _pauses = Channel.CreateUnbounded<double>();
 
-        /// <summary>Waits until the runner pauses, and returns for how many seconds.</summary>
+        /// <summary>Waits until the runner starts a delay, and returns its length in seconds.</summary>
         public ValueTask<double> NextPauseAsync() => _pauses.Reader.ReadAsync(Cancel);
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

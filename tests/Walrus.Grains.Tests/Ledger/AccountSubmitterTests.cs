@@ -25,7 +25,7 @@ public sealed class AccountSubmitterTests
     public async Task A_transaction_that_is_lost_keeps_none_of_those_behind_it_from_the_ledger()
     {
         await using Ledger ledger = await Ledger.StartAsync();
-        // Those behind it are refused when it has not come in time; only then whoever sent it hears that it is lost.
+        // The first sender learns that its transaction was lost only after all later transactions have been rejected.
         TaskCompletionSource refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
         int calls = 0, refusals = 0;
         ledger.Orderer.Submit = async submission =>
@@ -202,7 +202,7 @@ public sealed class AccountSubmitterTests
         public Task ReleaseNonceAsync(ulong nonce) => throw new TimeoutException();
     }
 
-    /// <summary>An orderer in memory, and a way to it that loses what the test wants.</summary>
+    /// <summary>An in-memory orderer, and a connection to it that lets the test drop calls.</summary>
     private sealed class Ledger : IAsyncDisposable
     {
         private readonly MemoryLedgerJournal _journal = new();

@@ -21,7 +21,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>A ledger to which nobody sends anything still tells the nodes where a storage challenge stands.</summary>
+/// <summary>Verifies that an idle ledger still produces the blocks that tell nodes the state of a storage challenge.</summary>
 public sealed class ChallengeBlockTests : IAsyncLifetime
 {
     private const int Nodes = 4;
@@ -82,7 +82,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         return new TransactionBuilder().Add(reveal).Sign(network, account, nonce: 1, expiry);
     }
 
-    /// <summary>What a node that has held a step for a second says to a block of round 0.</summary>
+    /// <summary>Returns whether a node that has held a step for one second considers a round 0 block fair.</summary>
     private bool IsFair(SignedTransaction held, SignedTransaction[] proposed)
     {
         FakeTimeProvider time = new();
@@ -100,7 +100,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         return height.IsFair(candidate);
     }
 
-    /// <summary>Returns when the round's pause began.</summary>
+    /// <summary>Advances to a running round, and returns the time when its read pause began.</summary>
     private async Task<ulong> ReachRoundAsync()
     {
         await StoreAsync();
@@ -122,7 +122,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
             await moved.WaitAsync(TimeSpan.FromSeconds(25), Cancel);
     }
 
-    /// <summary>A certified blob, without which there is nothing to ask for.</summary>
+    /// <summary>Certifies a blob, because a challenge needs at least one blob to sample.</summary>
     private async Task StoreAsync()
     {
         Bytes32 root = new(Enumerable.Repeat((byte)1, Bytes32.Length).ToArray());

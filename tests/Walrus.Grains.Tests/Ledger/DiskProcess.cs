@@ -16,7 +16,7 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>What outlives a <see cref="DiskProcess"/>.</summary>
+/// <summary>The storage that outlives a <see cref="DiskProcess"/>.</summary>
 internal sealed record LedgerDisks(string State)
 {
     public MemoryDevice Journal { get; init; } = new();
@@ -56,7 +56,7 @@ internal sealed class DiskProcess : IAsyncDisposable
             Replica.UseStore(State);
     }
 
-    /// <summary>What a power failure would leave.</summary>
+    /// <summary>The data that would survive a power failure.</summary>
     public LedgerDisks Synced { get; }
 
     public LedgerFounding Founding { get; }

@@ -43,7 +43,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
         Assert.Equal(20ul, await BalanceAsync(receiver, replies.Max(static reply => reply.Head)));
     }
 
-    /// <summary>An answer that does not come is not waited for as long as an early nonce is: with it, others wait.</summary>
+    /// <summary>A call must time out before an early nonce does, because other transactions are waiting behind it.</summary>
     [Fact]
     public async Task Whoever_gets_no_answer_hears_so_in_time_to_send_again()
     {
@@ -89,7 +89,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
         Assert.NotNull((await Ledger.SubmitAsync(new LedgerSubmission([]))).Refusal);
     }
 
-    /// <summary>An actor may run in another process than whoever answers its caller.</summary>
+    /// <summary>An actor may run in a different process from the one that responds to the client.</summary>
     [Fact]
     public void That_something_is_unknown_yet_is_understood_in_other_processes()
     {

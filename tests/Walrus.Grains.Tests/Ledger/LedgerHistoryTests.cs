@@ -16,7 +16,9 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>Events of any age can be read, also after starts from snapshots, crashes and failures of the log's device.</summary>
+/// <summary>
+/// Verifies that events of any age can be read, even after starting from a snapshot, a crash, or a failure of the log's device.
+/// </summary>
 public sealed class LedgerHistoryTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -170,7 +172,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
         return new Process(replica, sequencer, log);
     }
 
-    /// <summary>Blocks of one event each.</summary>
+    /// <summary>Orders blocks with one event each.</summary>
     private async Task BurnAsync(Process process, int blocks)
     {
         Ed25519Account account = Keys.Account(NetworkFounder.DevelopmentAccount);

@@ -14,7 +14,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>An orderer whose journal is slow, full, away or somebody else's.</summary>
+/// <summary>Tests an orderer whose journal is slow, full, unreachable or locked by another process.</summary>
 public sealed class LedgerOrderingTests : IAsyncLifetime
 {
     private static readonly KeyRing Keys = new(folder: null, seed: 7);
@@ -139,7 +139,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
                 });
         }
 
-        // The probe's clock stands still now.
+        // The probe's clock no longer advances.
         await using (LedgerOrdering second = Start(probe))
         {
             await Assert.ThrowsAnyAsync<OperationCanceledException>(second.GetHeadAsync);

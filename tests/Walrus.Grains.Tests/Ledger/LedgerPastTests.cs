@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>The past comes out as it was, from the genesis and from snapshots.</summary>
+/// <summary>Verifies that past states are reconstructed exactly, from the genesis and from snapshots.</summary>
 public sealed class LedgerPastTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -55,7 +55,7 @@ public sealed class LedgerPastTests
         return frames;
     }
 
-    /// <summary>A journal of which nobody may read what a snapshot covers.</summary>
+    /// <summary>A journal that throws if the entries covered by the snapshot are read.</summary>
     private sealed class CutJournal(ILedgerJournal journal, long first) : ILedgerJournal
     {
         public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>

@@ -17,7 +17,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>In the orderer's process nodes sign what the journal's bytes give, and not what the orderer says that they give.</summary>
+/// <summary>
+/// Verifies that nodes in the orderer's process sign the result of replaying the journal, not the result that the orderer claims.
+/// </summary>
 public sealed class LedgerReplayTests : IAsyncDisposable
 {
     private readonly KeyRing _keys = new(folder: null, seed: 21);
@@ -79,7 +81,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     {
         await using (LedgerSequencer orderer = await StartAsync())
             await orderer.AdvanceClockAsync(TimeSpan.FromSeconds(1));
-        // Nothing but the genesis can be read by a replay here.
+        // This replay can read only the genesis.
         using LedgerReplay replay = new(_bytes, _founding, _clock);
         using LedgerReplica other = new(_journal, _founding, _clock, replay: replay);
         await other.StartAsync(Cancel);
@@ -99,7 +101,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
             _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
     }
 
-    /// <summary>The header that a node signs at a height, or null if it signs none.</summary>
+    /// <summary>Returns the header that a node signs at a height, or null if it does not sign.</summary>
     private Task<BlockHeader?> SignAsync(ulong height) => SignAsync(height, _replica, _replay);
 
     private async Task<BlockHeader?> SignAsync(ulong height, LedgerReplica replica, LedgerReplay replay)
@@ -136,7 +138,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
         Development = true,
     };
 
-    /// <summary>A journal of which only so many entries can be read, and whose blocks may be others than were written.</summary>
+    /// <summary>A journal that exposes only a limited number of entries, and can return forged blocks.</summary>
     private sealed class CurtainedJournal(ILedgerJournal inner) : ILedgerJournal
     {
         private readonly Lock _lock = new();

@@ -10,7 +10,7 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>A start loads the newest snapshot that holds, and executes what follows it, however long the history is.</summary>
+/// <summary>Verifies that startup loads the newest valid snapshot and replays only the later blocks, however long the history is.</summary>
 public sealed class LedgerSnapshotTests : IAsyncDisposable
 {
     private const int History = 200;
@@ -88,7 +88,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         await replica.CatchUpAsync(Cancel);
         Assert.Equal(damaged, _warnings.Lines.Count);
         Assert.All(_warnings.Lines, static line => Assert.Contains("is damaged", line, StringComparison.Ordinal));
-        // Two entries each: the clock's move and the block.
+        // Each block takes two journal entries: the clock change and the block itself.
         Assert.Equal(damaged == 1 ? 20 : await _journal.GetHeadAsync(Cancel), replica.Executed);
         await RequireAsJournalAsync(replica);
         await replica.StopAsync(Cancel);
@@ -134,7 +134,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     private LedgerReplica Replica(NetworkClock clock, LedgerSnapshotOptions options) =>
         new(_journal, Founding, clock, Store(), options, logger: _warnings);
 
-    /// <summary>Runs an orderer for some blocks, and stops it as a process that ends does.</summary>
+    /// <summary>Runs an orderer for some blocks, and then stops it like an exiting process.</summary>
     private async Task<(Bytes32 Hash, TimeSpan Offset)> RunAsync(int blocks, LedgerSnapshotOptions options, bool stopNeatly = true)
     {
         NetworkClock clock = new(TimeProvider.System, Begin);
@@ -155,7 +155,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         return (hash, clock.Offset);
     }
 
-    /// <summary>Snapshots are written beside the blocks.</summary>
+    /// <summary>Waits for a snapshot, because snapshots are written in the background.</summary>
     private async Task WaitForSnapshotAsync() =>
         await Until("a snapshot is written", async () => (await Store().ListAsync(Cancel)).Count > 0);
 

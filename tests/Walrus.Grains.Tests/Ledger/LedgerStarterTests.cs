@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>A network that nobody uses, whose orderer is gone or frozen.</summary>
+/// <summary>Tests an idle network whose orderer is dead or frozen.</summary>
 public sealed class LedgerStarterTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -19,7 +19,7 @@ public sealed class LedgerWakeUpsTests
         FakeTimeProvider time = new();
         LedgerWakeUps wakeUps = new(network.Services(0).GetRequiredService<LedgerReplica>(), Pause, time);
 
-        // The network's own first blocks may still wake it.
+        // The network's startup blocks may still trigger a wake-up, so retry.
         Task next;
         int attempts = 0;
         do

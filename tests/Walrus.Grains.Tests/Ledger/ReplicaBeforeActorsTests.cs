@@ -19,7 +19,7 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
         using LedgerReplica replica = Replica(fixture.Network.Journal);
         await StartSiloAsync(replica);
         Assert.True(replica.Position >= head);
-        // The host starts it as well, and that changes nothing.
+        // The host also starts the replica, which must have no effect.
         await replica.StartAsync(Test);
         await replica.StopAsync(Test);
     }
@@ -40,7 +40,7 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
         return new LedgerReplica(journal, new LedgerFounding(fixture.Network.Genesis, new BlsAggregateVerifier()), clock);
     }
 
-    /// <summary>Does what is to be done before a silo is active.</summary>
+    /// <summary>Runs the lifecycle stage that precedes a silo becoming active.</summary>
     private static async Task StartSiloAsync(LedgerReplica replica)
     {
         Stages silo = new();

@@ -11,7 +11,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>A start opens the store and replays the tail. A store that cannot be used is rebuilt.</summary>
+/// <summary>Verifies that startup opens the store and replays the end of the journal, and that an unusable store is rebuilt.</summary>
 public sealed class StoredStateTests : IDisposable
 {
     private readonly LedgerDisks _disks = new(Directory.CreateTempSubdirectory("walrus-state-").FullName);
@@ -230,7 +230,7 @@ public sealed class StoredStateTests : IDisposable
         RandomAccess.Write(handle, bytes, offset);
     }
 
-    /// <summary>The worst case: the store's last save has reached the disk, and nothing that was not synced has.</summary>
+    /// <summary>Simulates the worst-case power failure: the store's last save reached the disk, but no unsynced data did.</summary>
     private async Task<(LedgerDisks Disks, Bytes32 Hash)> LosePowerAsync(int blocks)
     {
         await using DiskProcess process = await DiskProcess.StartAsync(_disks);

@@ -15,7 +15,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>A small pool on a ledger whose blocks the test writes.</summary>
+/// <summary>Tests a small pool on a ledger whose blocks are written by the test.</summary>
 public sealed class TransactionPoolTests : IAsyncLifetime
 {
     private static readonly Ed25519Account Ann = Cast.Stranger(0), Bob = Cast.Stranger(1), Eve = Cast.Stranger(2);

@@ -4,7 +4,7 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>What a replica warns of.</summary>
+/// <summary>Captures the warnings that a replica logs.</summary>
 internal sealed class Warnings : ILogger<LedgerReplica>
 {
     private readonly ConcurrentQueue<string> _lines = new();

@@ -15,7 +15,7 @@ public sealed class NetworkFixture : IAsyncLifetime
 
 internal static class Content
 {
-    /// <summary>Reproducible bytes that look like nothing in particular.</summary>
+    /// <summary>Returns reproducible pseudorandom bytes.</summary>
     public static byte[] Of(int seed, int length)
     {
         byte[] bytes = new byte[length];

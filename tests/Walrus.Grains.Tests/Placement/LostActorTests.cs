@@ -37,7 +37,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
         Assert.Equal(1, calls);
     }
 
-    /// <summary>Two silos that do not know each other yet both activate the orderer.</summary>
+    /// <summary>Two silos that have not discovered each other yet can both activate the orderer.</summary>
     [Fact]
     public async Task So_is_that_of_an_orderer_that_found_the_lock_taken_in_another_process()
     {

@@ -9,8 +9,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Tests.Simulation;
 
 /// <summary>
-/// Who takes part in every simulation: four honest operators with 24 of 100 shards each, four members with one shard that never vote, and
-/// strangers who have 1,000 WAL between them. Keys are made once.
+/// The participants in every simulation: four honest operators with 24 of the 100 shards each, four members with one shard that never vote,
+/// and strangers who hold 1,000 WAL in total. Their keys are created once and cached.
 /// </summary>
 internal static class Cast
 {

@@ -9,7 +9,9 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>A clock that jumps from one action to the next. Actions of one moment run in the order of their planning.</summary>
+/// <summary>
+/// A clock that jumps from one scheduled action to the next. Actions with the same time run in the order they were scheduled.
+/// </summary>
 internal sealed class VirtualTime : TimeProvider
 {
     private static readonly DateTimeOffset Begin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -50,7 +52,7 @@ internal sealed class VirtualTime : TimeProvider
 }
 
 /// <summary>
-/// Cheap signatures that add up as BLS signatures do. Each check takes the virtual time of a pairing on a slow processor.
+/// Cheap fake signatures that aggregate like BLS signatures. Each check takes the virtual time of a pairing on a slow processor.
 /// </summary>
 internal sealed class FakeBls : VoteSigner, IAggregateVerifier, IPossessionVerifier
 {
@@ -58,7 +60,7 @@ internal sealed class FakeBls : VoteSigner, IAggregateVerifier, IPossessionVerif
 
     private const int PairingMs = 4;
 
-    /// <summary>The time that all checks so far have taken.</summary>
+    /// <summary>The total virtual time that all checks have taken so far.</summary>
     public long SpentMs { get; private set; }
 
     public override byte[] Sign(BlsSecretKey key, ReadOnlySpan<byte> message) => ToSignature(Mix(HashOf(message), key.PublicKey));
@@ -91,7 +93,7 @@ internal sealed class FakeBls : VoteSigner, IAggregateVerifier, IPossessionVerif
     private static byte[] ToSignature(ulong value) => [.. BitConverter.GetBytes(value), .. new byte[BlsSignature.Length - sizeof(ulong)]];
 }
 
-/// <summary>Meters that end with their process.</summary>
+/// <summary>A meter factory that is disposed with its simulated process.</summary>
 internal sealed class Meters : IMeterFactory
 {
     private readonly Meter _meter = new("Walrus.Simulation");

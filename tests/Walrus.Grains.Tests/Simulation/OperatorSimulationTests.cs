@@ -4,12 +4,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>Each seed plays one of the stories. In all of them, no ledger forks, and every honest payment is made exactly once.</summary>
+/// <summary>
+/// Each seed runs one of the scenarios. In every scenario, the ledger must not fork and each honest payment must be made exactly once.
+/// </summary>
 public sealed class OperatorSimulationTests
 {
     private const int GateSeeds = 100;
 
-    // A round that a silent member should have led, and a second for the payment itself.
+    // Allows for one round with an unresponsive proposer, and a second for the payment itself.
     private const int PaymentMs = 4000;
 
     private static readonly Story[] Stories =
@@ -33,7 +35,7 @@ public sealed class OperatorSimulationTests
             Play(seed);
     }
 
-    /// <summary>WALRUS_SEEDS=FIRST+COUNT runs another range, for example the one seed that failed.</summary>
+    /// <summary>Set WALRUS_SEEDS=FIRST+COUNT to run another range of seeds, such as a single seed that failed.</summary>
     [Fact]
     [Suite(Suite.Simulations)]
     public void Five_thousand_seeds_keep_the_promises()
@@ -43,7 +45,7 @@ public sealed class OperatorSimulationTests
         Parallel.For(range[0], range[0] + range[1], seed => Play(seed));
     }
 
-    /// <summary>The pool, the proposer's budget and the fetcher need no vote.</summary>
+    /// <summary>The protections in the pool, the proposer's budget and the fetcher work without a vote for new rules.</summary>
     [Fact]
     public void The_first_five_stories_hold_under_the_rules_of_release_1_0()
     {
@@ -152,7 +154,9 @@ public sealed class OperatorSimulationTests
         Assert.InRange(BalanceOf(world, Cast.Stranger(1).Address), 0ul, before - 10_000);
     }
 
-    /// <summary>The small members never attest, so they leave. No stake brings them back, and dust gets none of their shards.</summary>
+    /// <summary>
+    /// The small members never attest, so they are removed. Staking does not bring them back, and tiny stakes get none of their shards.
+    /// </summary>
     private static void A_stranger_stakes_with_dust_and_with_absent_members(Simulator world)
     {
         Stranger stranger = new(world);
@@ -189,7 +193,7 @@ public sealed class OperatorSimulationTests
         world.RunUntil("all payments are answered", limitMs, () => !world.Operators.Any(static each => each.IsWaiting));
     }
 
-    /// <summary>Ends all faults but the stranger's, and checks what holds in every story.</summary>
+    /// <summary>Ends all faults except the stranger's attacks, and checks the invariants that apply to every scenario.</summary>
     private static void Finish(Simulator world)
     {
         world.Loss = 0;

@@ -17,7 +17,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>An honest operator with one node. Its disks outlive its processes. Its gateway pays, and drives the epochs.</summary>
+/// <summary>
+/// An honest operator with one node. Its disks outlive its processes, and its gateway makes payments and drives the epochs.
+/// </summary>
 internal sealed class SimulatedOperator
 {
     private const int PollMs = 50, PauseMs = 1000;
@@ -47,12 +49,12 @@ internal sealed class SimulatedOperator
 
     public MemoryDevice Records { get; } = new();
 
-    /// <summary>Null while it is down.</summary>
+    /// <summary>The running process, or null while the operator is down.</summary>
     public SimulatedProcess? Process { get; private set; }
 
     public bool IsCutOff { get; set; }
 
-    /// <summary>Whether its user keeps paying one FROST to <see cref="Payee"/>.</summary>
+    /// <summary>Whether the operator's user keeps paying one FROST to <see cref="Payee"/>.</summary>
     public bool Pays { get; set; }
 
     public Address Payee { get; }
@@ -60,7 +62,9 @@ internal sealed class SimulatedOperator
     /// <summary>How long each payment took, in milliseconds.</summary>
     public List<long> Payments { get; } = [];
 
-    /// <summary>Its requests for decisions that small members let time out.</summary>
+    /// <summary>
+    /// The number of the operator's decision requests that the small members are stalling, and the number that have timed out.
+    /// </summary>
     public (int Running, int Ended) Stalled { get; private set; }
 
     public bool IsWaiting => _gateway.Waiting is TransferWal;
@@ -104,8 +108,8 @@ internal sealed class SimulatedOperator
     }
 
     /// <summary>
-    /// Sends one transaction at a time, as <see cref="Grains.Ledger.AccountSubmitter"/> does: the same bytes again while the outcome is
-    /// unknown, and a new signature after a refusal that may pass.
+    /// Sends one transaction at a time, like <see cref="Grains.Ledger.AccountSubmitter"/>. It resends the same bytes while the outcome is
+    /// unknown, and signs the transaction again after a transient rejection.
     /// </summary>
     private sealed class Sender(Ed25519Account account, VirtualTime time)
     {

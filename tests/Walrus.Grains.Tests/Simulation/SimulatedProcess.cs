@@ -14,8 +14,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Tests.Simulation;
 
 /// <summary>
-/// One run of an operator's process: the product's loop, pool, inbox, fetcher, voters, writer and replica, on the operator's disks.
-/// It has one thread for the loop and one for blocks, and both take virtual time.
+/// One run of an operator's process. It runs the real loop, pool, inbox, fetcher, voters, writer and replica on the operator's disks. It
+/// simulates one thread for the loop and one for blocks, and both consume virtual time.
 /// </summary>
 internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 {
@@ -68,10 +68,12 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public DecisionFetcher Fetcher { get; }
 
-    /// <summary>The longest time for which a turn has kept the loop from votes and timers, apart from taking up a decided block.</summary>
+    /// <summary>
+    /// The longest time that one iteration has blocked votes and timers, excluding iterations that commit a decided block.
+    /// </summary>
     public long LongestTurnMs { get; private set; }
 
-    /// <summary>What the running turn has taken so far. Its messages leave after that.</summary>
+    /// <summary>The time that the current iteration has taken so far. Its messages are sent after this delay.</summary>
     private long TurnSoFarMs => _bls.SpentMs - _turnBeganAt;
 
     public static void Done(Task task)
@@ -88,7 +90,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public T Read<T>(Func<LedgerMachine, T> query) => Replica.Read(query);
 
-    /// <summary>An inbox whose long polls end by this clock.</summary>
+    /// <summary>Creates an inbox whose long polls time out on the given clock.</summary>
     public ConsensusInbox CreateInbox(TimeProvider time) =>
         new(_loop, _events, _voters, Pool, new DecisionArchive(_owner.Journal, Replica, new NetworkClock(time)), Replica);
 
@@ -119,7 +121,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public void NoteHeard(NodeId peer)
     {
-        // The world knows who is down.
+        // The simulator already knows which peers are down.
     }
 
     public void SendMessage(Voter sender, NodeId to, byte[] message) =>

@@ -8,10 +8,12 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>Whole operators on a network that delays and loses messages, in virtual time, from one seed (consensus 10).</summary>
+/// <summary>
+/// Simulates complete operators on a network that delays and drops messages, in virtual time and from one seed (consensus 10).
+/// </summary>
 internal sealed class Simulator : IDisposable
 {
-    /// <summary>Small pools fill quickly.</summary>
+    /// <summary>The pools are small, so that they fill quickly.</summary>
     public static readonly LedgerSequencerOptions Options = new() { QueueLength = 128, EarlyPerAccount = 16 };
 
     private const int FetchTimeoutMs = 5000;
@@ -50,7 +52,7 @@ internal sealed class Simulator : IDisposable
 
     public NodeId IdOf(int member) => Genesis.NodeId(_network, member).ToNodeId();
 
-    /// <summary>Asks the operator that is furthest ahead.</summary>
+    /// <summary>Runs a query on the operator that is furthest ahead.</summary>
     public T Read<T>(Func<LedgerMachine, T> query) => Running.MaxBy(static each => each.Replica.Position)!.Read(query);
 
     public void Run(long durationMs) => Time.RunUntil(Time.NowMs + durationMs);

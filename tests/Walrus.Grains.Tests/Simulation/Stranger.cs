@@ -11,12 +11,14 @@ using Request = Walrus.Consensus.Request;
 
 namespace Walrus.Grains.Tests.Simulation;
 
-/// <summary>What somebody with 1,000 WAL, or with the four small members, can send to every operator.</summary>
+/// <summary>Simulates the attacks that are available to someone who has 1,000 WAL or controls the four small members.</summary>
 internal sealed class Stranger(Simulator world)
 {
     private static readonly NodeVotes Votes = new(StoragePrice: 100, WritePrice: 2000, ReadPrice: 0, NodeCapacity: 1L << 40);
 
-    /// <summary>Keeps the pools full of transactions behind nonce gaps, both forwarded ones and through the gateways.</summary>
+    /// <summary>
+    /// Keeps the pools full of transactions that wait behind nonce gaps, by forwarding them and by submitting them to the gateways.
+    /// </summary>
     public void FloodBehindGaps()
     {
         List<SignedTransaction> forwarded = Early(firstAccount: 0), submitted = Early(firstAccount: 8);
@@ -62,7 +64,7 @@ internal sealed class Stranger(Simulator world)
 
     public void StakeWith(NodeId node) => Forward([Sign(Cast.Stranger(Cast.Strangers - 1), 0, new StakeWal(node.ToObjectId(), Cast.Wal))]);
 
-    /// <summary>The small members claim a high height all the time, and never deliver.</summary>
+    /// <summary>Makes the small members continually claim a high height without ever delivering blocks.</summary>
     public void ClaimHighHeights(SimulatedOperator victim)
     {
         world.SmallMembersStall = true;

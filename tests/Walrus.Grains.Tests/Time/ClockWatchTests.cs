@@ -13,7 +13,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Time;
 
-/// <summary>What a clock that leaps writes into the ledger, and what is said of it.</summary>
+/// <summary>Tests which timestamps are written to the ledger when the clock jumps, and how the jump is reported.</summary>
 public sealed class ClockWatchTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -84,7 +84,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
         Assert.StartsWith(
             "The clock of this machine is 24 hours ahead of the clocks of other storage nodes",
             process.Watch.Trouble, StringComparison.Ordinal);
-        // For the steady clock that is a leap like any other.
+        // Compared with the steady clock, the correction is just another jump.
         _machine.Off = TimeSpan.Zero;
         await process.WatchAsync(62);
         Assert.Null(process.Watch.Trouble);
@@ -125,7 +125,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
     private sealed record Process(
         LeapingMachine Machine, NetworkClock Clock, LedgerReplica Replica, LedgerSequencer Sequencer, ClockWatch Watch) : IAsyncDisposable
     {
-        /// <summary>So many seconds pass, and the clocks are looked at in each.</summary>
+        /// <summary>Advances time by this many seconds, checking the clocks every second.</summary>
         public async Task WatchAsync(int seconds)
         {
             for (int second = 0; second < seconds; second++)
@@ -135,7 +135,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
             }
         }
 
-        /// <summary>Returns the time that a new block carries.</summary>
+        /// <summary>Produces a block and returns its timestamp.</summary>
         public async Task<DateTimeOffset> MakeBlockAsync()
         {
             await Sequencer.AdvanceClockAsync(TimeSpan.FromMilliseconds(1));
@@ -159,7 +159,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
         public Task<long> AdvanceClockAsync(TimeSpan by) => sequencer.AdvanceClockAsync(by);
     }
 
-    /// <summary>The storage nodes of other machines, which answer with their time, or not at all.</summary>
+    /// <summary>Simulates storage nodes on other machines, which either respond with their time or are unreachable.</summary>
     private sealed class OtherMachines(Func<DateTimeOffset>? time) : HttpMessageHandler, IStorageNodeConnector
     {
         public HttpMessageHandler HandlerFor(Uri nodeUrl) => this;

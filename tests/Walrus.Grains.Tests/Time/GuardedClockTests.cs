@@ -6,7 +6,7 @@ public sealed class GuardedClockTests
 {
     private readonly LeapingMachine _machine = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
-    /// <summary>A day and 20 minutes back; a day and ten years ahead.</summary>
+    /// <summary>Clock jumps in hours: back by a day, back by 20 minutes, forward by a day and forward by ten years.</summary>
     public static TheoryData<double> Leaps => [-24, -1.0 / 3, 24, 10 * 365 * 24];
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class GuardedClockTests
         _machine.Off = TimeSpan.FromHours(-3);
         Assert.False(clock.Check());
         Assert.False(CheckAfter(clock, TimeSpan.FromSeconds(59)));
-        // Another leap begins the minute again.
+        // Another jump restarts the probation period.
         _machine.Off = TimeSpan.FromHours(5);
         Assert.False(CheckAfter(clock, TimeSpan.FromSeconds(1)));
         Assert.True(CheckAfter(clock, GuardedClock.Probation));

@@ -1,14 +1,14 @@
 namespace Walrus.Grains.Tests.Time;
 
-/// <summary>The clocks of a machine: time passes when a test says so, and the wall clock may be wrong.</summary>
+/// <summary>Simulates a machine's clocks. Time passes only when the test advances it, and the wall clock can be wrong.</summary>
 internal sealed class LeapingMachine(DateTimeOffset start) : TimeProvider
 {
     private long _elapsed;
 
-    /// <summary>How wrong the wall clock is.</summary>
+    /// <summary>The error of the wall clock.</summary>
     public TimeSpan Off { get; set; }
 
-    /// <summary>The right time.</summary>
+    /// <summary>The correct time.</summary>
     public DateTimeOffset Now => start + TimeSpan.FromTicks(_elapsed);
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -17,6 +17,6 @@ internal sealed class LeapingMachine(DateTimeOffset start) : TimeProvider
 
     public override long GetTimestamp() => Interlocked.Read(ref _elapsed);
 
-    /// <summary>Time passes.</summary>
+    /// <summary>Advances the time.</summary>
     public void Pass(TimeSpan time) => Interlocked.Add(ref _elapsed, time.Ticks);
 }

@@ -6,9 +6,9 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Tests.Upgrades;
 
 /// <summary>
-/// Processes of two releases talk to each other while a cluster is upgraded, and actors read state that earlier releases wrote: a
-/// recorded field keeps its number and its type. (What they can call is in the files <c>OrleansContracts.txt</c>, which the compiler
-/// checks.)
+/// Verifies that every recorded field keeps its number and type. This matters because processes of two releases communicate during an
+/// upgrade, and actors read state that earlier releases wrote. The grain methods are recorded separately in the <c>OrleansContracts.txt</c>
+/// files, which the compiler checks.
 /// </summary>
 public sealed class SerializedTypesTests
 {
@@ -42,7 +42,7 @@ public sealed class SerializedTypesTests
         where id is not null
         select string.Create(CultureInfo.InvariantCulture, $"{NameOf(type)} {id.Id}: {NameOf(property.PropertyType)}");
 
-    /// <summary>The names of enumerations travel as their numbers.</summary>
+    /// <summary>Lists an enum's values, because enums are serialized as numbers.</summary>
     private static IEnumerable<string> DescribeNumbers(Type type) =>
         from name in Enum.GetNames(type)
         select $"{type} {name} = {Enum.Format(type, Enum.Parse(type, name), "D")}";

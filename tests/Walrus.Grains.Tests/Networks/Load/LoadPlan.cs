@@ -1,6 +1,6 @@
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>What is asked of a network, by how many at a time.</summary>
+/// <summary>The request rates, concurrency and blob sizes of a load test.</summary>
 internal sealed record LoadPlan
 {
     public required double WritesPerSecond { get; init; }
@@ -15,7 +15,7 @@ internal sealed record LoadPlan
 
     public int LargestBlob { get; init; } = 1 << 20;
 
-    /// <summary>Epochs that each blob is stored for.</summary>
+    /// <summary>The number of epochs that each blob is stored for.</summary>
     public uint Lifetime { get; init; } = 3;
 
     public int Seed { get; init; } = 1;

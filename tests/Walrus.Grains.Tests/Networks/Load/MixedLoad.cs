@@ -4,9 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>
-/// Stores blobs and reads those that are stored, at given rates, until it is told to stop. Every byte that is read is compared.
-/// </summary>
+/// <summary>Stores and reads blobs at the given rates until it is stopped. Every byte that is read is verified.</summary>
 internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvider time)
 {
     private readonly ConcurrentQueue<string> _failedReads = new();
@@ -38,7 +36,7 @@ internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvid
         _ran = time.GetElapsedTime(_start);
     }
 
-    /// <summary>What was held, for people.</summary>
+    /// <summary>Returns a human-readable summary of the achieved load.</summary>
     public string Describe()
     {
         TimeSpan[] times = [.. _readTimes.Order()];
@@ -85,7 +83,7 @@ internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvid
     {
         private readonly Random _random = new(seed);
 
-        /// <summary>Reads any blob that is sure to live as long as that takes; nothing while there is none.</summary>
+        /// <summary>Reads a random blob that will not expire during the read. Does nothing if there is no such blob.</summary>
         public async Task ReadAsync()
         {
             if (load.Choose(_random) is not { } entry)

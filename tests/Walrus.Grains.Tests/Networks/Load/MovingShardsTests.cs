@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>Shards change owners in every epoch while blobs are written and read, and no read of a certified blob fails.</summary>
+/// <summary>Verifies that no read of a certified blob fails while shards change owners in every epoch under load.</summary>
 public sealed class MovingShardsTests
 {
     private const int Nodes = 10;
@@ -62,13 +62,14 @@ public sealed class MovingShardsTests
             $"{epochs} epochs, {moved} shards moved, "
                 + $"changes of {string.Join(' ', changes.Select(static change => $"{change.TotalSeconds:0.0}"))} s");
         Assert.Empty(load.FailedReads);
-        // An upload that an epoch's end overtakes may be refused, and is told: what was acknowledged is what must be read.
+        // An upload that overlaps the end of an epoch may fail with an error. Only acknowledged uploads must be readable.
         Assert.InRange(moved, Shards / 4 * epochs, Shards * epochs);
         Assert.True(load.Reads > 0 && load.Writes > 0);
     }
 
     /// <summary>
-    /// To the next epoch, until a quorum has its new shards. The clock's own patience is for networks that are not loaded.
+    /// Advances to the next epoch, and waits until a quorum has its new shards. It retries on timeouts, because the clock driver's timeout
+    /// is meant for idle networks.
     /// </summary>
     private static async Task<TimeSpan> ChangeEpochAsync(WalrusNetwork network)
     {
@@ -87,7 +88,7 @@ public sealed class MovingShardsTests
         }
     }
 
-    /// <summary>What a change that takes long waits for.</summary>
+    /// <summary>Logs each node's transfer progress during a slow epoch change.</summary>
     private static async Task Tell(WalrusNetwork network)
     {
         NodeReport[] reports = await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()));

@@ -1,8 +1,8 @@
 namespace Walrus.Grains.Tests.Networks.Load;
 
 /// <summary>
-/// Hands out turns at a rate to any number of workers. Who is late goes at once: what is not done in time is done later, and shows as a
-/// lower rate.
+/// Paces any number of workers to a shared rate. A worker that is behind schedule proceeds immediately, so delayed work is done later and
+/// shows up as a lower rate.
 /// </summary>
 internal sealed class Pace(double perSecond, TimeProvider time)
 {

@@ -5,7 +5,7 @@ using Walrus.Testing;
 namespace Walrus.Grains.Tests.Networks.Load;
 
 /// <summary>
-/// What one write and one read cost in a whole network, in processor time of all its parts, and how long they take alone.
+/// Measures the total processor time of one write and one read across a whole network, and their latency without other load.
 /// </summary>
 public sealed class RequestCostTests
 {

@@ -4,19 +4,19 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>Stake that goes to other nodes in every epoch, and shards with it.</summary>
+/// <summary>Moves stake to different nodes in every epoch, which also moves shards.</summary>
 internal sealed class WanderingStake(WalrusNetwork network, int nodes)
 {
     private const int Favourites = 2;
 
-    // Twice what a node of the genesis has: each favourite gets nearly as many shards as one node may have.
+    // This is twice the stake of a genesis node, so each favored node gets nearly the maximum number of shards.
     private const ulong Share = 300_000_000_000_000_000;
 
     private readonly Queue<ObjectId> _leaving = [];
     private ObjectId[] _staked = [];
     private int _turn;
 
-    /// <summary>Goes on to the next nodes, from the next epoch on.</summary>
+    /// <summary>Moves the stake to the next nodes, with effect from the next epoch.</summary>
     public async Task MoveAsync()
     {
         while (_leaving.TryDequeue(out ObjectId left))
@@ -37,7 +37,7 @@ internal sealed class WanderingStake(WalrusNetwork network, int nodes)
         }
         catch (LedgerRefusedException refused) when (refused.Reason == "EWithdrawDirectly")
         {
-            // Its node is in no committee: nothing to wait for.
+            // The node is not in any committee, so the stake can be withdrawn immediately.
             await network.Holder.WithdrawAsync(stake);
         }
     }
