@@ -23,7 +23,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task The_yearly_cap_holds_for_racing_and_restarted_processes()
+    public async Task Yearly_cap_is_enforced_across_concurrent_and_restarted_processes()
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Silos = 2, StartTime = new(2026, 12, 31, 23, 50, 0, TimeSpan.Zero) });
         AccountRefill first = Start(), second = Start(silo: 1);
@@ -47,7 +47,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_forecast_counts_the_cap_and_the_treasury()
+    public async Task Forecast_accounts_for_the_cap_and_the_treasury_balance()
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
         DateTimeOffset now = _network.Clock.Read().Now;
@@ -65,7 +65,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Where_the_committee_orders_it_needs_the_option()
+    public async Task Refills_require_an_explicit_cap_when_the_committee_orders_the_ledger()
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 2, Operators = 2, OpenNetwork = true });
         await Start().TopUpAsync(Account, Wal, Cancel);

@@ -26,7 +26,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void The_default_outbids_a_flood_at_a_tenth_of_a_WAL_for_ten_minutes()
+    public void Default_budget_can_pay_a_tenth_of_a_WAL_per_store_for_ten_minutes()
     {
         Assert.InRange(_budget.TryOffer(Quote(FloorFee), MaxDelay)!.MaxFee, Wal / 2, Wal);
         for (int store = 0; store < 150; store++, _time.Advance(TimeSpan.FromSeconds(4)))
@@ -34,7 +34,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Open_offers_never_exceed_the_bucket_and_leave_room_for_stores_that_have_begun()
+    public void Open_offers_never_exceed_the_bucket_and_leave_room_for_certificates()
     {
         FeeOffer[] open = [.. Enumerable.Range(0, 100).Select(_ => _budget.TryOffer(Quote(Wal), MaxDelay)).OfType<FeeOffer>()];
         Assert.Equal(9, open.Length);
@@ -46,7 +46,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Without_a_budget_it_offers_a_hundred_times_the_floor_and_never_more_than_the_ceiling()
+    public void Offers_are_limited_to_100_times_the_floor_without_a_budget_and_to_the_ceiling_with_one()
     {
         FeeBudget none = new(frostPerDay: 0, _time);
         Assert.Equal(100 * FloorFee, none.TryOffer(Quote(50 * FloorFee), MaxDelay)!.MaxFee);
@@ -57,7 +57,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Stores_that_take_all_they_can_do_not_starve_a_larger_renewal()
+    public void Continuous_stores_do_not_starve_a_more_expensive_renewal()
     {
         FeeQuote renewal = Quote(Wal) with { Priority = FeePriority.Renewal };
         for (int second = 1; second <= 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
@@ -70,7 +70,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void A_cheap_registration_is_refused_if_its_certificate_would_be()
+    public void Cheap_registration_is_rejected_if_its_certificate_is_unaffordable()
     {
         FeeQuote registration = Quote(FloorFee) with { Next = Quote(200 * FloorFee) };
         Assert.Null(new FeeBudget(frostPerDay: 0, _time).TryOffer(registration, MaxDelay));

@@ -79,7 +79,7 @@ public sealed class FeeLimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_offer_stays_reserved_while_its_outcome_is_unknown_and_a_transfer_is_no_fee()
+    public async Task Offer_stays_reserved_until_its_outcome_is_known_and_transfers_do_not_count_as_fees()
     {
         using CancellationTokenSource givenUp = new();
         LedgerSubmission? held = null;

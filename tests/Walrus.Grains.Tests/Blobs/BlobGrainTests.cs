@@ -22,7 +22,7 @@ public sealed class BlobGrainTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_equal_store_that_waits_gets_the_result_and_another_gets_the_lead(bool succeeds)
+    public async Task Identical_waiting_store_gets_the_result_and_a_different_store_becomes_leader(bool succeeds)
     {
         Assert.True(await LeadsAsync(_leader) && await LeadsAsync(_leader));
         Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true),
@@ -34,7 +34,7 @@ public sealed class BlobGrainTests
     }
 
     [Fact]
-    public async Task A_leader_is_replaced_only_when_it_falls_silent_and_cannot_fail_its_successor()
+    public async Task Leader_is_replaced_only_after_its_lease_expires_and_its_late_failure_is_ignored()
     {
         await LeadsAsync(_leader);
         _time.Advance(9 * Second);
@@ -54,7 +54,7 @@ public sealed class BlobGrainTests
     [InlineData(true, 59, false, false)]
     [InlineData(true, 0, true, true)]
     [InlineData(false, 61, true, false)]
-    public async Task A_minute_later_only_slow_clients_and_retries_share_an_object(bool succeeded, int age, bool hasKey, bool isShared)
+    public async Task Older_object_is_shared_only_with_slow_clients_and_retries(bool succeeded, int age, bool hasKey, bool isShared)
     {
         await LeadsAsync(_leader);
         await _grain.FinishAsync(_leader, succeeded ? Success : Failure);

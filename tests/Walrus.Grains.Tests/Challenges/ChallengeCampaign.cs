@@ -18,7 +18,7 @@ public sealed class ChallengeCampaign
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Honest_nodes_are_paid_for_every_shard_and_a_wiped_one_is_not()
+    public async Task Honest_nodes_are_paid_for_every_shard_and_a_wiped_node_is_not()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 79 });
         MixedLoad load = new(network, new LoadPlan { WritesPerSecond = 5, ReadsPerSecond = 25, Seed = 79 }, TimeProvider.System);

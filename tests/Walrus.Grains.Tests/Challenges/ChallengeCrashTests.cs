@@ -18,7 +18,7 @@ public sealed class ChallengeCrashTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Nodes_that_are_back_in_time_are_paid()
+    public async Task Nodes_that_restart_in_time_during_a_challenge_are_paid()
     {
         const int victim = 1;
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 3, Seed = 76 });
@@ -38,7 +38,7 @@ public sealed class ChallengeCrashTests
     }
 
     [Fact]
-    public async Task A_gateway_that_is_back_in_time_opens_the_round()
+    public async Task Gateway_that_restarts_in_time_opens_the_round()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 3, Seed = 78 });
         await NodeWatch.StoreAsync(network, 300, 70_000);

@@ -19,7 +19,7 @@ public sealed class EpochChallengeTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Whoever_holds_the_data_is_paid_and_whoever_lost_it_is_not()
+    public async Task Nodes_that_hold_their_data_are_paid_and_a_wiped_node_is_not()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 71 });
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 1, 5_000, 60_000, 200_000);
@@ -77,7 +77,7 @@ public sealed class EpochChallengeTests
     }
 
     [Fact]
-    public async Task Liars_are_found_out_and_honest_nodes_are_paid()
+    public async Task Dishonest_nodes_are_detected_and_honest_nodes_are_paid()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 72 });
         await NodeWatch.StoreAsync(network, 300, 70_000);
@@ -99,7 +99,7 @@ public sealed class EpochChallengeTests
     }
 
     [Fact]
-    public async Task A_rehearsal_tells_what_would_fail()
+    public async Task Rehearsal_reports_the_shards_that_would_fail()
     {
         Assert.True(AdminToken.TryCreate("a-token-of-this-test", out AdminToken? token));
         await using WalrusNetwork network =

@@ -22,7 +22,7 @@ public sealed class PooledChallengeTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Blobs_in_a_storage_pool_and_shared_ones_are_proven_and_can_be_audited()
+    public async Task Pooled_and_shared_blobs_are_proven_and_can_be_audited()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Seed = 81 });
         ObjectId pool = (await network.Holder.SubmitAsync(new CreatePool(10_000_000, Epochs: 9))).Created

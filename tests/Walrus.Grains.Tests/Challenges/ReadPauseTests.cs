@@ -13,7 +13,7 @@ public sealed class ReadPauseTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_silent_ledger_pauses_reads_once_and_no_longer_than_a_round()
+    public async Task Stalled_ledger_pauses_reads_only_once_and_for_at_most_one_round()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 91 });
         BlobId blob = (await network.Client.StoreAsync(new byte[100], epochs: 5)).BlobId;

@@ -7,7 +7,7 @@ namespace Walrus.Grains.Tests.Challenges;
 public sealed class TranscriptFilesTests
 {
     [Fact]
-    public void Only_the_last_ten_epochs_are_kept_whichever_have_a_transcript()
+    public void Only_transcripts_from_the_last_ten_epochs_are_kept()
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("walrus-transcripts-");
         try

@@ -17,7 +17,7 @@ public sealed class CheckpointGuardTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_journal_that_cannot_be_read_once_is_held_against_the_checkpoint_later()
+    public async Task Checkpoint_check_is_retried_after_a_journal_read_failure()
     {
         await using HinderedJournal journal = new();
         LedgerFounding founding = new(SmallNetwork.Found(new KeyRing(folder: null, seed: 8)), new BlsAggregateVerifier());

@@ -19,7 +19,7 @@ public sealed class CheckpointTests
     private static readonly CertificateVerifier Certificates = new();
 
     [Fact]
-    public async Task The_committee_signs_and_hands_over_and_blobs_are_proven()
+    public async Task Availability_proofs_verify_across_committee_handovers()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7, Silos = 2, Seed = 31 });
         StoredBlob lasting = await network.Client.StoreAsync(Content.Of(1, 2_000), epochs: 10, permanent: true);
@@ -41,7 +41,7 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public async Task Many_proofs_at_once_share_checkpoints()
+    public async Task Concurrent_proofs_share_checkpoints()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7, Seed = 32 });
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500), epochs: 3);
@@ -51,7 +51,7 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public async Task A_third_of_the_nodes_may_be_away_and_no_more()
+    public async Task Checkpoints_are_signed_only_while_at_most_a_third_of_the_nodes_are_down()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Seed = 33 });
         ICheckpointGrain grain = network.Services(0).GetRequiredService<IGrainFactory>().GetGrain<ICheckpointGrain>(0);
@@ -70,7 +70,7 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public async Task Nodes_sign_what_they_executed_and_nothing_else()
+    public async Task Nodes_sign_only_blocks_that_they_executed()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Seed = 34 });
         ICheckpointGrain grain = network.Services(0).GetRequiredService<IGrainFactory>().GetGrain<ICheckpointGrain>(0);
@@ -81,7 +81,7 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public async Task A_journal_that_lacks_what_was_signed_is_not_built_upon()
+    public async Task Journal_that_lacks_a_signed_block_is_rejected()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Seed = 35 });
         LedgerReplica replica = network.Ledger;
@@ -104,7 +104,7 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public async Task Blocks_of_any_height_are_found_among_moves_of_the_clock()
+    public async Task Blocks_are_found_by_height_in_a_journal_with_clock_changes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Seed = 36 });
         await network.Clock.AdvanceEpochsAsync(3);

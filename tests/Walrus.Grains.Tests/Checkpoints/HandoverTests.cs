@@ -21,7 +21,7 @@ public sealed class HandoverTests
     private static readonly Epoch[] Ended = [.. Enumerable.Range(1, Turns).Select(static epoch => new Epoch((uint)epoch))];
 
     [Fact]
-    public async Task A_process_that_stopped_right_after_changes_of_epoch_gathers_their_hand_overs_when_it_starts_again()
+    public async Task Pending_handovers_are_collected_after_a_restart()
     {
         await using WalrusNetwork network = await StartAsync(seed: 41);
         MemoryLedgerSnapshots snapshots = new();
@@ -39,7 +39,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_skips_a_hand_over_which_is_not_kept_is_passed_over()
+    public async Task Snapshot_is_ignored_if_it_skips_a_missing_handover()
     {
         await using WalrusNetwork network = await StartAsync(seed: 42);
         MemoryLedgerSnapshots snapshots = new();
@@ -56,7 +56,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task A_node_signs_what_it_once_handed_over_and_no_other_block_from_before_its_start()
+    public async Task Restarted_node_signs_an_old_block_only_if_it_has_its_handover()
     {
         await using WalrusNetwork network = await StartAsync(seed: 43);
         MemoryLedgerSnapshots snapshots = new();
@@ -79,7 +79,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task A_cluster_that_follows_another_takes_the_signatures_from_its_gateway()
+    public async Task Following_cluster_gets_signatures_from_the_ordering_clusters_gateway()
     {
         await using WalrusNetwork network = await StartAsync(seed: 44);
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500), epochs: 3);
@@ -99,7 +99,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task A_hand_over_that_nobody_signs_is_waited_for_to_the_limit_and_one_that_is_not_due_not_at_all()
+    public async Task Waiting_for_an_unsigned_handover_times_out_and_a_future_one_returns_immediately()
     {
         await using WalrusNetwork network = await StartAsync(seed: 45);
         await using FollowingProcess follower =

@@ -37,7 +37,7 @@ public sealed class FloodTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Fact]
-    public async Task Strangers_who_hold_all_their_long_polls_take_none_from_a_member()
+    public async Task Anonymous_long_polls_do_not_use_up_a_members_quota()
     {
         PayUntil(height: 1);
         ulong next = Head + 1;
@@ -59,7 +59,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public async Task An_address_that_polls_too_often_is_refused_and_others_are_not()
+    public async Task Address_that_polls_too_often_is_throttled_without_affecting_others()
     {
         PayUntil(height: 1);
         FakeTimeProvider time = new();
@@ -84,7 +84,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public async Task Strangers_who_never_finish_their_bodies_take_no_request_from_a_member()
+    public async Task Unfinished_anonymous_request_bodies_do_not_block_a_members_request()
     {
         await using WebApplication node = await ServeAsync();
         using HttpClient http = node.GetTestClient();
@@ -99,7 +99,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void What_could_only_wait_is_neither_checked_nor_decoded()
+    public void Blocked_transactions_are_skipped_without_verifying_or_decoding_them()
     {
         int early = Simulator.Options.EarlyPerAccount, before = Process.Pool.Count;
         Process.ReceiveTransactions([.. Enumerable.Range(1, early).SelectMany(nonce => TransactionForwarder.Frame(Burn(0, nonce)))]);
@@ -116,7 +116,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void Above_the_floor_price_a_flood_gets_small_blocks_and_others_go_between()
+    public void Flood_above_the_floor_price_gets_small_blocks_and_does_not_starve_payments()
     {
         Stranger stranger = new(_world);
         stranger.FloodWithBytes(count: 19, periodMs: 60_000);
@@ -133,7 +133,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void A_few_decisions_that_are_padded_to_a_full_batch_prove_no_lag()
+    public void Padded_batch_of_decisions_does_not_mark_the_process_as_behind()
     {
         PayUntil(height: 2);
         List<Decision> real = DecisionsIn(Process.Serve(1));

@@ -15,7 +15,7 @@ public sealed class HeightClaimsTests
     [InlineData(new[] { 7, 7, 9 }, 9, 7)]
     [InlineData(new[] { 7, 7, 7, 1_000_000 }, 7, 7)]
     [InlineData(new[] { 0, 0, 9, 9 }, 9, 9)]
-    public void More_than_a_third_must_answer_and_no_minority_moves_the_result(int[] heights, int? target, int proven)
+    public void Target_requires_over_a_third_of_the_shards_and_a_minority_cannot_change_it(int[] heights, int? target, int proven)
     {
         HeightClaims claims = new(shards: 100);
         foreach (int height in heights)
@@ -24,7 +24,7 @@ public sealed class HeightClaimsTests
     }
 
     [Fact]
-    public void A_block_that_a_member_has_precommitted_may_be_decided_elsewhere()
+    public void Precommitted_block_is_the_target_because_it_may_be_decided_elsewhere()
     {
         HeightClaims claims = new(shards: 100);
         claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 7));

@@ -34,7 +34,7 @@ public sealed class OperatorsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_ledger_outlives_its_founder_halts_without_a_quorum_and_resumes()
+    public async Task Ledger_survives_the_loss_of_its_founder_halts_without_a_quorum_and_resumes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         (WalrusTestOperator founder, WalrusTestOperator second, WalrusTestOperator third) =
@@ -78,7 +78,7 @@ public sealed class OperatorsTests
     [InlineData(OperatorFaults.DatesAhead)]
     [InlineData(OperatorFaults.VotesTwice | OperatorFaults.ProposesInvalidBlocks)]
     [InlineData(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind)]
-    public async Task A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults faults)
+    public async Task Faulty_operator_cannot_censor_fork_or_make_honest_nodes_lose_rewards(OperatorFaults faults)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         string blob = await StoreAsync(network.Operators[0], "paid for");
@@ -135,7 +135,7 @@ public sealed class OperatorsTests
     }
 
     [Fact]
-    public async Task A_vote_hands_the_ordering_to_the_committee_with_the_clock_and_the_blobs()
+    public async Task Voting_for_committee_ordering_preserves_the_clock_and_the_blobs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four with { StartsWithOneOrderer = true }, Cancellation);
         string blob = await StoreAsync(network.Operators[0], "kept");
@@ -158,7 +158,7 @@ public sealed class OperatorsTests
     }
 
     [Fact]
-    public async Task A_cluster_that_switches_votes_in_each_process_and_keeps_one_journal()
+    public async Task Cluster_with_two_processes_keeps_working_after_switching_to_committee_ordering()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 13, Silos = 2 }, Cancellation);
         await SwitchToCommitteeAsync(network);
@@ -171,7 +171,7 @@ public sealed class OperatorsTests
     }
 
     [Fact]
-    public async Task A_request_at_the_moment_of_the_switch_waits_for_the_voters_of_its_process()
+    public async Task Request_during_the_switch_to_consensus_waits_for_the_local_voters()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 13 }, Cancellation);
         await SwitchToCommitteeAsync(network);

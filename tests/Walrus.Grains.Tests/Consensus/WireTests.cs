@@ -21,12 +21,12 @@ public sealed class WireTests
         [Repeated, Nil, Prevotes, new VoteSet(7, 2, [Nil]), new Decision(Block, Prevotes), new Request(7, Request.DecisionsOnly)];
 
     [Fact]
-    public void A_vote_has_the_bytes_of_the_specification() => Assert.Equal(
+    public void Serialized_vote_matches_the_specification() => Assert.Equal(
         "01" + "0700000000000000" + "02000000" + "02" + "00" + "03000000" + Convert.ToHexString(Signature),
         Convert.ToHexString(MessageFormat.ToBytes(Nil)));
 
     [Fact]
-    public void Damaged_messages_are_refused_or_read_back_exactly()
+    public void Corrupted_messages_are_rejected_or_round_trip_exactly()
     {
         byte[] batch = [.. All.SelectMany(MessageFormat.ToBytes)];
         List<Message> read = MessageFormat.ReadAll(batch, limit: 6);
@@ -47,7 +47,7 @@ public sealed class WireTests
     }
 
     [Fact]
-    public void A_credential_holds_for_one_network_receiver_and_body()
+    public void Credential_is_valid_for_only_one_network_receiver_and_body()
     {
         using Ed25519Account account = Ed25519Account.FromSeed(new byte[32]);
         (NetworkId network, ObjectId from, ObjectId to) = (new(Id(1).Bytes), Id(2), Id(3));
@@ -64,7 +64,7 @@ public sealed class WireTests
     }
 
     [Fact]
-    public async Task A_record_keeps_its_lock_and_a_torn_write_leaves_the_one_before()
+    public async Task Torn_write_leaves_the_previous_signing_record_and_its_lock_intact()
     {
         MemoryDevice disk = new();
         SigningRecordFile file = await OpenAsync(disk);
@@ -87,7 +87,7 @@ public sealed class WireTests
     [Theory]
     [InlineData("a.record-0")]
     [InlineData("a.record-1")]
-    public async Task Later_damage_to_one_file_brings_back_no_older_record(string damaged)
+    public async Task Damage_to_one_file_does_not_restore_an_older_signing_record(string damaged)
     {
         MemoryDevice disk = new();
         SigningRecordFile file = await OpenAsync(disk);

@@ -24,7 +24,7 @@ public sealed class EarlyClockTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_follower_backs_off_from_an_early_step_of_the_epoch()
+    public async Task Follower_backs_off_after_submitting_an_epoch_step_too_early()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(WithFollower);
         await SetFollowerAheadAsync(network, TimeSpan.FromMinutes(31));
@@ -60,7 +60,7 @@ public sealed class EarlyClockTests
     }
 
     [Fact]
-    public async Task A_follower_that_is_early_does_not_try_to_end_the_epoch_without_its_subsidies()
+    public async Task Follower_with_a_fast_clock_does_not_try_to_end_the_epoch_without_subsidies()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(WithFollower);
         await SubsidyTests.SetRatesAsync(network, new SubsidyRates(UsageBp: 0, Base: 100, PerShard: 0));

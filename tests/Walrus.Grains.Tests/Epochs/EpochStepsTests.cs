@@ -15,13 +15,13 @@ public sealed class EpochStepsTests
     private static readonly TimeSpan Half = TimeSpan.FromMinutes(30);
 
     [Fact]
-    public Task The_loss_of_the_second_silo_loses_no_step() => A_silo_lost_at_any_step_of_an_epoch_loses_no_step(victim: 1);
+    public Task Killing_the_second_silo_skips_no_epoch_step() => Killing_a_silo_in_any_phase_skips_no_epoch_step(victim: 1);
 
     [Theory]
     [Suite(Suite.Epochs)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task A_silo_lost_at_any_step_of_an_epoch_loses_no_step(int victim)
+    public async Task Killing_a_silo_in_any_phase_skips_no_epoch_step(int victim)
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });
@@ -51,7 +51,7 @@ public sealed class EpochStepsTests
     }
 
     [Fact]
-    public async Task Drivers_that_race_take_each_step_once()
+    public async Task Each_epoch_step_is_applied_once_when_drivers_race()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 64 });
         for (uint epoch = 1; epoch <= 3; epoch++)
@@ -73,7 +73,7 @@ public sealed class EpochStepsTests
     }
 
     [Fact]
-    public async Task An_epoch_that_is_over_or_to_come_does_nothing()
+    public async Task Waking_the_grain_of_a_past_or_future_epoch_does_nothing()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 65 });
         await network.Clock.AdvanceEpochsAsync(1);

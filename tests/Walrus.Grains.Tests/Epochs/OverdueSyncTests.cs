@@ -14,7 +14,7 @@ public sealed class OverdueSyncTests
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Fact]
-    public async Task The_network_goes_on_when_a_correct_node_has_attested()
+    public async Task Overdue_sync_is_forced_to_end_once_a_correct_node_has_attested()
     {
         await using WalrusNetwork network = await StartSyncAsync(silent: 5, seed: 66);
         Assert.Equal(new EpochReport(EpochStage.Syncing, network.Clock.Read().Now + Hour), await WakeAsync(network));
@@ -33,7 +33,7 @@ public sealed class OverdueSyncTests
     }
 
     [Fact]
-    public async Task With_too_few_nodes_there_is_an_alarm_each_hour_until_more_attest()
+    public async Task Alarm_is_raised_hourly_until_enough_nodes_attest()
     {
         await using WalrusNetwork network = await StartSyncAsync(silent: 8, seed: 67);
         for (int alarms = 1; alarms <= 2; alarms++)

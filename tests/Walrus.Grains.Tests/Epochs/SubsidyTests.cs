@@ -19,7 +19,7 @@ public sealed class SubsidyTests
     private const ulong Seed = 68;
 
     [Fact]
-    public async Task They_are_paid_once_per_epoch_while_the_pool_lasts()
+    public async Task Subsidies_are_paid_once_per_epoch_until_the_pool_runs_out()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = Seed });
         // There is nothing to pay yet.

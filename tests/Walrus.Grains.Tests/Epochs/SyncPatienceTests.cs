@@ -46,7 +46,7 @@ public sealed class SyncPatienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_first_sync_lasts_from_the_start_of_the_network()
+    public async Task First_sync_timeout_is_measured_from_the_start_of_the_network()
     {
         OverdueSync sync = Watch();
         DateTimeOffset begin = _clock.GetUtcNow();
@@ -63,7 +63,7 @@ public sealed class SyncPatienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_come_back_with_their_process_have_a_minute()
+    public async Task Nodes_get_a_minute_to_attest_after_their_process_restarts()
     {
         await AttestAsync(0, 1, 2);
         await _sequencer.AdvanceClockAsync(Hour);

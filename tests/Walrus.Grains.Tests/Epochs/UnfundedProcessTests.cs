@@ -11,7 +11,7 @@ namespace Walrus.Grains.Tests.Epochs;
 public sealed class UnfundedProcessTests
 {
     [Fact]
-    public async Task An_epoch_ends_although_its_grain_started_in_a_process_without_WAL()
+    public async Task Epoch_ends_even_if_its_grain_activates_in_a_process_without_WAL()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 2 });
         IServiceProvider poor = network.Services(1);

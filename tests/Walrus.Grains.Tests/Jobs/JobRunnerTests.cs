@@ -57,7 +57,7 @@ public sealed class JobRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task An_outage_is_no_warning_and_shows_only_as_the_jobs_own_problem()
+    public async Task Outage_is_logged_as_information_and_reported_only_as_the_jobs_own_problem()
     {
         using JobRunner runner = await StartAsync(static _ => throw new IOException("No route."), new Problem("sweep_failing"));
         await runner.SettleAsync(Cancel);
@@ -68,7 +68,7 @@ public sealed class JobRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Steps_never_overlap_continue_while_there_is_more_and_end_when_the_job_is_finished()
+    public async Task Steps_run_one_at_a_time_until_the_job_is_finished()
     {
         TaskCompletionSource<StepResult> first = new();
         Queue<Task<StepResult>> results = new([first.Task, Task.FromResult(StepResult.More), Task.FromResult(StepResult.Finished)]);
@@ -82,7 +82,7 @@ public sealed class JobRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_step_that_is_cut_short_is_no_failure()
+    public async Task Canceled_step_does_not_count_as_a_failure()
     {
         using CancellationTokenSource stop = new();
         using JobRunner runner = await StartAsync(async _ =>

@@ -22,7 +22,7 @@ public sealed class AccountSubmitterTests
     private static readonly Address Receiver = Address.Parse("0x5100");
 
     [Fact]
-    public async Task A_transaction_that_is_lost_keeps_none_of_those_behind_it_from_the_ledger()
+    public async Task Lost_transaction_does_not_prevent_later_transactions_from_being_applied()
     {
         await using Ledger ledger = await Ledger.StartAsync();
         // The first sender learns that its transaction was lost only after all later transactions have been rejected.
@@ -46,7 +46,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task One_that_somebody_holds_back_loses_its_place_and_is_applied_later()
+    public async Task Delayed_transaction_loses_its_nonce_and_is_applied_later()
     {
         await using Ledger ledger = await Ledger.StartAsync();
         TaskCompletionSource others = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -68,7 +68,7 @@ public sealed class AccountSubmitterTests
     [InlineData(2, true)]
     [InlineData(3, false)]
     [InlineData(4, false)]
-    public async Task Each_transaction_is_applied_once_whatever_calls_are_lost(int seed, bool areEqual)
+    public async Task Each_transaction_is_applied_once_despite_lost_calls(int seed, bool areEqual)
     {
         await using Ledger ledger = await Ledger.StartAsync();
         Random dice = new(seed);
@@ -86,7 +86,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task What_is_sent_again_while_it_waits_for_an_earlier_nonce_is_answered_as_the_first()
+    public async Task Resent_transaction_that_waits_for_an_earlier_nonce_gets_the_same_reply()
     {
         await using Ledger ledger = await Ledger.StartAsync(TimeSpan.FromMinutes(5));
         Task<SubmissionReply> early = ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 1));
@@ -117,7 +117,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task Processes_that_cannot_reach_the_grain_still_pay()
+    public async Task Payments_succeed_when_the_account_grain_is_unreachable()
     {
         await using Ledger ledger = await Ledger.StartAsync();
         ledger.Orderer.Submit = submission => ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
@@ -125,7 +125,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task A_lone_store_does_not_wait_for_a_distant_grain_until_a_guess_was_wrong()
+    public async Task Single_store_guesses_its_nonce_instead_of_waiting_for_a_slow_grain_until_a_guess_fails()
     {
         await using Ledger ledger = await Ledger.StartAsync();
         ledger.Orderer.Submit = submission => ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
@@ -147,7 +147,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public void A_gap_is_closed_by_the_next_lease_after_a_release_or_an_expiry()
+    public void Released_or_expired_nonce_is_reused_by_the_next_lease()
     {
         FakeTimeProvider time = new();
         NonceLeases leases = new(time);
@@ -160,7 +160,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task A_dead_leaders_payment_that_waited_for_a_nonce_is_refused_after_its_successors()
+    public async Task Dead_leaders_pending_payment_is_rejected_after_its_successor_pays()
     {
         await using Ledger ledger = await Ledger.StartAsync(TimeSpan.FromMinutes(5));
         PaymentFence fence = new(default, ledger.Sequencer.Head);
@@ -173,7 +173,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public void Plans_older_than_the_orderers_memory_are_refused()
+    public void Plans_older_than_the_remembered_payments_are_rejected()
     {
         PaymentFences fences = new(capacity: 1);
         fences.StartBlock(head: 5);

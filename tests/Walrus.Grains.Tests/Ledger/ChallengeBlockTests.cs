@@ -54,14 +54,14 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Blocks_come_at_the_pause_and_while_the_round_runs()
+    public async Task Idle_ledger_produces_blocks_when_reads_pause_and_during_the_round()
     {
         ulong pause = await ReachRoundAsync();
         Assert.True(_clock.GetUnixMilliseconds() < pause + 20_000);
     }
 
     [Fact]
-    public async Task A_block_is_fair_with_any_step_of_a_member_and_without_a_forged_one()
+    public async Task Fair_block_must_include_a_members_step_unless_the_step_is_forged()
     {
         await ReachRoundAsync();
         await _sequencer.DisposeAsync();

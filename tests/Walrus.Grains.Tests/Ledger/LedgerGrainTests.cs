@@ -21,7 +21,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     private ILedgerGrain Ledger => _network.Cluster.Client.GetGrain<ILedgerGrain>(0);
 
     [Fact]
-    public async Task The_same_transaction_sent_twice_is_answered_the_same_and_applied_once()
+    public async Task Duplicate_transaction_gets_the_same_reply_and_is_applied_once()
     {
         using Ed25519Account sender = await FundedAsync(1);
         Address receiver = Address.Parse("0x5001");
@@ -45,7 +45,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
 
     /// <summary>A call must time out before an early nonce does, because other transactions are waiting behind it.</summary>
     [Fact]
-    public async Task Whoever_gets_no_answer_hears_so_in_time_to_send_again()
+    public async Task Unanswered_submission_times_out_early_enough_to_be_resent()
     {
         using Ed25519Account sender = await FundedAsync(6);
         Address receiver = Address.Parse("0x5006");
@@ -68,7 +68,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     }
 
     [Fact]
-    public async Task An_abort_uses_up_its_nonce_and_moves_nothing()
+    public async Task Aborted_transaction_consumes_its_nonce_and_transfers_nothing()
     {
         using Ed25519Account sender = await FundedAsync(4);
         Address receiver = Address.Parse("0x5004");
@@ -79,7 +79,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     }
 
     [Fact]
-    public async Task A_forged_signature_and_bytes_that_are_no_transaction_are_refused()
+    public async Task Forged_signatures_and_malformed_transactions_are_rejected()
     {
         using Ed25519Account sender = await FundedAsync(5);
         byte[] forged = Sign(sender, nonce: 0, Address.Parse("0x5005"), 1).SignedTransaction;
@@ -91,7 +91,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
 
     /// <summary>An actor may run in a different process from the one that responds to the client.</summary>
     [Fact]
-    public void That_something_is_unknown_yet_is_understood_in_other_processes()
+    public void LedgerBehindException_keeps_its_type_when_serialized()
     {
         Serializer serializer = _network.Services(0).GetRequiredService<Serializer>();
         Exception? heard =

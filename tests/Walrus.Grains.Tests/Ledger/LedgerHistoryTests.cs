@@ -47,7 +47,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _journal.DisposeAsync();
 
     [Fact]
-    public async Task Events_that_memory_has_forgotten_come_from_the_log()
+    public async Task Events_evicted_from_memory_are_read_from_the_log()
     {
         await using Process process = await StartAsync();
         await BurnAsync(process, 1500);
@@ -65,7 +65,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_start_goes_on_where_the_snapshot_ends(bool stopNeatly)
+    public async Task Event_log_has_no_gaps_after_restarting_from_a_snapshot(bool stopNeatly)
     {
         LedgerSnapshotOptions often = new() { Blocks = 7, StopWait = TimeSpan.FromMinutes(1) };
         for (int run = 0; run < 4; run++)
@@ -80,7 +80,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_torn_tail_of_the_log_is_made_again()
+    public async Task Torn_end_of_the_event_log_is_regenerated()
     {
         Process process = await StartAsync();
         await BurnAsync(process, 10);
@@ -92,7 +92,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_starts_from_a_snapshot_without_a_log_names_the_first_it_keeps()
+    public async Task Starting_from_a_snapshot_without_a_log_reports_the_first_available_event()
     {
         await using (Process process = await StartAsync())
             await BurnAsync(process, 10);
@@ -110,7 +110,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_log_that_fails_does_not_hold_up_the_ledger()
+    public async Task Failing_event_log_does_not_block_the_ledger()
     {
         await using (Process process = await StartAsync())
         {
@@ -134,7 +134,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Damage_is_an_error_and_no_wrong_event()
+    public async Task Corrupted_log_throws_instead_of_returning_wrong_events()
     {
         await using Process process = await StartAsync();
         await BurnAsync(process, 1500);

@@ -39,7 +39,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Callers_hear_at_once_that_a_long_journal_is_being_read()
+    public async Task Callers_time_out_quickly_while_the_orderer_is_catching_up()
     {
         TaskCompletionSource read = new();
         _journal.BeforeAcquire = () => read.Task;
@@ -52,7 +52,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_journal_that_fails_is_tried_again_until_it_works()
+    public async Task Failing_journal_is_retried_until_it_recovers()
     {
         bool isAway = true;
         int tries = 0;
@@ -75,7 +75,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_full_disk_is_refused_at_once_and_said_once_and_over_when_there_is_room()
+    public async Task Full_disk_rejects_submissions_and_is_logged_once_until_space_is_freed()
     {
         await using LedgerOrdering ordering = Start();
         LedgerSequencer sequencer = await ReadyAsync(ordering);
@@ -92,7 +92,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_append_of_unknown_outcome_has_the_orderer_begin_again()
+    public async Task Orderer_restarts_after_an_append_with_an_unknown_outcome()
     {
         await using LedgerOrdering ordering = Start();
         LedgerSequencer first = await ReadyAsync(ordering);
@@ -107,7 +107,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_another_process_orders_this_one_leaves_it_to_that()
+    public async Task Orderer_stops_quietly_when_another_process_holds_the_journal_lock()
     {
         _journal.BeforeAcquire = static () => throw new JournalLockedException("the test");
         await using LedgerOrdering ordering = Start();
@@ -118,7 +118,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_orderer_whose_journal_falls_silent_makes_way_and_declines_at_once_until_it_answers()
+    public async Task Orderer_steps_down_and_fails_fast_while_its_journal_is_unresponsive()
     {
         FakeTimeProvider time = new();
         JournalProbe probe = new(_journal, time, hasPeers: static () => true);
@@ -154,7 +154,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_process_without_peers_never_makes_way()
+    public async Task Process_without_peers_never_steps_down()
     {
         _journal.BeforeRead = static () => throw new IOException("The database is away.");
         Assert.Null(await new JournalProbe(_journal, TimeProvider.System, hasPeers: static () => false).FindFailureAsync(Cancel));

@@ -16,7 +16,7 @@ public sealed class LedgerPastTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_block_gives_the_state_that_was_there()
+    public async Task State_at_a_past_block_is_reconstructed_exactly()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 22 });
         using LedgerPast past = ActivatorUtilities.CreateInstance<LedgerPast>(network.Services(0));
@@ -32,7 +32,7 @@ public sealed class LedgerPastTests
     }
 
     [Fact]
-    public async Task It_goes_on_from_the_last_snapshot_before()
+    public async Task Replay_starts_from_the_nearest_earlier_snapshot()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 23 });
         MemoryLedgerSnapshots snapshots = new();

@@ -52,7 +52,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_block_is_signed_when_its_bytes_were_executed_and_not_before()
+    public async Task Block_is_signed_only_after_it_has_been_replayed()
     {
         await using LedgerSequencer orderer = await StartAsync();
         _bytes.Shown = await orderer.AdvanceClockAsync(TimeSpan.FromSeconds(1));
@@ -66,7 +66,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_block_whose_bytes_give_something_else_ends_the_process_and_is_not_signed()
+    public async Task Block_that_replays_differently_stops_the_process_and_is_not_signed()
     {
         _bytes.Forge = static block => block with { Header = block.Header with { AvailabilityRoot = block.Header.Previous } };
         _bytes.Shown = long.MaxValue;
@@ -77,7 +77,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_was_read_from_the_journal_is_signed_without_a_second_execution()
+    public async Task Block_read_from_the_journal_is_signed_without_a_second_execution()
     {
         await using (LedgerSequencer orderer = await StartAsync())
             await orderer.AdvanceClockAsync(TimeSpan.FromSeconds(1));

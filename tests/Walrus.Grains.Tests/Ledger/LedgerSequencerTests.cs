@@ -13,7 +13,7 @@ public sealed class LedgerSequencerTests
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public async Task Of_two_writers_on_one_journal_the_later_is_fenced_off()
+    public async Task Second_writer_on_the_same_journal_is_fenced_off()
     {
         await using MemoryLedgerJournal journal = new();
         await using LedgerSequencer first = await StartAsync(journal, seed: 1);
@@ -26,7 +26,7 @@ public sealed class LedgerSequencerTests
     }
 
     [Fact]
-    public async Task A_successor_goes_on_where_the_journal_ends()
+    public async Task New_sequencer_resumes_at_the_end_of_the_journal()
     {
         await using MemoryLedgerJournal journal = new();
         long head;
@@ -46,7 +46,7 @@ public sealed class LedgerSequencerTests
     }
 
     [Fact]
-    public async Task One_that_cannot_start_gives_the_lock_to_whoever_can()
+    public async Task Sequencer_releases_the_journal_lock_if_it_fails_to_start()
     {
         await using MemoryLedgerJournal memory = new();
         await using UnreadableJournal journal = new(memory);

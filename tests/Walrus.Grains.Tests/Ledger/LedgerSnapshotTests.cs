@@ -37,7 +37,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _journal.DisposeAsync();
 
     [Fact]
-    public async Task A_start_executes_only_what_follows_the_last_snapshot()
+    public async Task Startup_replays_only_the_blocks_after_the_last_snapshot()
     {
         (Bytes32 hash, TimeSpan offset) = await RunAsync(History, new LedgerSnapshotOptions());
         NetworkClock clock = new(TimeProvider.System, Begin);
@@ -54,7 +54,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Snapshots_are_made_while_blocks_go_on()
+    public async Task Snapshots_are_written_while_blocks_are_being_produced()
     {
         LedgerSnapshotOptions often = new() { Blocks = 20, StopWait = TimeSpan.FromMinutes(1) };
         await RunAsync(History, often, stopNeatly: false);
@@ -70,7 +70,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Damaged_ones_are_passed_over_with_one_warning_each(int damaged)
+    public async Task Damaged_snapshots_are_skipped_with_one_warning_each(int damaged)
     {
         await RunAsync(10, new LedgerSnapshotOptions());
         await RunAsync(10, new LedgerSnapshotOptions());
@@ -95,7 +95,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task One_of_another_history_is_passed_over()
+    public async Task Snapshot_from_a_different_history_is_skipped()
     {
         await RunAsync(10, new LedgerSnapshotOptions());
         MemoryLedgerJournal other = new();
@@ -117,7 +117,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_orderer_goes_on_from_a_snapshot()
+    public async Task Orderer_resumes_from_a_snapshot()
     {
         await RunAsync(5, new LedgerSnapshotOptions());
         long before = await _journal.GetHeadAsync(Cancel);

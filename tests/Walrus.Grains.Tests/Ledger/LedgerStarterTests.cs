@@ -14,7 +14,7 @@ public sealed class LedgerStarterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_orderer_that_makes_no_blocks_is_noticed_and_asked_for_until_one_comes()
+    public async Task Stalled_orderer_is_reported_and_restarted_until_a_block_arrives()
     {
         await using HinderedJournal journal = new();
         LedgerFounding founding = new(SmallNetwork.Found(new KeyRing(folder: null, seed: 9)), new BlsAggregateVerifier());

@@ -13,7 +13,7 @@ public sealed class LedgerWakeUpsTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Purchases_of_space_are_collected_and_other_changes_are_not()
+    public async Task Space_purchases_are_batched_and_other_changes_wake_grains_immediately()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12 });
         FakeTimeProvider time = new();

@@ -12,7 +12,7 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_process_has_executed_the_ledger_when_others_see_it_as_one_of_them()
+    public async Task Replica_catches_up_before_the_silo_becomes_active()
     {
         await fixture.Network.Client.StoreAsync(Content.Of(1, 500), epochs: 1);
         long head = await fixture.Network.Journal.GetHeadAsync(Test);
@@ -25,7 +25,7 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
     }
 
     [Fact]
-    public async Task A_journal_that_is_away_keeps_no_process_from_its_start()
+    public async Task Unreachable_journal_does_not_prevent_startup()
     {
         await using AbsentJournal journal = new();
         using LedgerReplica replica = Replica(journal);

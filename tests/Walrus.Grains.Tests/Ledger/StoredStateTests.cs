@@ -24,7 +24,7 @@ public sealed class StoredStateTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_history_gives_the_same_in_memory_and_in_RocksDB_across_crashes(int seed)
+    public void Memory_and_RocksDB_stores_produce_the_same_state_across_crashes(int seed)
     {
         Random random = new(seed);
         StateFolder folder = new(_disks.State, isExpected: false);
@@ -48,7 +48,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stop_takes_no_snapshot_and_the_next_start_replays_nothing()
+    public async Task Clean_shutdown_writes_no_snapshot_and_needs_no_replay()
     {
         Bytes32 hash = await RunAsync(_disks, blocks: 20);
         Assert.Empty(await _disks.Snapshots.ListAsync());
@@ -58,7 +58,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_power_failure_costs_a_short_replay_and_no_event()
+    public async Task Power_failure_needs_only_a_short_replay_and_loses_no_events()
     {
         (LedgerDisks after, Bytes32 hash) = await LosePowerAsync(blocks: StoredState.MaxUnsavedBlocks + 30);
         await using DiskProcess again = await DiskProcess.StartAsync(after);
@@ -99,7 +99,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task Damage_that_a_query_finds_stops_the_replica_until_it_is_rebuilt()
+    public async Task Corruption_found_by_a_query_stops_the_replica_until_the_store_is_rebuilt()
     {
         List<TransactionDigest> digests;
         await using (DiskProcess first = await DiskProcess.StartAsync(_disks))
@@ -145,7 +145,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_block_whose_bytes_give_another_header_is_neither_written_nor_offered_for_signing()
+    public async Task Block_that_replays_to_a_different_header_is_not_written_or_signed()
     {
         await using DiskProcess process = await DiskProcess.StartAsync(_disks);
         await using JournalWriter writer = await process.Replica.LeadAsync(process.Founding, default);
@@ -159,7 +159,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_past_is_replayed_in_a_scratch_store()
+    public async Task Past_state_is_replayed_in_a_temporary_store()
     {
         Bytes32 then = await RunAsync(_disks, blocks: 3);
         await using DiskProcess process = await DiskProcess.StartAsync(_disks);
@@ -171,7 +171,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task The_past_of_a_large_ledger_is_refused()
+    public async Task Past_state_query_is_rejected_if_the_snapshot_is_too_large()
     {
         await using (DiskProcess old = await DiskProcess.StartAsync(_disks, inMemory: true))
             await old.OrderAsync(blocks: 1);
@@ -194,14 +194,14 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public void A_second_process_leaves_the_store_alone()
+    public void Second_process_cannot_open_a_locked_store()
     {
         using StateFolder first = new(_disks.State, isExpected: false);
         Assert.Throws<DeviceLockedException>(() => new StateFolder(_disks.State, isExpected: true));
     }
 
     [Fact]
-    public void A_long_start_logs_its_progress()
+    public void Slow_startup_logs_its_progress()
     {
         FakeTimeProvider time = new();
         Warnings log = new();

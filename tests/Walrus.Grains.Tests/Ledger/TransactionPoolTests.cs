@@ -44,7 +44,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Accounts_take_turns_in_a_block_and_a_gap_holds_the_rest_back()
+    public void Accounts_alternate_in_a_block_and_a_nonce_gap_blocks_later_transactions()
     {
         Forward(Ann, 0, 1, 2, 3, 4, 5);
         Forward(Bob, 0, 2);
@@ -53,7 +53,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_two_own_transactions_with_one_nonce_only_the_ledger_refuses_one()
+    public async Task Local_transactions_with_the_same_nonce_both_wait_for_the_ledger_to_decide()
     {
         Task<SubmissionReply> first = Submit(Sign(Ann, 0)), rival = Submit(Sign(Ann, 0, amount: 2));
         Assert.Equal([Sign(Ann, 0).Digest], _pool.SelectBlock(1 << 20).Select(static signed => signed.Digest));
@@ -68,7 +68,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_nonce_holds_one_forwarded_transaction()
+    public void Only_one_forwarded_transaction_is_kept_per_nonce()
     {
         Assert.True(_pool.AddForwarded(Sign(Ann, 0)));
         Assert.False(_pool.AddForwarded(Sign(Ann, 0, amount: 2)));
@@ -76,7 +76,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_account_has_few_early_transactions_and_they_are_refused_when_the_gap_stays()
+    public async Task Early_transactions_are_limited_per_account_and_rejected_if_the_gap_remains()
     {
         Task<SubmissionReply>[] early = [.. Enumerable.Range(1, 9).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
         Assert.Equal(SubmissionRefusals.ResourceExhausted, (await early[^1]).Refusal);
@@ -98,7 +98,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_full_room_evicts_what_waits_behind_a_gap_and_then_the_end_of_the_longest_queue()
+    public void Full_pool_evicts_transactions_behind_a_gap_and_then_from_the_longest_queue()
     {
         Forward(Eve, 1, 2);
         Forward(Ann, [.. Enumerable.Range(0, 14).Select(static nonce => (ulong)nonce)]);
@@ -111,7 +111,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Forwarded_transactions_never_take_the_room_of_own_ones()
+    public void Forwarded_transactions_never_evict_local_transactions()
     {
         Task<SubmissionReply>[] own = [.. Enumerable.Range(0, 16).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
         Forward(Eve, [.. Enumerable.Range(0, 40).Select(static nonce => (ulong)nonce)]);
@@ -120,7 +120,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_has_left_the_pool_is_never_refused_for_want_of_room()
+    public async Task Evicted_transaction_that_was_already_sent_times_out_instead_of_being_rejected()
     {
         Task<SubmissionReply>[] own = [.. Enumerable.Range(0, 16).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
         _pool.Read(static accounts => accounts.Single().Last().LeftAt = 1);
@@ -137,7 +137,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_higher_bid_replaces_a_waiting_transaction_and_outlasts_cheaper_ones()
+    public void Higher_bid_replaces_a_waiting_transaction_and_cheaper_bids_are_evicted_first()
     {
         SignedTransaction higher = Sign(Bob, 0, new BurnWal(2), maxFee: 20 * Cast.Wal);
         Forward(Bob, 0);
@@ -153,7 +153,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_duty_that_would_fail_is_refused_with_its_reason_and_blocks_no_nonce()
+    public async Task Failing_duty_is_rejected_with_its_reason_and_does_not_block_its_nonce()
     {
         Assert.Equal(Reason.ENextCommitteeIsEmpty, (await Submit(Sign(Ann, 0, new InitiateEpochChange()))).Refusal);
 
@@ -164,7 +164,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_forwarded_payment_that_its_sender_resends_here_keeps_a_second_one_out()
+    public async Task Forwarded_payment_that_is_resent_locally_prevents_a_second_payment()
     {
         _pool.Settle();
         PaymentFence fence = new(default, _replica.Position);
@@ -175,7 +175,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_block_gets_one_step_of_a_kind_and_none_that_a_later_command_could_abort()
+    public async Task Block_includes_one_step_of_each_kind_and_no_step_that_would_abort()
     {
         await DecideAsync([.. Enumerable.Range(0, Cast.Operators).Select(index =>
             Sign(Cast.NodeOf(index).Account, 0, new EpochSyncDone(Genesis.NodeId(_writer.Machine.Network, index), new Epoch(1))))]);
@@ -190,7 +190,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_proposer_takes_no_more_pairings_than_the_budget_of_a_block_holds()
+    public void Proposer_limits_pairings_to_the_block_budget()
     {
         TransactionBuilder costly = new();
         for (int i = 0; i < 50; i++)

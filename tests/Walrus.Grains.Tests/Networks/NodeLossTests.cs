@@ -7,7 +7,7 @@ namespace Walrus.Grains.Tests.Networks;
 public sealed class NodeLossTests
 {
     [Fact]
-    public async Task Up_to_a_third_of_the_nodes_may_be_away()
+    public async Task Reads_and_writes_succeed_with_up_to_a_third_of_the_nodes_down()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 11 });
         byte[] before = Content.Of(1, 20_000);
@@ -29,7 +29,7 @@ public sealed class NodeLossTests
     }
 
     [Fact]
-    public async Task Beyond_a_third_writes_fail_whole_and_old_blobs_still_read()
+    public async Task Writes_fail_but_old_blobs_are_readable_with_over_a_third_of_the_nodes_down()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 12 });
         byte[] before = Content.Of(3, 20_000);

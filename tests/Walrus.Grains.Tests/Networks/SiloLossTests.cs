@@ -10,13 +10,13 @@ namespace Walrus.Grains.Tests.Networks;
 public sealed class SiloLossTests
 {
     [Fact]
-    public Task The_loss_of_the_second_silo_costs_nothing() => A_killed_silo_costs_nothing_that_was_acknowledged(victim: 1);
+    public Task Killing_the_second_silo_loses_no_data() => Killing_a_silo_loses_no_acknowledged_data(victim: 1);
 
     [Theory]
     [Suite(Suite.Epochs)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task A_killed_silo_costs_nothing_that_was_acknowledged(int victim)
+    public async Task Killing_a_silo_loses_no_acknowledged_data(int victim)
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)victim });
@@ -37,7 +37,7 @@ public sealed class SiloLossTests
     }
 
     [Fact]
-    public async Task Epochs_pass_and_the_ledger_replays_to_the_same_state()
+    public async Task Ledger_replays_to_the_same_state_after_several_epochs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = 21 });
         StoredBlob brief = await network.Client.StoreAsync(Content.Of(31, 3_000), epochs: 1);

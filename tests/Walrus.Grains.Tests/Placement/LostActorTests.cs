@@ -11,7 +11,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_call_whose_process_ended_is_repeated()
+    public async Task Call_is_retried_when_the_target_process_is_lost()
     {
         Queue<Exception> losses = new([new SiloUnavailableException(), new TimeoutException(),
             new OperationCanceledException("Message expired before placement could complete.")]);
@@ -21,7 +21,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
     }
 
     [Fact]
-    public async Task One_that_the_caller_gives_up_is_not()
+    public async Task Call_canceled_by_the_caller_is_not_retried()
     {
         using CancellationTokenSource gone = new();
         int calls = 0;
@@ -39,7 +39,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
 
     /// <summary>Two silos that have not discovered each other yet can both activate the orderer.</summary>
     [Fact]
-    public async Task So_is_that_of_an_orderer_that_found_the_lock_taken_in_another_process()
+    public async Task Call_is_retried_when_another_process_holds_the_journal_lock()
     {
         Serializer serializer = fixture.Network.Services(0).GetRequiredService<Serializer>();
         Exception? received = serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(new JournalLockedException("here")));
@@ -50,7 +50,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
     }
 
     [Fact]
-    public async Task What_the_actor_itself_refuses_is_not()
+    public async Task Exception_thrown_by_the_actor_is_not_retried()
     {
         int calls = 0;
         await Assert.ThrowsAsync<InvalidOperationException>(() => LostActor.RepeatAsync(
@@ -65,7 +65,7 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
     }
 
     [Fact]
-    public async Task Nobody_waits_for_ever()
+    public async Task Retries_stop_after_the_time_limit()
     {
         ManualTime time = new();
         await Assert.ThrowsAsync<SiloUnavailableException>(() => LostActor.RepeatAsync(

@@ -24,7 +24,7 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
     }
 
     [Fact]
-    public async Task A_node_that_no_silo_hosts_is_refused_at_once()
+    public async Task Call_to_a_node_that_no_silo_hosts_fails_immediately()
     {
         INodeGrain nobody = fixture.Network.Cluster.Client.GetGrain<INodeGrain>("node-77");
         NodeUnavailableException refused = await Assert.ThrowsAsync<NodeUnavailableException>(() => nobody.ReportAsync());
@@ -45,7 +45,7 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
     [Theory]
     [InlineData("node-3/17", "node-3", 17)]
     [InlineData("a/b/0", "a/b", 0)]
-    public void A_sliver_key_names_node_and_shard(string key, string node, int shard)
+    public void Sliver_key_round_trips_the_node_and_shard(string key, string node, int shard)
     {
         Assert.Equal((node, new ShardIndex(shard)), SliverGrainKey.Parse(key));
         Assert.Equal(key, SliverGrainKey.Of(node, new ShardIndex(shard)));
@@ -56,5 +56,5 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
     [InlineData("/3")]
     [InlineData("node-3/x")]
     [InlineData("node-3/70000")]
-    public void Another_text_is_no_sliver_key(string key) => Assert.Throws<FormatException>(() => SliverGrainKey.Parse(key));
+    public void Malformed_sliver_keys_are_rejected(string key) => Assert.Throws<FormatException>(() => SliverGrainKey.Parse(key));
 }

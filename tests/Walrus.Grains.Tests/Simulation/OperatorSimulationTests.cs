@@ -29,7 +29,7 @@ public sealed class OperatorSimulationTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_hundred_seeds_keep_the_promises(string story)
+    public void Invariants_hold_for_a_hundred_seeds(string story)
     {
         foreach (int seed in Enumerable.Range(0, GateSeeds).Where(seed => StoryOf(seed).Name == story))
             Play(seed);
@@ -38,7 +38,7 @@ public sealed class OperatorSimulationTests
     /// <summary>Set WALRUS_SEEDS=FIRST+COUNT to run another range of seeds, such as a single seed that failed.</summary>
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Five_thousand_seeds_keep_the_promises()
+    public void Invariants_hold_for_five_thousand_seeds()
     {
         int[] range = [.. (Environment.GetEnvironmentVariable("WALRUS_SEEDS") ?? $"{GateSeeds}+5000").Split('+')
             .Select(static number => int.Parse(number, CultureInfo.InvariantCulture))];
@@ -47,7 +47,7 @@ public sealed class OperatorSimulationTests
 
     /// <summary>The protections in the pool, the proposer's budget and the fetcher work without a vote for new rules.</summary>
     [Fact]
-    public void The_first_five_stories_hold_under_the_rules_of_release_1_0()
+    public void First_five_scenarios_pass_under_the_rules_of_release_1_0()
     {
         foreach (int seed in Enumerable.Range(0, 5))
             Play(seed, isOpen: false);
@@ -56,10 +56,10 @@ public sealed class OperatorSimulationTests
     [Theory]
     [InlineData(5)]
     [InlineData(6)]
-    public void The_others_fail_without_the_feature(int seed) => Assert.Throws<InvalidOperationException>(() => Play(seed, isOpen: false));
+    public void Other_scenarios_need_OpenNetwork(int seed) => Assert.Throws<InvalidOperationException>(() => Play(seed, isOpen: false));
 
     [Fact]
-    public void A_seed_always_gives_the_same_run() => Assert.Equal(Play(0), Play(0));
+    public void Same_seed_produces_the_same_run() => Assert.Equal(Play(0), Play(0));
 
     private static Story StoryOf(int seed) => Stories[seed % Stories.Length];
 

@@ -30,7 +30,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(GuardedClockTests.Leaps), MemberType = typeof(GuardedClockTests))]
-    public async Task The_ledger_goes_on_by_the_steady_clock_while_the_wall_clock_has_leapt(double hours)
+    public async Task Ledger_uses_the_steady_clock_after_the_wall_clock_jumps(double hours)
     {
         await using Process process = await StartAsync();
         _machine.Off = TimeSpan.FromHours(hours);
@@ -44,7 +44,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_start_with_a_clock_that_is_a_day_ahead_for_half_a_minute_writes_none_of_it()
+    public async Task Clock_that_is_briefly_a_day_ahead_at_startup_does_not_affect_block_timestamps()
     {
         await using (Process before = await StartAsync())
             await before.MakeBlockAsync();
@@ -59,7 +59,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task After_a_night_the_clock_counts_when_it_has_held_for_a_minute()
+    public async Task Clock_is_trusted_after_a_day_of_downtime_once_it_is_stable_for_a_minute()
     {
         await using (Process before = await StartAsync())
             await before.MakeBlockAsync();
@@ -73,7 +73,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_clock_that_the_other_storage_nodes_contradict_does_not_count()
+    public async Task Clock_that_other_storage_nodes_contradict_is_not_trusted()
     {
         await using (Process before = await StartAsync())
             await before.MakeBlockAsync();
@@ -92,7 +92,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_ledger_that_is_ahead_of_the_clock_is_told_and_the_clock_can_catch_up()
+    public async Task Ledger_ahead_of_the_clock_is_reported_and_the_clock_can_catch_up()
     {
         _machine.Off = Day;
         await using (Process before = await StartAsync())

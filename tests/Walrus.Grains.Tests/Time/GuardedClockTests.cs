@@ -11,7 +11,7 @@ public sealed class GuardedClockTests
 
     [Theory]
     [MemberData(nameof(Leaps))]
-    public void A_leap_of_ten_seconds_moves_nothing(double hours)
+    public void Clock_jump_that_lasts_ten_seconds_is_ignored(double hours)
     {
         GuardedClock clock = new(_machine);
         _machine.Off = TimeSpan.FromHours(hours);
@@ -25,7 +25,7 @@ public sealed class GuardedClockTests
     }
 
     [Fact]
-    public void A_correction_counts_when_it_has_held_for_a_minute()
+    public void Large_correction_is_accepted_after_it_is_stable_for_a_minute()
     {
         GuardedClock clock = new(_machine);
         _machine.Off = TimeSpan.FromHours(-3);
@@ -40,7 +40,7 @@ public sealed class GuardedClockTests
     }
 
     [Fact]
-    public void Small_corrections_count_at_once_however_many_they_are()
+    public void Repeated_small_corrections_are_accepted_immediately()
     {
         GuardedClock clock = new(_machine);
         for (int correction = 0; correction < 10; correction++)
@@ -53,7 +53,7 @@ public sealed class GuardedClockTests
 
     [Theory]
     [MemberData(nameof(Leaps))]
-    public void The_steady_clock_never_leaps(double hours)
+    public void Steady_clock_ignores_wall_clock_jumps(double hours)
     {
         SteadyClock clock = new(_machine);
         _machine.Off = TimeSpan.FromHours(hours);

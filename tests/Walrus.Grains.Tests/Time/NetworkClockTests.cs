@@ -7,7 +7,7 @@ public sealed class NetworkClockTests
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Time_moves_by_the_offset_and_never_back()
+    public void Offset_advances_the_time_and_never_moves_it_back()
     {
         NetworkClock clock = new(TimeProvider.System, Begin);
         clock.RaiseOffset(TimeSpan.FromHours(2));
@@ -16,7 +16,7 @@ public sealed class NetworkClockTests
     }
 
     [Fact]
-    public async Task A_timer_rings_when_the_offset_passes_its_instant()
+    public async Task Timer_fires_when_the_offset_reaches_its_due_time()
     {
         NetworkClock clock = new(TimeProvider.System, Begin);
         TaskCompletionSource rung = new();
@@ -28,7 +28,7 @@ public sealed class NetworkClockTests
     }
 
     [Fact]
-    public async Task A_periodic_timer_goes_on_after_a_jump()
+    public async Task Periodic_timer_keeps_ticking_after_a_jump()
     {
         NetworkClock clock = new(TimeProvider.System, Begin);
         using PeriodicTimer timer = new(TimeSpan.FromHours(1), clock);
@@ -42,7 +42,7 @@ public sealed class NetworkClockTests
     }
 
     [Fact]
-    public async Task Without_a_jump_the_underlying_clock_rings()
+    public async Task Timer_fires_on_the_underlying_clock_without_a_jump()
     {
         NetworkClock clock = new(TimeProvider.System);
         clock.RaiseOffset(TimeSpan.FromHours(1));
@@ -54,7 +54,7 @@ public sealed class NetworkClockTests
     }
 
     [Fact]
-    public async Task A_disposed_timer_stays_silent()
+    public async Task Disposed_timer_does_not_fire()
     {
         NetworkClock clock = new(TimeProvider.System, Begin);
         int rings = 0;

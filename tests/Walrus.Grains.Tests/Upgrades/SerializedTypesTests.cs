@@ -15,7 +15,7 @@ public sealed class SerializedTypesTests
     private static readonly string Recorded = Path.Combine(AppContext.BaseDirectory, "Upgrades", "SerializedTypes.txt");
 
     [Fact]
-    public void Every_field_is_as_recorded()
+    public void Serialized_fields_match_the_recorded_baseline()
     {
         string[] recorded = File.ReadAllLines(Recorded), present = [.. Describe()];
         Assert.True(

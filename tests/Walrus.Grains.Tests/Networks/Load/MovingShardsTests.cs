@@ -20,14 +20,14 @@ public sealed class MovingShardsTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task Three_epochs_of_moving_shards_cost_no_read() =>
+    public Task No_read_fails_during_three_epochs_of_shard_transfers() =>
         RunAsync(
             epochs: 3, TimeSpan.FromSeconds(2),
             new LoadPlan { WritesPerSecond = 3, ReadsPerSecond = 15, Writers = 2, Readers = 4, Seed = 81 });
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public Task Ten_epochs_of_moving_shards_under_full_load_cost_no_read() =>
+    public Task No_read_fails_during_ten_epochs_of_shard_transfers_under_full_load() =>
         RunAsync(epochs: 10, TimeSpan.FromSeconds(15), new LoadPlan { WritesPerSecond = 20, ReadsPerSecond = 100, Seed = 82 });
 
     private static async Task RunAsync(int epochs, TimeSpan each, LoadPlan plan)

@@ -17,7 +17,7 @@ public sealed class RequestCostTests
     [Suite(Suite.Epochs)]
     [InlineData(64 << 10)]
     [InlineData(1 << 20)]
-    public async Task Costs_of_writes_and_reads_are_told(int length)
+    public async Task Write_and_read_costs_are_reported(int length)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = Shards, Silos = 2, Seed = 97 });
         List<BlobId> stored = [];
