@@ -1,9 +1,9 @@
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Assertions about many places at once.</summary>
+/// <summary>Assertions that report all violations of a rule at once.</summary>
 internal static class Findings
 {
-    /// <summary>Fails with every finding on a line of its own.</summary>
+    /// <summary>Fails if there are any findings, and lists one per line.</summary>
     public static void None(string rule, IEnumerable<string> findings)
     {
         string[] found = [.. findings];

@@ -2,14 +2,14 @@ using System.Text.Json;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>aspire-manifest.json: the resources that AppHost publishes.</summary>
+/// <summary>Reads aspire-manifest.json, which lists the resources that AppHost publishes.</summary>
 internal static class Manifest
 {
     public static IReadOnlyDictionary<string, JsonElement> Resources { get; } =
         JsonDocument.Parse(Repository.Read("aspire-manifest.json")).RootElement.GetProperty("resources")
             .EnumerateObject().ToDictionary(resource => resource.Name, resource => resource.Value);
 
-    /// <summary>The resources that are processes of this project.</summary>
+    /// <summary>The resources that run the Walrus server image.</summary>
     public static IReadOnlyDictionary<string, JsonElement> Processes { get; } =
         Resources.Where(resource => resource.Value.TryGetProperty("image", out JsonElement image)
             && image.GetString()!.StartsWith("walrus-server:", StringComparison.Ordinal)).ToDictionary();
@@ -17,7 +17,7 @@ internal static class Manifest
     public static string[] Arguments(JsonElement process) =>
         [.. process.GetProperty("args").EnumerateArray().Select(argument => argument.GetString()!)];
 
-    /// <summary>The value that follows an option, null when the option is not there.</summary>
+    /// <summary>Returns the value that follows an option, or null if the option is absent.</summary>
     public static string? Argument(JsonElement process, string option)
     {
         string[] arguments = Arguments(process);

@@ -5,7 +5,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>
-/// The manifest in the repository describes processes that the server would start. AppHost's own tests hold it to what publishing prints.
+/// Checks that the server accepts the process settings in the committed manifest. AppHost's own tests check that the manifest matches the
+/// output of publishing.
 /// </summary>
 public sealed class ManifestTests
 {

@@ -3,10 +3,13 @@ using System.Reflection.PortableExecutable;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>What the compiled assemblies really use, whatever the project files say.</summary>
+/// <summary>Checks the references of the compiled assemblies, regardless of what the project files declare.</summary>
 public sealed class AssemblyTests
 {
-    /// <summary>Assemblies of this project that lie beside the tests; an assembly is named as its project, but for one.</summary>
+    /// <summary>
+    /// The references of each product assembly in the test's output folder, keyed by project name. Only ServiceDefaults has an assembly
+    /// name that differs from its project name.
+    /// </summary>
     private static readonly Dictionary<string, string[]> References = Directory
         .EnumerateFiles(AppContext.BaseDirectory, "Walrus.*.dll")
         .Where(file => Path.GetFileName(file) is not ("Walrus.Architecture.Tests.dll" or "Walrus.Support.dll"))

@@ -1,6 +1,6 @@
 namespace Walrus.Architecture.Tests;
 
-/// <summary>The direction in which dependencies point: what a project may use directly; what those use comes with it.</summary>
+/// <summary>Lists the projects that each project may reference directly. Their transitive references are also allowed.</summary>
 internal static class Layers
 {
     private static readonly Dictionary<string, string[]> Direct = new()
@@ -41,10 +41,10 @@ internal static class Layers
         ["AppHost"] = ["Walrus.Server", "Walrus.Client"],
     };
 
-    /// <summary>Programs: only what starts them, AppHost and tests, may refer to them.</summary>
+    /// <summary>The executable projects. Only AppHost and tests, which start them, may reference them.</summary>
     public static IReadOnlyList<string> Hosts { get; } = ["AppHost", "Walrus.Cli", "Walrus.Server", "Walrus.Server.Azure"];
 
-    /// <summary>Frameworks that a project must not know, by the beginning of the assembly's name.</summary>
+    /// <summary>The frameworks that each project must not reference, as assembly name prefixes.</summary>
     public static IReadOnlyDictionary<string, string[]> Forbidden { get; } = new Dictionary<string, string[]>
     {
         ["Walrus.Core"] = ["Microsoft.AspNetCore", "Microsoft.Extensions", "Orleans"],
@@ -61,7 +61,7 @@ internal static class Layers
 
     public static bool Knows(string project) => Direct.ContainsKey(project);
 
-    /// <summary>Everything the project may use, directly or through others.</summary>
+    /// <summary>Returns all projects that a project may reference, directly or transitively.</summary>
     public static IReadOnlySet<string> Reachable(string project)
     {
         HashSet<string> reachable = [];

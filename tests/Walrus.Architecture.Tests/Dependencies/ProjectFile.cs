@@ -2,12 +2,10 @@ using System.Xml.Linq;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>One project as its file describes it.</summary>
-/// <param name="Path">Path from the root.</param>
-/// <param name="Xml">The file.</param>
+/// <summary>A parsed project file and its path relative to the repository root.</summary>
 internal sealed record ProjectFile(string Path, XElement Xml)
 {
-    /// <summary>Without the samples, which build against the packages.</summary>
+    /// <summary>All projects except the samples, which build against the packages.</summary>
     public static IReadOnlyList<ProjectFile> All { get; } =
         [.. Repository.Files(".csproj").Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
             .Select(path => new ProjectFile(path, XElement.Parse(Repository.Read(path))))];
@@ -16,10 +14,10 @@ internal sealed record ProjectFile(string Path, XElement Xml)
 
     public bool IsTest => Path.StartsWith("tests/", StringComparison.Ordinal);
 
-    /// <summary>What several test projects share.</summary>
+    /// <summary>Whether this is a library that test projects share.</summary>
     public bool IsTestLibrary => IsTest && Xml.Descendants("OutputType").Any(static type => type.Value == "Library");
 
-    /// <summary>Names of the projects whose assemblies it compiles against.</summary>
+    /// <summary>The names of the projects that this project compiles against.</summary>
     public IEnumerable<string> References =>
         from reference in Xml.Descendants("ProjectReference")
         where (string?)reference.Attribute("ReferenceOutputAssembly") != "false"

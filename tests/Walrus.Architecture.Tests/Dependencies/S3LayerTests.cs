@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>The folders of <c>Walrus.S3</c> are layers.</summary>
+/// <summary>Checks the dependencies between the folders of <c>Walrus.S3</c>, each of which is a layer.</summary>
 public sealed class S3LayerTests
 {
     private const string Root = "src/Walrus.S3/";

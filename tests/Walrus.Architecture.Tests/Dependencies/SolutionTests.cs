@@ -21,7 +21,7 @@ public sealed partial class SolutionTests
             where !Solution.Contains($"{line.Groups["id"].Value}.Release|Any CPU.Build.0", StringComparison.Ordinal)
             select line.Groups["name"].Value);
 
-    /// <summary>The SDK prefers a configuration named Debug, which <c>dotnet sln add</c> brings back.</summary>
+    /// <summary>The SDK defaults to a Debug configuration if one exists, and <c>dotnet sln add</c> recreates it.</summary>
     [Fact]
     public void The_default_configuration_is_Release()
     {

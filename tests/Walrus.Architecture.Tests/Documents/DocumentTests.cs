@@ -2,7 +2,7 @@ namespace Walrus.Architecture.Tests;
 
 public sealed class DocumentTests
 {
-    /// <summary>This file, whose examples cite what does not exist.</summary>
+    /// <summary>The path of this file, whose test data deliberately cites sections that do not exist.</summary>
     private const string WrongOnPurpose = "tests/Walrus.Architecture.Tests/Documents/DocumentTests.cs";
 
     [Fact]

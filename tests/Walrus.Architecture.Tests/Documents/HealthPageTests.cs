@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Architecture.Tests.Documents;
 
-/// <summary>An alert names a problem, and the operator looks that name up.</summary>
+/// <summary>Operators look up the problem name from an alert on the health page, so the page must list every name.</summary>
 public sealed partial class HealthPageTests
 {
     [Fact]

@@ -2,24 +2,24 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>What the rules have to know of Markdown.</summary>
+/// <summary>A minimal Markdown parser for the documentation tests.</summary>
 internal static partial class Markdown
 {
-    /// <summary>The headings of a page, without their marks.</summary>
+    /// <summary>Returns the headings of a page, without the leading <c>#</c> characters.</summary>
     public static IEnumerable<string> Headings(string page) =>
         Heading().Matches(WithoutCode(page)).Select(static heading => heading.Groups["text"].Value.Trim());
 
-    /// <summary>Where a page links to, with the line of each link.</summary>
+    /// <summary>Returns the line number and target of each link on a page.</summary>
     public static IEnumerable<(int Line, string Target)> Links(string page)
     {
         string text = WithoutCode(page);
         return Link().Matches(text).Select(link => (text.AsSpan(0, link.Index).Count('\n') + 1, link.Groups["target"].Value));
     }
 
-    /// <summary>The name by which links find a heading.</summary>
+    /// <summary>Returns the anchor that links use to refer to a heading.</summary>
     public static string AnchorOf(string heading) => NotInAnchors().Replace(heading.ToLowerInvariant(), "").Replace(' ', '-');
 
-    // Lines stay where they are.
+    // Code blocks are replaced with blank lines to preserve the line numbers.
     private static string WithoutCode(string page) =>
         Fence().Replace(page, static code => new string('\n', code.Value.AsSpan().Count('\n')));
 

@@ -9,11 +9,11 @@ internal static class Specification
 {
     private const string Folder = "docs/spec/";
 
-    // A citation may run on in the next line of a comment.
+    // A citation may continue on the next line of a comment.
     private const string Gap = @"\s+(?:///?\s*)?";
     private const string Number = @"\d+(?:\.\d+)*";
 
-    /// <summary>What no page is called: whoever cites it means a section of one that exists.</summary>
+    /// <summary>Page names that do not exist. Citations that use them must be changed to refer to an existing page.</summary>
     private static readonly string[] NoPages = ["rulings", "http-interfaces"];
 
     private static readonly Dictionary<string, HashSet<string>> Sections = Repository.Files(".md")
@@ -29,7 +29,7 @@ internal static class Specification
         + $"{Gap}(?<section>{Number})(?:(?:,| and| to){Gap}(?<section>{Number}))*",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
-    /// <summary>Citations in a text of sections that do not exist, each with the line it begins in.</summary>
+    /// <summary>Returns the citations of sections that do not exist, each with the number of the line on which it starts.</summary>
     public static IEnumerable<string> Missing(string text) =>
         from citation in Citation.Matches(text)
         let page = Regex.Replace(citation.Groups["page"].Value, @"[\s/-]+", "-")

@@ -9,7 +9,7 @@ public sealed class SizeTests
     private const int LinesPerMethodMax = 70;
     private const int ColumnsMax = 140;
 
-    // A string of this length is data, such as a JSON answer or a script, and may stay on one line.
+    // A string literal of at least this length counts as data, such as a JSON response or a script, and may stay on one line.
     private const int DataLength = 90;
 
     private static readonly string[] Sources = [.. Repository.ProductSources, .. Repository.TestSources];

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>The sources, parsed once for all rules.</summary>
+/// <summary>Caches the syntax trees, so that each source file is parsed only once.</summary>
 internal static class SyntaxTrees
 {
     private static readonly ConcurrentDictionary<string, SyntaxTree> Parsed = [];

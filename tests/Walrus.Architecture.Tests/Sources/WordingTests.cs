@@ -4,15 +4,15 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Leftovers that must not be committed. A one-letter character class keeps a pattern from matching itself.</summary>
+/// <summary>Finds code that must not be committed. The one-letter character classes keep the patterns from matching themselves.</summary>
 public sealed partial class WordingTests
 {
     private static readonly string[] HandlerMakers =
     [
         "src/Walrus.Client/Http/HttpHandlers.cs",
-        // It references no other project.
+        // This project references no other project, so it cannot use HttpHandlers.
         "src/Walrus.Aspire.Hosting/LocalHttp.cs",
-        // It connects in memory.
+        // The warm-up uses in-memory connections.
         "src/Walrus.Hosting/Process/WarmUp.cs",
     ];
 
@@ -61,7 +61,7 @@ public sealed partial class WordingTests
     [GeneratedRegex("""NotImplementedExceptio[n]|\b(TOD[O]|FIXM[E]|HAC[K]|XX[X])\b|\bSki[p] *=(?![>=])|Assert\.True\(tru[e]\)""")]
     private static partial Regex Unfinished();
 
-    // Waiting for ever, or by a clock that the test moves, is not meant.
+    // Infinite delays, and delays on a clock that the test controls, are allowed.
     [GeneratedRegex("""Thread\.Slee[p]|Task\.Dela[y]\((?!Timeout\.Infinite|[^,]*, *(clock|time)\b)""")]
     private static partial Regex Waits();
 
@@ -71,7 +71,7 @@ public sealed partial class WordingTests
     [GeneratedRegex("""new (SocketsHttp|HttpClient)Handler|SocketsHttpHandler \w+ = new|new HttpClient\(\)|HttpClient \w+ = new\(\)""")]
     private static partial Regex NewHandler();
 
-    // The home of the user `app` is in the container image.
+    // The home directory of the user `app` is allowed, because it is part of the container image.
     [GeneratedRegex("""(?<![\w./~:-])/(wor[k]|hom[e](?!/app\b)|roo[t]|User[s])/|[A-Z]:\\User[s]|\.\./share[d]\b""")]
     private static partial Regex MachinePaths();
 }
