@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Support;
 
-/// <summary>The <c>walrus</c> command, run as users run it: as a process of its own.</summary>
+/// <summary>Runs the <c>walrus</c> command in a separate process, as a user would, and captures the result.</summary>
 internal sealed record CommandRun(int ExitCode, string Out, string Error)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);

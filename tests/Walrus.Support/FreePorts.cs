@@ -4,21 +4,21 @@ using System.Net.Sockets;
 namespace Walrus.Support;
 
 /// <summary>
-/// Loopback ports that nobody else gets. They lie below the range that the system hands out, and no program gives one out twice.
-/// Test programs run side by side, so each reserves blocks of ports by listening on their first one.
+/// Allocates loopback ports for exclusive use. The ports are below the system's ephemeral range, and none is allocated twice. Test
+/// processes run in parallel, so each one reserves a block of ports by listening on the first port of the block.
 /// </summary>
 internal static class FreePorts
 {
     private const int BlockPorts = 200;
 
-    // Also below the server's default ports.
+    // This range is also below the server's default ports.
     private const int FirstPort = 20_000, EndPort = 31_400;
 
     private static readonly Lock Gate = new();
     private static readonly List<Socket> Reservations = [];
     private static int s_next = FirstPort, s_blockEnd = FirstPort;
 
-    /// <summary>Takes consecutive ports, and returns the first.</summary>
+    /// <summary>Allocates consecutive ports and returns the first.</summary>
     public static int Take(int count = 1)
     {
         lock (Gate)
@@ -50,7 +50,10 @@ internal static class FreePorts
         throw new InvalidOperationException($"No ports are left between {FirstPort} and {EndPort}.");
     }
 
-    /// <summary>Only binds: a new child process inherits the socket for a moment, and a listener would block the port.</summary>
+    /// <summary>
+    /// Checks a port by binding without listening. A new child process briefly inherits the socket, and an inherited listener would block
+    /// the port.
+    /// </summary>
     private static bool IsFree(int port)
     {
         using Socket? probe = TryOpen(port, listens: false);

@@ -2,7 +2,7 @@ using Xunit.v3;
 
 namespace Walrus.Support;
 
-/// <summary>What a test may need beyond the SDK. <c>tests/scripts/install.sh</c> says where each comes from.</summary>
+/// <summary>The tools that a test may need besides the .NET SDK. <c>tests/scripts/install.sh</c> shows how each is installed.</summary>
 public enum Tool
 {
     /// <summary>bash, curl, openssl, git and the usual Unix commands.</summary>
@@ -64,7 +64,7 @@ public enum Tool
 }
 
 /// <summary>
-/// Takes a test out of <c>dotnet test</c>. The gate then runs exactly the tests with this trait, so each test is in one of the two sets.
+/// Excludes a test from <c>dotnet test</c>. The gate then runs exactly the tests with this trait, so each test is in one of the two sets.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class NeedsAttribute(params Tool[] tools) : Attribute, ITraitAttribute
@@ -75,7 +75,7 @@ public sealed class NeedsAttribute(params Tool[] tools) : Attribute, ITraitAttri
         [.. tools.Select(static tool => KeyValuePair.Create(Needs.Trait, $"{tool}"))];
 }
 
-/// <summary>Marks a test that needs signals, links or <c>/proc</c>. Other systems leave it out of <c>dotnet test</c>.</summary>
+/// <summary>Marks a test that needs signals, links or <c>/proc</c>. On other systems, <c>dotnet test</c> excludes it.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class LinuxOnlyAttribute : Attribute, ITraitAttribute
 {
@@ -87,7 +87,7 @@ internal static class Needs
     /// <summary>Marks one row of a theory: <c>Traits = [Needs.Trait, nameof(Tool.Postgres)]</c>.</summary>
     public const string Trait = "Needs";
 
-    /// <summary>Fails a test of the gate that uses a tool without saying so, even on a machine that has the tool.</summary>
+    /// <summary>Fails a gate test that uses a tool without declaring it, even if the tool is installed.</summary>
     public static void Check(Tool tool)
     {
         ITestContext context = TestContext.Current;

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Support;
 
-/// <summary>System calls that .NET lacks. With these, a test needs neither <c>kill</c> nor <c>mv</c>.</summary>
+/// <summary>System calls that .NET lacks, so that tests do not depend on the <c>kill</c> and <c>mv</c> programs.</summary>
 internal static class Posix
 {
     private const int SigTerm = 15, NoSuchProcess = 3;

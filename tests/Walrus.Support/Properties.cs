@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace Walrus.Support;
 
-/// <summary>The seed of everything random in a run. It is fixed in the gate; the suite "seeds" draws new ones.</summary>
+/// <summary>The seed for all random values in a test run. It is fixed in the gate, and the "seeds" suite chooses a new one.</summary>
 internal static class TestSeed
 {
     public const string Variable = "WALRUS_TEST_SEED";
@@ -12,7 +12,7 @@ internal static class TestSeed
 }
 
 /// <summary>
-/// Checks a property for generated values. Unlike CsCheck's <c>Sample</c>, it draws the same values for the same <see cref="TestSeed"/>.
+/// Checks a property against generated values. Unlike with CsCheck's <c>Sample</c>, the values depend only on <see cref="TestSeed"/>.
 /// </summary>
 internal static class Properties
 {
@@ -56,7 +56,9 @@ internal static class Properties
         }
     }
 
-    /// <summary>CsCheck's first line names a seed that was not used. The rest is the smallest value that failed.</summary>
+    /// <summary>
+    /// Replaces the first line of CsCheck's message, which shows an unused seed. The rest describes the smallest failing value.
+    /// </summary>
     private static Xunit.Sdk.XunitException WithOurSeed(CsCheckException failure)
     {
         string smallest = failure.Message.Split('\n', 2)[^1];

@@ -5,7 +5,7 @@ internal static class Repository
 {
     private static readonly string[] ProductFolders = ["src", "ServiceDefaults", "AppHost", "samples"];
 
-    /// <summary>Folders of tools and of what the build makes; they are not part of the project's text.</summary>
+    /// <summary>The tool and build output folders, which contain no project sources.</summary>
     private static readonly string[] NotOurs =
         [".git", ".vs", ".vscode", ".idea", "bin", "obj", "artifacts", "data", "node_modules", "TestResults", "BenchmarkDotNet.Artifacts"];
 
@@ -24,17 +24,17 @@ internal static class Repository
     /// <summary>C# files of the tests, relative to the root.</summary>
     public static IReadOnlyList<string> TestSources { get; } = [.. Files(".cs").Where(path => FirstFolder(path) == "tests")];
 
-    /// <summary>Every file that holds text, relative to the root.</summary>
+    /// <summary>All text files, relative to the root.</summary>
     public static IEnumerable<string> Texts => Files(TextExtensions);
 
-    /// <summary>Files with one of the extensions, relative to the root, with forward slashes, in order.</summary>
+    /// <summary>Returns the sorted paths of the files with these extensions, relative to the root and with forward slashes.</summary>
     public static IEnumerable<string> Files(params string[] extensions) =>
         Walk(Root)
             .Where(path => extensions.Contains(Path.GetExtension(path)))
             .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
             .Order(StringComparer.Ordinal);
 
-    /// <summary>The full path of a file that must exist.</summary>
+    /// <summary>Returns the full path of a file, or throws if the file does not exist.</summary>
     public static string Find(string path) => File.Exists(Path.Combine(Root, path))
         ? Path.Combine(Root, path)
         : throw new FileNotFoundException($"{path} is missing. If it lies in artifacts/, ./test installs it.");

@@ -3,7 +3,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.Support;
 
-/// <summary>Signed requests to a running server, at the address and with the key that it wrote into its data folder.</summary>
+/// <summary>Sends signed S3 requests to a running server, using the endpoint and key that the server wrote to its data folder.</summary>
 internal sealed class S3Probe(string data)
 {
     public Dictionary<string, string> Variables { get; } =

@@ -4,7 +4,7 @@ using Xunit.v3;
 
 namespace Walrus.Support;
 
-/// <summary>What the servers of this test program have printed. Each test gets its part as output, which shows if it fails.</summary>
+/// <summary>Collects the output of the servers that this test process starts. The relevant lines are shown when a test fails.</summary>
 internal static class ServerLog
 {
     private const int LinesKept = 5_000, LinesShown = 200;
@@ -12,7 +12,7 @@ internal static class ServerLog
     private static readonly ConcurrentQueue<Line> Lines = new();
     private static int s_servers;
 
-    /// <summary>Adds a server, and returns the function that takes its lines.</summary>
+    /// <summary>Registers a server, and returns a callback that records its output lines.</summary>
     public static Action<string> Open()
     {
         string server = $"server {Interlocked.Increment(ref s_servers)}";
@@ -25,7 +25,7 @@ internal static class ServerLog
         };
     }
 
-    /// <summary>The latest lines of the servers that a test class has started, or that all classes share.</summary>
+    /// <summary>Returns the latest lines from the servers that a test class started and from the servers that all classes share.</summary>
     public static IEnumerable<string> Of(string testClass, DateTimeOffset since) => Lines
         .Where(line => line.Time >= since && (line.Owner is null || line.Owner == testClass))
         .TakeLast(LinesShown)

@@ -1,6 +1,6 @@
 namespace Walrus.Support;
 
-/// <summary>Times depend on the machine and on what else it does, so tests report them and do not assert them.</summary>
+/// <summary>Reports timings. They depend on the machine and its load, so tests do not assert on them.</summary>
 internal static class Timing
 {
     /// <summary>Writes a line that <c>./test campaign</c> prints after the suite.</summary>

@@ -5,7 +5,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Support.Blobs;
 
-/// <summary>Encoded blobs, and what their shards answer.</summary>
+/// <summary>Encodes blobs and computes each shard's answers to a storage challenge on them.</summary>
 internal sealed class AnsweredBlobs
 {
     private readonly EncodedBlob[] _blobs;
@@ -21,9 +21,10 @@ internal sealed class AnsweredBlobs
 
     private RedStuffParameters Parameters => Question.Parameters;
 
-    /// <param name="shard">Who answers.</param>
-    /// <param name="values">Takes the values.</param>
-    /// <param name="isHeld">Whether a sliver is held; the others count as zeros.</param>
+    /// <summary>Computes the answers of one shard.</summary>
+    /// <param name="shard">The shard that answers.</param>
+    /// <param name="values">Receives the values from which the answers are computed.</param>
+    /// <param name="isHeld">Returns whether the shard holds a sliver. Missing slivers are treated as zeros.</param>
     public ShardAnswers Answer(int shard, ValuesInMemory? values = null, Func<BlobId, Axis, bool>? isHeld = null)
     {
         using ShardAnswering answering = new(Question, new ShardIndex(shard), values);
@@ -32,7 +33,7 @@ internal sealed class AnsweredBlobs
         return answering.Finish();
     }
 
-    /// <summary>The values of two shards out of whole symbols of expanded rows.</summary>
+    /// <summary>Computes the values of a pair of shards directly from the complete symbols of the expanded rows.</summary>
     public byte[] PlainValues(int one, int other) =>
     [
         .. Question.CellsOf(new ShardIndex(one), new ShardIndex(other)).SelectMany((cell, i) =>
@@ -44,7 +45,7 @@ internal sealed class AnsweredBlobs
         }),
     ];
 
-    /// <summary>What a shard that holds its slivers shows for a cell.</summary>
+    /// <summary>Returns the proof that a shard with intact slivers provides for a cell.</summary>
     public CellProof Prove(ChallengedCell cell, ShardIndex prover)
     {
         EncodedBlob blob = _blobs.Single(blob => blob.Metadata.BlobId == cell.Blob.Id);
@@ -68,7 +69,7 @@ internal sealed class AnsweredBlobs
     }
 }
 
-/// <summary>Keeps the values of a shard with every shard.</summary>
+/// <summary>Stores in memory the values that one shard shares with each shard.</summary>
 internal sealed class ValuesInMemory(ChallengeQuestion question) : IPairValuesSink
 {
     private readonly byte[][] _values = [.. Enumerable.Range(0, question.Parameters.Shards).Select(_ => new byte[question.ValuesLength])];

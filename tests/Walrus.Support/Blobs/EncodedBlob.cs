@@ -8,7 +8,7 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Support.Blobs;
 
-/// <summary>A blob with everything that encoding gives.</summary>
+/// <summary>A blob together with its slivers and metadata.</summary>
 internal sealed class EncodedBlob
 {
     public EncodedBlob(int shards, byte[] bytes)

@@ -14,8 +14,8 @@ using Walrus.Support.Vectors;
 namespace Walrus.Support.Blobs;
 
 /// <summary>
-/// The second round of a challenge with real signatures, blobs and answers. Of seven shards, shard 5 lost the slivers of a blob and
-/// answers with zeros, and shard 6 is away.
+/// Builds the transcript of the second round of a challenge, with real signatures, blobs and answers. There are seven shards. Shard 5 has
+/// lost the slivers of one blob and answers with zeros, and shard 6 is offline.
 /// </summary>
 internal static class TranscribedChallenge
 {
@@ -27,7 +27,7 @@ internal static class TranscribedChallenge
     private static readonly Bytes32 Network = Blake2b256.Hash("network"u8);
     private static readonly ChallengeChain Chain = new(Blake2b256.Hash("secret"u8), epochs: 8);
 
-    /// <summary>What everybody could see, before the ledger settled it.</summary>
+    /// <summary>Creates the public transcript as it is before the ledger settles the challenge.</summary>
     public static ChallengeTranscript Create()
     {
         TranscriptMember[] members = [.. Holdings.Select((shards, i) =>
@@ -61,7 +61,7 @@ internal static class TranscribedChallenge
             Node(i), Round,
             [.. shards.Select(shard => new TranscriptCommitment(new ShardIndex(shard), answers[shard].ComputeCommitment()))]));
 
-    /// <summary>The disputed shard shows the zeros that it hashed, and symbols that say otherwise.</summary>
+    /// <summary>Creates a dispute in which the disputed shard reveals the zeros that it hashed, and symbols that contradict them.</summary>
     private static TranscriptDispute Dispute(AnsweredBlobs blobs, BlobId lost, int disputed, int by)
     {
         ValuesInMemory theirs = new(blobs.Question), own = new(blobs.Question);

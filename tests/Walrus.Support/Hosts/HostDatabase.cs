@@ -4,7 +4,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Support.Hosts;
 
 /// <summary>
-/// A stock PostgreSQL on a host: the default limits and timeouts, and the database <c>walrus</c>, owned by an ordinary role of that name.
+/// A PostgreSQL server on a test host, with the default limits and timeouts. Its database <c>walrus</c> is owned by an unprivileged role of
+/// the same name.
 /// </summary>
 public sealed class HostDatabase
 {
@@ -17,13 +18,16 @@ public sealed class HostDatabase
 
     public TestHost Host => Service.Host;
 
-    /// <summary>For programs on the hosts. The test's own process cannot reach this address.</summary>
+    /// <summary>The connection string for programs on the hosts. The test process cannot reach this address.</summary>
     public string ConnectionString => $"Host={Host.Address};Port={Port};Username=walrus;Password={Password};Database=walrus";
 
-    /// <summary>For the test: a superuser on a Unix socket, which works during every cut and when the server is full.</summary>
+    /// <summary>
+    /// The connection string for the test process. It connects as a superuser over a Unix socket, so it works during network partitions and
+    /// when the server has reached its connection limit.
+    /// </summary>
     public string AdminConnectionString => $"Host={Host.Folder};Port={Port};Username=postgres;Database=walrus;Pooling=false";
 
-    /// <summary>Starts the server. <paramref name="settings"/> are further lines of its configuration file.</summary>
+    /// <summary>Starts the server, with <paramref name="settings"/> appended to its configuration file.</summary>
     public static async Task<HostDatabase> StartAsync(TestHost host, string settings = "")
     {
         string[] asOwner = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"];
@@ -48,7 +52,7 @@ public sealed class HostDatabase
     {
         await using NpgsqlConnection connection = new(AdminConnectionString);
         await connection.OpenAsync();
-#pragma warning disable CA2100 // The test writes it.
+#pragma warning disable CA2100 // The SQL comes from the test.
         await using NpgsqlCommand query = new(sql, connection);
 #pragma warning restore CA2100
         await using NpgsqlDataReader rows = await query.ExecuteReaderAsync();
@@ -58,7 +62,7 @@ public sealed class HostDatabase
         return values;
     }
 
-    /// <summary>Counts the sessions that a host has, alive or not.</summary>
+    /// <summary>Counts the database sessions of a host, including those whose connection is dead.</summary>
     public async Task<long> CountSessionsAsync(TestHost client) =>
         (await QueryAsync<long>($"SELECT count(*) FROM pg_stat_activity WHERE client_addr = '{client.Address}'")).Single();
 }

@@ -5,8 +5,9 @@ using Walrus.Support.Servers;
 namespace Walrus.Support.Hosts;
 
 /// <summary>
-/// Hosts on one switch, each in its own namespaces. Nothing connects the switch to the machine, so packets cannot leave it, and the test
-/// reaches a host only from another one (<see cref="TestHost.CreateClient"/>). All hosts share the machine's files. Needs root.
+/// A set of hosts on one virtual switch, each in its own namespaces. The switch is not connected to the machine's network, so packets
+/// cannot leave it, and a test can reach a host only from another host (<see cref="TestHost.CreateClient"/>). All hosts share the machine's
+/// file system. Requires root.
 /// </summary>
 public sealed class HostNetwork : IAsyncDisposable
 {
@@ -32,7 +33,7 @@ public sealed class HostNetwork : IAsyncDisposable
         return network;
     }
 
-    /// <summary>Adds a host, which the others reach by its address or its name.</summary>
+    /// <summary>Adds a host that the other hosts can reach by address or by name.</summary>
     public async Task<TestHost> AddHostAsync(string name)
     {
         TestHost host = new(this, name, NextAddress(), await Sandbox.CreateAsync(), new HostLink(_switch, _addresses, Folder));
@@ -42,14 +43,14 @@ public sealed class HostNetwork : IAsyncDisposable
         return host;
     }
 
-    /// <summary>Silently drops packets both ways between a host and these others.</summary>
+    /// <summary>Silently drops packets in both directions between a host and the specified other hosts.</summary>
     public static Task CutAsync(TestHost host, params IEnumerable<TestHost> others)
     {
         TestHost[] peers = [.. others.Where(other => other != host)];
         return Task.WhenAll([host.DropFromAsync(peers), .. peers.Select(peer => peer.DropFromAsync(host))]);
     }
 
-    /// <summary>Ends all cuts.</summary>
+    /// <summary>Removes all network partitions.</summary>
     public Task HealAsync() => Task.WhenAll(_hosts.Select(static host => host.HealAsync()));
 
     public async ValueTask DisposeAsync()
@@ -62,7 +63,7 @@ public sealed class HostNetwork : IAsyncDisposable
     internal IPAddress NextAddress() => new([10, 77, 0, checked(++_addresses)]);
 }
 
-/// <summary>The cable from a host to the switch.</summary>
+/// <summary>The virtual link between a host and the switch.</summary>
 internal sealed class HostLink(Sandbox @switch, int number, string folder) : IDisposable
 {
     private Process? _filter;
@@ -76,7 +77,9 @@ internal sealed class HostLink(Sandbox @switch, int number, string folder) : IDi
         await @switch.RunAsync($"ip link set port{number} master switch up");
     }
 
-    /// <summary>Many kernels lack netem, so packets take a detour through two tap devices with <c>wirefilter</c> between them.</summary>
+    /// <summary>
+    /// Delays packets. Many kernels lack netem, so packets are routed through two tap devices with <c>wirefilter</c> between them.
+    /// </summary>
     public async Task SetDelayAsync(TimeSpan eachWay)
     {
         string hub = Path.Combine(folder, $"hub{number}");

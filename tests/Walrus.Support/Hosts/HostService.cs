@@ -3,13 +3,13 @@ using System.Diagnostics;
 
 namespace Walrus.Support.Hosts;
 
-/// <summary>A line that a service printed, or a note that it started or exited.</summary>
+/// <summary>A line that a service printed, or a record of its start or exit.</summary>
 public sealed record LogLine(DateTimeOffset Time, string Host, string Text)
 {
     public override string ToString() => $"{Time:HH:mm:ss.f} {Host,-9} {Text}";
 }
 
-/// <summary>A program under supervision: it restarts five seconds after it exits, unless its exit code was 0 or 2.</summary>
+/// <summary>A supervised program. It is restarted five seconds after it exits, unless its exit code was 0 or 2.</summary>
 public sealed class HostService
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);
@@ -31,10 +31,10 @@ public sealed class HostService
 
     public TestHost Host { get; }
 
-    /// <summary>The program and its arguments. A change applies to the next start.</summary>
+    /// <summary>The program and its arguments. Changes take effect at the next start.</summary>
     public List<string> Command { get; }
 
-    /// <summary>A change applies to the next start.</summary>
+    /// <summary>The environment variables. Changes take effect at the next start.</summary>
     public Dictionary<string, string> Environment { get; }
 
     /// <summary>The output of all runs.</summary>
@@ -71,25 +71,25 @@ public sealed class HostService
     /// <summary>Sends SIGKILL and waits for the exit. The service stays down.</summary>
     public Task KillAsync() => EndAsync("KILL");
 
-    /// <summary>The most memory that the running process has had.</summary>
+    /// <summary>Returns the peak resident memory of the running process.</summary>
     public async Task<long> GetPeakBytesAsync()
     {
         string kibibytes = await Host.RunAsync($"awk '/^VmHWM/ {{ print $2 }}' /proc/{await _run.ProcessId.Task}/status");
         return 1024 * long.Parse(kibibytes, System.Globalization.CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The processor time that the running process has used.</summary>
+    /// <summary>Returns the processor time that the running process has used.</summary>
     public async Task<TimeSpan> GetProcessorTimeAsync()
     {
         string ticks = await Host.RunAsync($"awk '{{ print $14 + $15 }}' /proc/{await _run.ProcessId.Task}/stat");
         return TimeSpan.FromMilliseconds(10 * long.Parse(ticks, System.Globalization.CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Sends a signal, such as <c>KILL</c> for a crash that is followed by a restart.</summary>
+    /// <summary>Sends a signal. For example, <c>KILL</c> simulates a crash, after which the service restarts.</summary>
     public async Task SignalAsync(string signal)
     {
         Run run = _run;
-        // It may exit at any moment, so a failure means nothing.
+        // The process may exit at any moment, so a failure is ignored.
         if (await run.ProcessId.Task is { } id && !run.HasEnded)
             await Host.TryRunAsync($"kill -{signal} {id}");
     }
@@ -122,7 +122,7 @@ public sealed class HostService
     private async Task<int> RunOnceAsync(Run run)
     {
         Note("[started]");
-        // The first line is the process id, as its host knows it.
+        // The first line of output is the process id in the host's PID namespace.
         string[] shell = ["env", "-C", Host.Folder, "sh", "-c", "echo $$; exec \"$@\" 2>&1", "sh"];
         using Process process = Host.Sandbox.Start([.. shell, .. Command], Environment);
         run.ProcessId.SetResult(await process.StandardOutput.ReadLineAsync());

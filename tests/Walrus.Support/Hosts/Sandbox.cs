@@ -6,8 +6,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Support.Hosts;
 
 /// <summary>
-/// Linux namespaces for the network, processes, mounts and the host name. They have no names, so test runs cannot collide. Their first
-/// process waits for the end of its input: when the test ends, even by SIGKILL, the kernel removes them with everything in them.
+/// A set of Linux namespaces for the network, processes, mounts and host name. They are anonymous, so test runs cannot collide. Their init
+/// process exits when its standard input closes, so the kernel removes the namespaces and everything in them when the test ends, even if it
+/// is killed.
 /// </summary>
 internal sealed class Sandbox : IAsyncDisposable
 {
@@ -18,7 +19,7 @@ internal sealed class Sandbox : IAsyncDisposable
 
     private Sandbox(Process owner) => (_owner, _network) = (owner, File.OpenHandle($"/proc/{owner.Id}/ns/net"));
 
-    /// <summary>The process whose network namespace this is.</summary>
+    /// <summary>The id of the process that owns the network namespace.</summary>
     public int ProcessId => _owner.Id;
 
     public static async Task<Sandbox> CreateAsync()
@@ -31,13 +32,13 @@ internal sealed class Sandbox : IAsyncDisposable
             throw new InvalidOperationException($"Hosts need Linux and root: {await owner.StandardError.ReadToEndAsync()}");
     }
 
-    /// <summary>Starts a program inside, with all three streams redirected.</summary>
+    /// <summary>Starts a program in the sandbox, with all three standard streams redirected.</summary>
     public Process Start(IEnumerable<string> command, IReadOnlyDictionary<string, string>? environment = null)
     {
         string processes = $"--pid=/proc/{ProcessId}/ns/pid_for_children";
         ProcessStartInfo start = new("nsenter", ["--target", $"{ProcessId}", "--net", "--mount", "--uts", "--ipc", processes, .. command]);
         start.Environment["PATH"] += $":{SearchPath}";
-        // No proxy can be reached from here.
+        // Proxies are not reachable from the sandbox.
         string[] proxies = [.. start.Environment.Keys.Where(static name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))];
         foreach (string proxy in proxies)
             start.Environment.Remove(proxy);
@@ -46,7 +47,7 @@ internal sealed class Sandbox : IAsyncDisposable
         return Process.Start(Redirect(start))!;
     }
 
-    /// <summary>Runs a bash script inside, up to the first command that fails.</summary>
+    /// <summary>Runs a bash script in the sandbox. The script stops at the first command that fails.</summary>
     public async Task<ShellResult> TryRunAsync(string script, IReadOnlyDictionary<string, string>? environment = null)
     {
         using Process shell = Start(["bash", "-e", "-o", "pipefail", "-c", script], environment);
@@ -65,12 +66,13 @@ internal sealed class Sandbox : IAsyncDisposable
             : throw new InvalidOperationException($"Exit code {result.ExitCode} from: {script}\n{result.Output}{result.Errors}");
     }
 
-    /// <summary>Creates a TCP socket inside. It stays there, whichever thread uses it.</summary>
+    /// <summary>Creates a TCP socket in the sandbox's network namespace. The socket can then be used from any thread.</summary>
     public Socket CreateSocket()
     {
         const int NetworkNamespace = 0x4000_0000, Internet = 2, StreamClosedOnExec = 0x8_0001;
         using SafeFileHandle outside = File.OpenHandle("/proc/thread-self/ns/net");
-        // Only system calls in between: a thread that the runtime started from this one would stay inside.
+        // Make only system calls until the namespace is restored. Any thread that the runtime started from this one would stay in the
+        // sandbox.
         if (SetNamespace(_network, NetworkNamespace) != 0)
             throw new IOException($"Cannot enter the network namespace: {Marshal.GetLastPInvokeErrorMessage()}");
         int socket = OpenSocket(Internet, StreamClosedOnExec, 0), error = Marshal.GetLastPInvokeError();
@@ -104,5 +106,5 @@ internal sealed class Sandbox : IAsyncDisposable
 #pragma warning restore SYSLIB1054
 }
 
-/// <summary>The end of a shell script.</summary>
+/// <summary>The exit code and output of a shell script.</summary>
 public sealed record ShellResult(int ExitCode, string Output, string Errors);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Walrus.Support.Hosts;
 
-/// <summary>One host of a <see cref="HostNetwork"/>. All its ports are free.</summary>
+/// <summary>One host of a <see cref="HostNetwork"/>. It has its own network namespace, so tests can use any port.</summary>
 public sealed class TestHost
 {
     private const string Firewall = """
@@ -24,7 +24,7 @@ public sealed class TestHost
 
     public IPAddress Address { get; private set; }
 
-    /// <summary>A folder for this host's files, and the working folder of its commands.</summary>
+    /// <summary>The folder for this host's files, which is also the working directory of its commands.</summary>
     public string Folder => Path.Combine(_network.Folder, Name);
 
     internal Sandbox Sandbox { get; }
@@ -37,7 +37,7 @@ public sealed class TestHost
     public Task<ShellResult> TryRunAsync(string script, IReadOnlyDictionary<string, string>? environment = null) =>
         Sandbox.TryRunAsync($"cd {Folder}\n{script}", environment);
 
-    /// <summary>Starts a program, and restarts it as the units in <c>deploy</c> would.</summary>
+    /// <summary>Starts a program, and restarts it in the same way as the systemd units in <c>deploy</c>.</summary>
     public HostService Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment = null)
     {
         HostService service = new(this, command, environment);
@@ -65,7 +65,7 @@ public sealed class TestHost
         }
     }
 
-    /// <summary>A handler whose requests come from this host.</summary>
+    /// <summary>Creates an HTTP handler that sends requests from this host.</summary>
     public SocketsHttpHandler CreateHandler() => new()
     {
         UseProxy = false,
@@ -73,7 +73,7 @@ public sealed class TestHost
             new NetworkStream(await ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancellationToken), ownsSocket: true),
     };
 
-    /// <summary>A client whose requests come from this host.</summary>
+    /// <summary>Creates an HTTP client that sends requests from this host.</summary>
     public HttpClient CreateClient(Uri? baseAddress = null) => new(CreateHandler()) { BaseAddress = baseAddress };
 
     /// <summary>Silently drops the packets that these hosts send to this one. The other direction stays open.</summary>
@@ -81,10 +81,10 @@ public sealed class TestHost
         .Where(sender => sender != this)
         .Select(static sender => $"nft add element ip faults dropped {{ {sender.Address} }}")));
 
-    /// <summary>Delays every packet to and from this host. A round trip between two delayed hosts takes four delays.</summary>
+    /// <summary>Delays every packet to and from this host. A round trip between two such hosts is delayed four times.</summary>
     public Task SetDelayAsync(TimeSpan eachWay) => _link.SetDelayAsync(eachWay);
 
-    /// <summary>Moves this host to a new address. Packets to the old one vanish.</summary>
+    /// <summary>Moves this host to a new address. Packets sent to the old address are dropped.</summary>
     public async Task ChangeAddressAsync()
     {
         (IPAddress old, Address) = (Address, _network.NextAddress());

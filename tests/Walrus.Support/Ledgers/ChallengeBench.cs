@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>A ledger whose epochs are long enough for storage challenges, and whose nodes do in them what they are told.</summary>
+/// <summary>A ledger whose epochs are long enough for storage challenges. The test controls each node's actions in a challenge.</summary>
 internal sealed class ChallengeBench
 {
     public const ulong SkewMs = 10;
@@ -37,7 +37,7 @@ internal sealed class ChallengeBench
         });
     }
 
-    /// <summary>A bench on any genesis that has challenges.</summary>
+    /// <summary>Creates a bench from any genesis that enables challenges.</summary>
     public ChallengeBench(Genesis genesis)
     {
         _chain = new ChallengeChain(Make.Bytes(7), epochs: 1200);
@@ -52,7 +52,7 @@ internal sealed class ChallengeBench
 
     public Committee Committee => Machine.CurrentCommittee;
 
-    /// <summary>Stores blobs that last as long as can be bought.</summary>
+    /// <summary>Stores blobs for the maximum number of epochs.</summary>
     public void Store(int blobs)
     {
         for (int i = 0; i < blobs; i++)
@@ -60,7 +60,7 @@ internal sealed class ChallengeBench
                 Ledger.Developer, Ledger.Register(Ledger.Developer, (ulong)i + 1, deletable: true, Machine.Genesis.MaxEpochsAhead));
     }
 
-    /// <summary>Goes on to the pause of a round.</summary>
+    /// <summary>Advances the clock to the start of a round's pause.</summary>
     public void PauseFor(int round)
     {
         if (Machine.NextCommittee is null)
@@ -68,7 +68,7 @@ internal sealed class ChallengeBench
         MoveTo(Schedule.PauseMs(round));
     }
 
-    /// <summary>Makes an empty block at a later time.</summary>
+    /// <summary>Advances the clock and produces an empty block.</summary>
     public void MoveTo(ulong timeMs)
     {
         Ledger.NowMs = Math.Max(Ledger.NowMs, timeMs);
@@ -81,7 +81,7 @@ internal sealed class ChallengeBench
 
     public OpenChallenge Opening(int round) => new(Machine.Epoch, (byte)round, _chain.Preimage(Machine.Epoch, round)!.Value);
 
-    /// <summary>Commits to something for all shards of a node; what it is only nodes compare.</summary>
+    /// <summary>Creates arbitrary commitments for all shards of a node. Only nodes check their values; the ledger does not.</summary>
     public CommitAnswers Answers(ObjectId node, int round) => new(
         node, Machine.Epoch, (byte)round,
         [.. Committee.Find(node)!.Shards.Order().Select(shard => new ShardCommitment(shard, Make.Bytes(shard.Value)))]);
@@ -94,7 +94,7 @@ internal sealed class ChallengeBench
 
     public void Aborts(string reason, ObjectId node, Command command) => Ledger.Aborts(reason, AccountOf(node), command);
 
-    /// <summary>A round in which these members, all if none are named, reveal and commit.</summary>
+    /// <summary>Runs a round in which the specified members (by default, all) reveal their nonces and commit to their answers.</summary>
     public void Hold(int round, params IReadOnlyList<ObjectId> nodes)
     {
         PauseFor(round);
@@ -108,10 +108,10 @@ internal sealed class ChallengeBench
             MoveTo(Ledger.NowMs + 1000);
     }
 
-    /// <summary>Ends the epoch; what became of its challenge.</summary>
+    /// <summary>Ends the epoch and returns the result of its challenge.</summary>
     public ChallengeSettled? Settle() => End().OfType<ChallengeSettled>().SingleOrDefault();
 
-    /// <summary>Ends the epoch; the events of its last block.</summary>
+    /// <summary>Ends the epoch and returns the events that this produced.</summary>
     public ImmutableArray<EventBody> End()
     {
         ulong position = Machine.NextEventPosition;

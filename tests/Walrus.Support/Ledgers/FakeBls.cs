@@ -8,7 +8,10 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Signatures that anybody can make but that still bind signers and message: quick, and wrong ones are caught.</summary>
+/// <summary>
+/// A fast fake of BLS signatures. Anyone can forge them, but they depend on the signers and the message, so tests still detect incorrect
+/// signatures.
+/// </summary>
 public sealed class FakeBls : IAggregateVerifier, IPossessionVerifier
 {
     public static readonly ICertificateVerifier Certificates = new CertificateVerifier(new FakeBls());

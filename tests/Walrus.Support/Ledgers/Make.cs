@@ -12,7 +12,7 @@ using Walrus.Ledger.Snapshots;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Values for tests, each determined by a small number.</summary>
+/// <summary>Creates deterministic test values from small numbers.</summary>
 public static class Make
 {
     private static readonly ConcurrentDictionary<ulong, BlsSecretKey> SecretKeys = [];
@@ -30,13 +30,13 @@ public static class Make
 
     public static Ed25519Account Account(ulong number) => Ed25519Account.FromSeed(Bytes(number).ToArray());
 
-    /// <summary>Key pairs take a moment to make; those of small numbers serve many tests.</summary>
+    /// <summary>Returns a cached key, because keys are slow to generate and many tests use the same ones.</summary>
     public static BlsSecretKey SecretKey(ulong number) =>
         SecretKeys.GetOrAdd(number, static seed => BlsSecretKey.FromSeed(Bytes(seed).ToArray()));
 
     public static BlsPublicKey Key(ulong number) => SecretKey(number).PublicKey;
 
-    /// <summary>The id of a blob that is told apart by its root and size.</summary>
+    /// <summary>Derives a blob id from a root and a size.</summary>
     public static BlobId Blob(ulong root, ulong size) => BlobIdDerivation.Derive(EncodingType.RS2, size, Bytes(root));
 
     public static NodeIdentity Node(int index, ulong capacity)
@@ -57,7 +57,7 @@ public static class Make
             Account(1).Address,
             new GenesisAccount(Account(2).Address, GenesisDefaults.DevelopmentBalance));
 
-    /// <summary>With the same small stake for every node, and what they had beyond with the first account.</summary>
+    /// <summary>Gives every node the same small stake, and moves the rest of their stake to the first account.</summary>
     public static Genesis WithStakes(Genesis genesis, ulong stake)
     {
         ulong freed = genesis.Nodes.Aggregate(0ul, (sum, node) => sum + node.Stake - stake);
@@ -75,7 +75,7 @@ public static class Make
 
     public static NodeProfile Profile(string name) => new(name, $"http://{name}", new byte[] { 2, 3 }, NodeMetadata.Empty);
 
-    /// <summary>A machine from the bytes of a snapshot.</summary>
+    /// <summary>Serializes a snapshot and restores a machine from the bytes.</summary>
     public static LedgerMachine Restored(Genesis genesis, LedgerSnapshot snapshot) => Restored(genesis, Frames(snapshot));
 
     public static LedgerMachine Restored(Genesis genesis, IEnumerable<byte[]> frames) => LedgerMachine.Restore(
@@ -93,7 +93,10 @@ public static class Make
     public static byte[] Confirmation(uint epoch, BlobId blob, ObjectId? deletable) =>
         Message(epoch, new StorageConfirmation(blob, new BlobPersistence(deletable)));
 
-    /// <summary>A certificate by those members of a committee that are named and exist; by all if none are.</summary>
+    /// <summary>
+    /// Creates a certificate signed by the specified committee members. Invalid indices are ignored, and all members sign if no valid index
+    /// remains.
+    /// </summary>
     public static Certificate Certificate(Committee committee, byte[] message, params IEnumerable<ushort> signers)
     {
         ushort[] named = [.. signers.Where(index => index < committee.Members.Count)];

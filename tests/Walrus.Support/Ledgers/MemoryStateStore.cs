@@ -3,7 +3,7 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>A ledger's store that counts its work, and can fail or lose its last batches.</summary>
+/// <summary>An in-memory state store that counts reads and writes, and can simulate failures or the loss of its last batches.</summary>
 internal sealed class MemoryStateStore : IStateStore
 {
     private static readonly Comparer<StateEntry> ByKey =
@@ -13,7 +13,7 @@ internal sealed class MemoryStateStore : IStateStore
 
     public ImmutableSortedSet<StateEntry> Entries { get; private set; } = ImmutableSortedSet.Create<StateEntry>(ByKey);
 
-    /// <summary>Lookups, scans and scanned entries.</summary>
+    /// <summary>The total number of lookups, scans and scanned entries.</summary>
     public long Reads { get; private set; }
 
     public long WrittenBytes { get; private set; }
@@ -60,7 +60,7 @@ internal sealed class MemoryStateStore : IStateStore
 
     public MemoryStateStore Copy() => new() { Entries = Entries };
 
-    /// <summary>Forgets the last batches, as a power failure would.</summary>
+    /// <summary>Discards the last batches, as a power failure would.</summary>
     public MemoryStateStore Lose(int batches)
     {
         for (int i = 0; i < batches && _earlier.Count > 0; i++)

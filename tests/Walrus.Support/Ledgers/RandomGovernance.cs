@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Random votes, proposals, deny lists and event blobs; most make sense, some do not.</summary>
+/// <summary>Generates random commands for votes, proposals, deny lists and event blobs. Most are valid, but some are not.</summary>
 internal static class RandomGovernance
 {
     public const int Kinds = 16;
@@ -33,12 +33,12 @@ internal static class RandomGovernance
         _ => [new AnnounceDenyList(Node(ledger, account, first), Make.Bytes((ulong)second), (ulong)third)],
     };
 
-    // Nodes that are no actors say the same first, so that quorums come about.
+    // The nodes that are not among the random actors send the same command first, so that a quorum can be reached.
     private static void OthersFirst(TestLedger ledger, Func<ObjectId, Command> command)
     {
         for (int node = 2; node < ledger.NodeAccounts.Count; node++)
         {
-            // Where blocks charge fees, a free vote that would abort is left out of the block.
+            // On a ledger that charges fees, a free vote that would abort is left out of the block.
             TransactionOutcome outcome = ledger.Outcome(ledger.Sign(ledger.NodeAccounts[node], command(ledger.NodeId(node))));
             Assert.True(outcome is { Kind: OutcomeKind.Included } or { RefusalReason: "EDutyFailed" }, outcome.RefusalReason);
         }

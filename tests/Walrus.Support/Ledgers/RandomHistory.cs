@@ -7,14 +7,16 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Seeded random commands, mixed with what these rarely reach: pools, publishing, renewals and price spikes.</summary>
+/// <summary>
+/// Generates a history from seeded random commands, and adds cases that they rarely reach: pools, publishing, renewals and price spikes.
+/// </summary>
 internal sealed class RandomHistory(TestLedger ledger, Random random)
 {
     private const int StepsPerEpoch = 40;
 
     private readonly List<ObjectId> _blobs = [];
 
-    /// <summary>The seed also selects the rules: those of the first release, fees, or the newest.</summary>
+    /// <summary>Creates a history. The seed also selects the rules: those of the first release, those with fees, or the newest.</summary>
     public static TestLedger Create(int seed, int epochs = 8)
     {
         Genesis genesis = Make.Genesis(epochMs: TestLedger.DayMs);

@@ -3,7 +3,7 @@ using Walrus.Ledger.Commands;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Random commands of pools, payments and governance.</summary>
+/// <summary>Generates random commands for pools, payments and governance.</summary>
 internal static class RandomMarkets
 {
     public const int Kinds = RandomPools.Kinds + RandomPayments.Kinds + RandomGovernance.Kinds;

@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Three numbers that become some command on whatever the ledger holds; most make sense, some do not.</summary>
+/// <summary>Maps random numbers to commands on the ledger's current objects. Most commands are valid, but some are not.</summary>
 public sealed record RandomOperation(int Kind, int First, int Second, int Third)
 {
     public const int Kinds = OwnKinds + RandomStaking.Kinds + RandomMarkets.Kinds;
@@ -64,7 +64,7 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
 
     private static ObjectId Owned<T>(TestLedger ledger, Ed25519Account account, int number, bool stakes = false) where T : LedgerObject
     {
-        // The first of the kind from a random place on: looking at all of them each time would cost more than the ledger does.
+        // Take the first matching object from a random starting position. Loading all objects each time would dominate the test's run time.
         ObjectId[] ids = [.. ledger.Machine.OwnedObjects(account.Address)];
         for (int i = 0; i < ids.Length; i++)
         {
@@ -87,7 +87,7 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
         return ids.Length == 0 ? Make.Id((ulong)number) : ids[number % ids.Length];
     }
 
-    // Cut what is then joined again.
+    // These commands split a reservation so that the next command can fuse it again.
     private IEnumerable<Command> Halves(TestLedger ledger, Ed25519Account account) =>
         [new SplitBySize(Owned<StorageReservation>(ledger, account, First), Size() / 2)];
 

@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Random commands on subsidies and on channels of readers; most make sense, some do not.</summary>
+/// <summary>Generates random commands for subsidies and read channels. Most are valid, but some are not.</summary>
 internal static class RandomPayments
 {
     public const int Kinds = 10;
@@ -26,7 +26,7 @@ internal static class RandomPayments
         _ => [new WithdrawReadBalance(Other(ledger, account).Address)],
     };
 
-    // Developer and treasury read from each other.
+    // The developer and treasury accounts act as each other's gateway.
     private static Ed25519Account Other(TestLedger ledger, Ed25519Account account) =>
         account.Address == ledger.Developer.Address ? ledger.Treasury : ledger.Developer;
 

@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Random commands on storage pools, buckets and what they hold; most make sense, some do not.</summary>
+/// <summary>Generates random commands for storage pools, buckets and their blobs. Most are valid, but some are not.</summary>
 internal static class RandomPools
 {
     public const int Kinds = 16;
@@ -60,7 +60,7 @@ internal static class RandomPools
 
     private static StoragePool? Find(TestLedger ledger, PoolArgument pool) => ledger.Machine.FindStoragePool(pool.Target.Resolve(default));
 
-    // A bucket now and then, with the account's capability for it.
+    // Sometimes returns a bucket, with the account's capability for it, instead of a plain pool.
     private static PoolArgument Pool(TestLedger ledger, Ed25519Account account, int number)
     {
         BlobBucketCapability[] rights =

@@ -14,27 +14,27 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Records with random fields, whatever their constructor asks for; the same ones for the same seed.</summary>
+/// <summary>Creates records by passing random arguments to their constructors. The same seed produces the same records.</summary>
 internal sealed class RandomRecords(int seed)
 {
-    /// <summary>The one key that there is: random bytes are none.</summary>
+    /// <summary>The public key that all records use, because random bytes are not a valid key.</summary>
     public static readonly BlsPublicKey Key = BlsPublicKey.Parse(Convert.FromHexString(
         "95eacc3adc09c827593f581e8e2de068bf4cf5d0c0eb29e5372f0d23364788ee0f9beb112c8a7e9c2f0c720433705cf0"));
 
     private readonly Random _random = new(seed);
 
-    /// <summary>Every kind of a closed hierarchy.</summary>
+    /// <summary>Returns all concrete types of a closed hierarchy.</summary>
     public static IEnumerable<Type> KindsOf<T>() =>
         typeof(T).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract);
 
-    /// <summary>A value of the type.</summary>
+    /// <summary>Creates a random value of the specified type.</summary>
     public object Make(Type type) => Type.GetTypeCode(type) switch
     {
         _ when type == typeof(UnprovenReason) => Coin() ? UnprovenReason.Refuted : UnprovenReason.NotCommitted,
         TypeCode.Boolean => Coin(),
         TypeCode.Byte => (byte)_random.Next(256),
         TypeCode.UInt16 => (ushort)_random.Next(65_536),
-        // Shards behind a vote: 16 bits in BCS.
+        // An int holds the number of shards that support a vote, which is serialized as 16 bits in BCS.
         TypeCode.Int32 => _random.Next(65_536),
         TypeCode.UInt32 => (uint)_random.NextInt64(1L << 32),
         TypeCode.UInt64 => (ulong)_random.NextInt64(long.MinValue, long.MaxValue),
@@ -72,7 +72,7 @@ internal sealed class RandomRecords(int seed)
         if (type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
             return new Func<ImmutableArray<int>>(MakeArray<int>).Method.GetGenericMethodDefinition()
                 .MakeGenericMethod(element).Invoke(this, null)!;
-        // An optional value is itself or null, once it is an object.
+        // A boxed nullable value is either the underlying value or null.
         return Coin() ? Make(element) : null!;
     }
 

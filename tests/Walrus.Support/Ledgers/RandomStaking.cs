@@ -7,12 +7,12 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Random commands on stake, nodes, votes and the phases of an epoch; most make sense, some do not.</summary>
+/// <summary>Generates random commands for stake, nodes, votes and epoch phases. Most are valid, but some are not.</summary>
 internal static class RandomStaking
 {
     public const int Kinds = 26;
 
-    // Key pairs are slow to make, so that there are few of them, and few nodes.
+    // Key pairs are slow to generate, so the number of new nodes is kept small.
     private const int Newcomers = 10;
 
     public static Command[] Commands(TestLedger ledger, Ed25519Account account, int kind, int first, int second, int third) => kind switch
@@ -55,7 +55,7 @@ internal static class RandomStaking
 
     private static ObjectId Pick(ObjectId[] ids, int number) => ids.Length == 0 ? Make.Id((ulong)number) : ids[number % ids.Length];
 
-    // From too little over a few WAL to much of what the account has.
+    // Returns an amount below the minimum, a few WAL, or a quarter of the account's balance.
     private static ulong Amount(TestLedger ledger, Ed25519Account account, int second, int third) => (third % 8) switch
     {
         0 => (ulong)second * 1_000_000,
@@ -94,13 +94,13 @@ internal static class RandomStaking
         };
     }
 
-    // Now and then so dear that a purchase earns stakers as much as they staked.
+    // The price is sometimes so high that one purchase earns the stakers as much as they staked.
     private static SetNodeVotes Vote(TestLedger ledger, Ed25519Account account, int first, int second, int third) => new(
         OwnNode(ledger, account, first),
         new NodeVotes(
             (ulong)(second % 7 == 0 ? 1_000_000 * third : 100 + third), (ulong)third, (ulong)second, 10_000_000 * (ulong)(1 + third % 5)));
 
-    // Only after a sync, for which many accounts must act.
+    // Voting can end only after a sync, which needs transactions from many accounts, so this usually runs the sync first.
     private static VotingEnd EndOfVoting(TestLedger ledger, int second)
     {
         if (second % 3 > 0)

@@ -16,7 +16,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>A small network whose signatures are real ones, the same on every run.</summary>
+/// <summary>A small, deterministic network that uses real signatures.</summary>
 internal sealed class RealNetwork
 {
     private const int Nodes = 4;
@@ -44,7 +44,7 @@ internal sealed class RealNetwork
 
     public static BlobId Blob => BlobIdDerivation.Derive(EncodingType.RS2, 1000, Root);
 
-    /// <summary>Certifies a blob, runs through two epochs, and proves it in the third.</summary>
+    /// <summary>Certifies a blob, advances two epochs, and returns a proof of the blob's availability in the third.</summary>
     public AvailabilityProof Prove()
     {
         ulong encoded = (ulong)new RedStuffParameters(Genesis.Shards).EncodedLength(1000);

@@ -3,10 +3,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>A network of four nodes that nobody hosts, for tests of the ledger alone.</summary>
+/// <summary>A network of four nodes that are not running, for tests that need only the ledger.</summary>
 internal static class SmallNetwork
 {
-    /// <summary>Its genesis, with the accounts and nodes of these keys.</summary>
+    /// <summary>Creates the genesis, with accounts and nodes derived from the specified keys.</summary>
     public static Genesis Found(KeyRing keys) => NetworkFounder.Found(
         new NetworkPlan
         {

@@ -8,9 +8,12 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>Replays a history in memory and on a store with a tiny cache, crashes and restores, and compares all that they say.</summary>
-/// <param name="history">The blocks.</param>
-/// <param name="createStore">Gives an empty store.</param>
+/// <summary>
+/// Replays a history both in memory and on a store with a tiny cache, with random crashes and restores, and checks that all queries return
+/// the same results.
+/// </summary>
+/// <param name="history">The ledger whose blocks are replayed.</param>
+/// <param name="createStore">Creates an empty store.</param>
 /// <param name="crash">Reopens a store. It may lose any number of its last batches.</param>
 internal sealed class StoreComparison(TestLedger history, Func<IStateStore> createStore, Func<IStateStore, IStateStore> crash)
 {
@@ -64,7 +67,7 @@ internal sealed class StoreComparison(TestLedger history, Func<IStateStore> crea
         (LedgerSnapshot expected, LedgerSnapshot actual) = (_expected.BeginSnapshot(), _actual.BeginSnapshot());
         foreach (Block block in history.Blocks.Skip((int)_expected.Head.Height).Take(blocks))
         {
-            // A prepared block that is dropped must leave no trace.
+            // Preparing a block and then discarding it must not change the state.
             Assert.Equal(block.Header, _actual.PrepareClaimed(block).Produced.Block.Header);
             ulong firstEvent = _expected.NextEventPosition;
             Same(machine => machine.Apply(block).Select(Hex));

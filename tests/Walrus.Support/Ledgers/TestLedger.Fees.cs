@@ -7,10 +7,10 @@ using Walrus.Ledger.Releases;
 
 namespace Walrus.Support.Ledgers;
 
-/// <content>The rules of an open network.</content>
+/// <content>Helpers for the rules of an open network.</content>
 public sealed partial class TestLedger
 {
-    /// <summary>All nodes state this release, and vote the feature in. It takes two epochs.</summary>
+    /// <summary>Makes all nodes announce the current release and vote to activate the feature. This takes two epochs.</summary>
     public void SwitchOnOpenNetwork()
     {
         foreach (int node in Enumerable.Range(0, NodeAccounts.Count))
@@ -18,7 +18,7 @@ public sealed partial class TestLedger
         Adopt(new GovernedChange.Activate(Feature.OpenNetwork));
     }
 
-    /// <summary>The command by which a node states its release.</summary>
+    /// <summary>Creates the command with which a node announces its release.</summary>
     public ChangeNodeProfile Statement(ObjectId node, string release)
     {
         NodeProfile profile = Machine.FindNode(node)!.Profile;
@@ -26,7 +26,7 @@ public sealed partial class TestLedger
         return new ChangeNodeProfile(node, profile with { Metadata = metadata });
     }
 
-    /// <summary>All nodes vote for the changes, and the ledger runs on for two epochs, until they take effect.</summary>
+    /// <summary>Makes all nodes vote for the changes, and advances two epochs so that they take effect.</summary>
     public void Adopt(params IEnumerable<GovernedChange> changes)
     {
         foreach (GovernedChange change in changes)

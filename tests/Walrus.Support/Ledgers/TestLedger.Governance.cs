@@ -6,7 +6,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Support.Ledgers;
 
-/// <content>Capabilities and proposals.</content>
+/// <content>Helpers for capabilities and proposals.</content>
 public sealed partial class TestLedger
 {
     public ObjectId NodeId(int index) => Genesis.NodeId(Machine.Network, index);
@@ -14,7 +14,7 @@ public sealed partial class TestLedger
     public ObjectId CapabilityOf(CapabilityRole role) =>
         Machine.State.Objects.Sorted().Single(entry => entry.Value is Capability capability && capability.Role == role).Key;
 
-    /// <summary>The position that a node's account was given at genesis.</summary>
+    /// <summary>Returns the stake position that a node's account received at genesis.</summary>
     public StakedWal FirstStake(int node) =>
         Machine.OwnedObjects(NodeAccounts[node].Address).Select(Machine.FindObject).OfType<StakedWal>().First();
 

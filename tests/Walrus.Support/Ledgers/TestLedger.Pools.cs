@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 
 namespace Walrus.Support.Ledgers;
 
-/// <content>Storage pools.</content>
+/// <content>Helpers for storage pools.</content>
 public sealed partial class TestLedger
 {
     public StoragePool CreatePool(Ed25519Account account, ulong capacity, uint epochs) =>

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <content>Kept blobs, and the market in which they are renewed.</content>
+/// <content>Helpers for kept blobs and for the prices, capacity and fees that affect their renewal.</content>
 public sealed partial class TestLedger
 {
     public const ulong DayMs = 86_400_000;
@@ -18,7 +18,10 @@ public sealed partial class TestLedger
     /// <summary>The fee of one renewal, in FROST.</summary>
     public const ulong RenewalFee = 16;
 
-    /// <summary>A ledger of one node, in its third daily epoch. The fee target is the lowest, so that floods take few blocks.</summary>
+    /// <summary>
+    /// Creates a ledger with one node and one-day epochs, in its third epoch. The fee target is set to the minimum, so that a few blocks
+    /// are enough to cause congestion.
+    /// </summary>
     public static TestLedger WithFees(bool hasNewRules = true, ulong capacity = 1_000_000_000)
     {
         Genesis genesis = Make.Genesis(nodes: 1, epochMs: DayMs, capacity: capacity).With(Feature.OpenNetwork) with
@@ -30,7 +33,7 @@ public sealed partial class TestLedger
         return ledger;
     }
 
-    /// <summary>Stores and shares a blob of one unit. With funds, it asks to be renewed.</summary>
+    /// <summary>Stores and shares a blob of one storage unit. If funds are specified, the blob is also marked for renewal.</summary>
     public ObjectId Share(ulong root, uint epochs, ulong funds = 0, bool deletable = false)
     {
         BlobObject blob = Certify(Developer, Register(Developer, root, deletable, epochs));
@@ -48,13 +51,13 @@ public sealed partial class TestLedger
 
     public ulong FundsOf(ObjectId shared) => ((SharedBlob)Machine.FindObject(shared)!).Funds;
 
-    /// <summary>The price changes at once.</summary>
+    /// <summary>Votes for a storage price, which takes effect immediately.</summary>
     public void VotePrice(ulong price) => ChangeVotes(votes => votes with { StoragePrice = price });
 
-    /// <summary>The capacity changes with the next epoch.</summary>
+    /// <summary>Votes for a capacity, which takes effect in the next epoch.</summary>
     public void VoteCapacity(ulong bytes) => ChangeVotes(votes => votes with { NodeCapacity = bytes });
 
-    /// <summary>The treasury buys all that is left of an epoch. Returns its reservation; null if nothing was left.</summary>
+    /// <summary>Buys an epoch's remaining capacity for the treasury. Returns the reservation, or null if the epoch was sold out.</summary>
     public ObjectId? BuyUp(uint ahead)
     {
         ulong sold = Machine.FutureAccounting.Lookup(ahead).UsedCapacity;
@@ -64,7 +67,10 @@ public sealed partial class TestLedger
         return Assert.Single(Ok(Treasury, new ReserveSpaceFor(Machine.CapacityForSale - sold, epoch, epoch.Plus(1))).Created);
     }
 
-    /// <summary>The treasury fills blocks until a transaction that names no fee is outbid. That lasts until the clock moves.</summary>
+    /// <summary>
+    /// Fills blocks with treasury transactions until a transaction with no explicit fee is underpriced. The congestion lasts until the
+    /// clock advances.
+    /// </summary>
     public void Flood()
     {
         RemoveAttribute junk = new(Make.Id(9), new string('x', 100_000));
@@ -83,7 +89,7 @@ public sealed partial class TestLedger
         Machine.State.Fees.Excess.Value = Machine.State.Fees.Excess.Value with { RenewalBytes = limit };
     }
 
-    /// <summary>Runs through epochs that last exactly as long as the genesis says.</summary>
+    /// <summary>Advances through epochs that last exactly as long as the genesis specifies.</summary>
     public void PassEpochs(int count)
     {
         for (int i = 0; i < count; i++)

@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Support.Ledgers;
 
-/// <summary>A ledger with accounts that can sign, and a clock that tests move.</summary>
+/// <summary>A ledger with signing accounts and a clock that the test controls.</summary>
 public sealed partial class TestLedger
 {
     public TestLedger(int nodes = 4, ushort shards = 13, ulong epochMs = 1000, ulong capacity = 1_000_000_000, ulong? stake = null)
@@ -35,7 +35,7 @@ public sealed partial class TestLedger
 
     public IReadOnlyList<Ed25519Account> NodeAccounts { get; }
 
-    /// <summary>Accounts that do what tests ask at random: the two rich ones and two nodes'.</summary>
+    /// <summary>The accounts that send random commands: the two well-funded accounts and two node accounts.</summary>
     public IReadOnlyList<Ed25519Account> Actors => [Developer, Treasury, NodeAccounts[0], NodeAccounts[1]];
 
     public ulong NowMs { get; set; }
@@ -56,7 +56,7 @@ public sealed partial class TestLedger
 
     public TransactionOutcome Outcome(SignedTransaction transaction) => Produce(transaction).Outcomes.Single();
 
-    /// <summary>Runs commands in a block of their own.</summary>
+    /// <summary>Runs commands as the only transaction in a new block.</summary>
     public TransactionEffects Run(Ed25519Account account, params IEnumerable<Command> commands)
     {
         TransactionOutcome outcome = Outcome(Sign(account, commands));
@@ -94,7 +94,7 @@ public sealed partial class TestLedger
         return Machine.FindBlobObject(blob.Id)!;
     }
 
-    /// <summary>Registers a node of an account, with the key of this number.</summary>
+    /// <summary>Registers a node for an account, with the test key that has the specified number.</summary>
     public ObjectId RegisterNode(Ed25519Account account, ulong key, ushort commissionBp = 0)
     {
         byte[] proof = FakeBls.Prove(account.Address, Make.Key(key), Machine.Epoch.Value);
@@ -116,7 +116,7 @@ public sealed partial class TestLedger
         }
     }
 
-    /// <summary>Runs to the end of voting in the current epoch.</summary>
+    /// <summary>Advances to the end of voting in the current epoch.</summary>
     public void EndVoting()
     {
         Sync();
@@ -125,7 +125,7 @@ public sealed partial class TestLedger
             Ok(Treasury, new VotingEnd());
     }
 
-    /// <summary>Runs through the current epoch into the next.</summary>
+    /// <summary>Advances to the start of the next epoch.</summary>
     public void NextEpoch()
     {
         EndVoting();

@@ -4,10 +4,10 @@ using System.Xml.Linq;
 
 namespace Walrus.Support.Listing;
 
-/// <summary>Random keys in a sorted list, which says what every listing of them must return.</summary>
+/// <summary>A reference model for S3 listings, which computes the expected results from a sorted list of random keys.</summary>
 internal sealed class ListingModel
 {
-    // The last two sort the other way round in UTF-16.
+    // The last two characters sort in the opposite order in UTF-16.
     private static readonly string[] Letters = ["a", "b", "/", "/", ".", "0", "Z", " ", "+", "%", "\u0001", "é", "\uFF5E", "🦭"];
     private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create(
         static (left, right) => left.AsSpan().SequenceCompareTo(right));
@@ -24,7 +24,8 @@ internal sealed class ListingModel
     public string[] Keys { get; }
 
     /// <summary>
-    /// Pages through random listings. <paramref name="list"/> sends a query to a bucket that has the keys, and returns the XML.
+    /// Pages through random listings and compares them with the model. <paramref name="list"/> sends a query to a bucket that contains the
+    /// keys, and returns the XML response.
     /// </summary>
     public async Task CompareAsync(Func<string, Task<string>> list, int maxPage)
     {

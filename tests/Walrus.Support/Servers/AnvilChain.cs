@@ -5,12 +5,14 @@ using System.Text.Json;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>A local Ethereum chain of its own, on loopback. Each transaction gets a block at once, which is final at once.</summary>
+/// <summary>
+/// A private Ethereum chain on loopback. Each transaction is mined immediately, and by default its block is final at once.
+/// </summary>
 public sealed class AnvilChain(Process process, int port) : IAsyncDisposable
 {
     private readonly HttpClient _http = new();
 
-    /// <summary>Private keys of the accounts that anvil funds. Everybody knows them.</summary>
+    /// <summary>The well-known private keys of the accounts that anvil funds.</summary>
     public static IReadOnlyList<string> Keys { get; } =
     [
         "0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80",
@@ -22,7 +24,7 @@ public sealed class AnvilChain(Process process, int port) : IAsyncDisposable
 
     public Uri Url { get; } = new($"http://127.0.0.1:{port}");
 
-    /// <summary>A block is final when twice <paramref name="slots"/> blocks have followed it.</summary>
+    /// <summary>Starts a chain on which a block becomes final after two times <paramref name="slots"/> further blocks.</summary>
     public static async Task<AnvilChain> StartAsync(int slots = 0, string hardfork = "osaka")
     {
         Needs.Check(Tool.Anvil);
@@ -38,7 +40,7 @@ public sealed class AnvilChain(Process process, int port) : IAsyncDisposable
         return new AnvilChain(await ServerProcess.StartAsync(program, arguments, listens: "Listening on"), port);
     }
 
-    /// <summary>Calls a method, and fails the test if it is refused.</summary>
+    /// <summary>Calls a JSON-RPC method, and fails the test if it returns an error.</summary>
     public async Task<JsonElement> CallAsync(string method, params object[] parameters)
     {
         string request = JsonSerializer.Serialize(new { jsonrpc = "2.0", id = 1, method, @params = parameters });
@@ -49,7 +51,7 @@ public sealed class AnvilChain(Process process, int port) : IAsyncDisposable
         return answer.GetProperty("result");
     }
 
-    /// <summary>Makes a block with this time, from which the clock runs on.</summary>
+    /// <summary>Sets the chain's clock and mines a block. The clock keeps running from that time.</summary>
     public async Task MoveToAsync(DateTimeOffset time)
     {
         await CallAsync("evm_setTime", time.ToUnixTimeSeconds());

@@ -4,9 +4,7 @@ using Azure.Storage.Blobs;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>
-/// An Azurite of its own, the emulator of Azure Storage, in memory and on loopback; started by the first who asks for it.
-/// </summary>
+/// <summary>A private, in-memory instance of Azurite, the Azure Storage emulator. It listens on loopback and starts on first use.</summary>
 public sealed class AzuriteServer : IAsyncDisposable
 {
     private const string Account = "devstoreaccount1";
@@ -20,17 +18,17 @@ public sealed class AzuriteServer : IAsyncDisposable
 
     public AzuriteServer() => _started = new Lazy<Task<Process>>(StartAsync);
 
-    /// <summary>More arguments, such as those for HTTPS and OAuth.</summary>
+    /// <summary>Additional command-line arguments, such as those for HTTPS and OAuth.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>The account's bare address, for one that serves HTTPS.</summary>
+    /// <summary>Returns the account's URL without credentials, for an instance that serves HTTPS.</summary>
     public async Task<string> GetSecureAddressAsync()
     {
         await GetConnectionStringAsync();
         return $"https://127.0.0.1:{_port}/{Account}";
     }
 
-    /// <summary>How to reach it, once it runs.</summary>
+    /// <summary>Starts the server if necessary, and returns its connection string.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
         Needs.Check(Tool.Azurite);
@@ -38,7 +36,7 @@ public sealed class AzuriteServer : IAsyncDisposable
         return $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};BlobEndpoint=http://127.0.0.1:{_port}/{Account};";
     }
 
-    /// <summary>A container of its own, not created yet.</summary>
+    /// <summary>Returns a client for a uniquely named container that does not exist yet.</summary>
     public async Task<BlobContainerClient> GetContainerAsync() =>
         new(await GetConnectionStringAsync(), $"test-{Interlocked.Increment(ref _containers)}");
 
@@ -56,7 +54,7 @@ public sealed class AzuriteServer : IAsyncDisposable
         ],
         listens: "successfully listens");
 
-    /// <summary>Where ./test installs it: in a folder of the repository that this is built in.</summary>
+    /// <summary>Returns the folders in which ./test may have installed Azurite, by searching upward from the build output.</summary>
     private static IEnumerable<string> FoldersOfPackages()
     {
         for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)

@@ -1,7 +1,7 @@
 namespace Walrus.Support.Servers;
 
 /// <summary>
-/// A proxy on loopback before a server of this machine. Where root starts it, its workers run as the user that Debian's package gives them.
+/// An nginx reverse proxy on loopback in front of a local server. When root starts it, its workers run as Debian's www-data user.
 /// </summary>
 public sealed class NginxServer : IAsyncDisposable
 {
@@ -10,17 +10,17 @@ public sealed class NginxServer : IAsyncDisposable
 
     private NginxServer() { }
 
-    /// <summary>Whether its connections are those of another user than this process's.</summary>
+    /// <summary>Whether the proxy's connections belong to a different user than the test process.</summary>
     public static bool IsAnotherUser => Environment.UserName == "root";
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The URL on which the proxy listens.</summary>
     public Uri Url => new($"http://127.0.0.1:{_port}");
 
     private string Configuration => Path.Combine(_folder, "nginx.conf");
 
-    /// <summary>Starts it.</summary>
-    /// <param name="server">What it passes requests on to.</param>
-    /// <param name="more">What its configuration says about them beside that: none is needed.</param>
+    /// <summary>Starts the proxy.</summary>
+    /// <param name="server">The server to which requests are forwarded.</param>
+    /// <param name="more">Optional directives for the <c>location</c> block.</param>
     public static async Task<NginxServer> StartAsync(Uri server, string more = "")
     {
         Needs.Check(Tool.Nginx);

@@ -3,9 +3,7 @@ using Npgsql;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>
-/// A PgBouncer of its own on loopback, before the database of a connection string. It refuses to run as root, as PostgreSQL does.
-/// </summary>
+/// <summary>A private PgBouncer on loopback in front of a database. Like PostgreSQL, PgBouncer refuses to run as root.</summary>
 public sealed class PgBouncerServer : IAsyncDisposable
 {
     private const string User = "postgres";
@@ -15,10 +13,10 @@ public sealed class PgBouncerServer : IAsyncDisposable
     private PgBouncerServer(string folder, Process process, string connection) =>
         (_folder, _process, ConnectionString) = (folder, process, connection);
 
-    /// <summary>How to reach the database through it.</summary>
+    /// <summary>The connection string that reaches the database through PgBouncer.</summary>
     public string ConnectionString { get; }
 
-    /// <summary>Starts one that gives clients a session each (<c>session</c>), or each transaction any (<c>transaction</c>).</summary>
+    /// <summary>Starts PgBouncer in the specified pool mode: <c>session</c> or <c>transaction</c>.</summary>
     public static async Task<PgBouncerServer> StartAsync(string connection, string mode)
     {
         Needs.Check(Tool.PgBouncer);

@@ -5,8 +5,8 @@ using Npgsql;
 namespace Walrus.Support.Servers;
 
 /// <summary>
-/// A PostgreSQL server of its own, in a temporary folder and on loopback, started by the first who asks for it. It refuses to
-/// run as root, then it runs as the user that Debian's package makes.
+/// A private PostgreSQL server in a temporary folder. It listens on loopback and starts on first use. PostgreSQL refuses to run as root, so
+/// when the test runs as root, the server runs as the user that Debian's package creates.
 /// </summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
@@ -21,7 +21,7 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private string PidFile => Path.Combine(Data, "postmaster.pid");
 
-    /// <summary>How to reach its one database, once it runs.</summary>
+    /// <summary>Starts the server if necessary, and returns the connection string of its default database.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
         Needs.Check(Tool.Postgres);
@@ -30,12 +30,12 @@ public sealed class PostgresServer : IAsyncDisposable
             .ConnectionString;
     }
 
-    /// <summary>Makes another database; returns how to reach it.</summary>
+    /// <summary>Creates another database and returns its connection string.</summary>
     public async Task<string> CreateDatabaseAsync(string name)
     {
         NpgsqlConnectionStringBuilder connection = new(await GetConnectionStringAsync());
         await using var source = NpgsqlDataSource.Create(connection.ConnectionString);
-#pragma warning disable CA2100 // The test names it.
+#pragma warning disable CA2100 // The name comes from the test.
         await using NpgsqlCommand create = source.CreateCommand($"CREATE DATABASE \"{name}\"");
 #pragma warning restore CA2100
         await create.ExecuteNonQueryAsync();
@@ -43,11 +43,11 @@ public sealed class PostgresServer : IAsyncDisposable
         return connection.ConnectionString;
     }
 
-    /// <summary>Dumps one schema of its first database as SQL.</summary>
+    /// <summary>Dumps one schema of the default database as SQL.</summary>
     public async Task<string> DumpAsync(string schema) =>
         await RunClientAsync("pg_dump", await GetConnectionStringAsync(), "--schema", schema, "--no-owner");
 
-    /// <summary>Runs the SQL of a file, dumps included, in the database of this connection string.</summary>
+    /// <summary>Runs a SQL file, such as a dump, in the specified database.</summary>
     public Task LoadAsync(string connection, string file) => RunClientAsync("psql", connection, "-q", "-v", "ON_ERROR_STOP=1", "-f", file);
 
     /// <summary>Ends every session but the caller's, as a failing network or an administrator would.</summary>
@@ -59,7 +59,7 @@ public sealed class PostgresServer : IAsyncDisposable
         await end.ExecuteNonQueryAsync();
     }
 
-    /// <summary>Stops it at once, as a crash would, and starts it again.</summary>
+    /// <summary>Stops the server immediately, as a crash would, and starts it again.</summary>
     public async Task CrashAndStartAsync()
     {
         await _started.Value;
@@ -67,14 +67,14 @@ public sealed class PostgresServer : IAsyncDisposable
         await ControlAsync("-o", Options, "-l", Path.Combine(_folder, "log"), "start");
     }
 
-    /// <summary>SIGKILL for all its processes.</summary>
+    /// <summary>Kills all of the server's processes with SIGKILL.</summary>
     public async Task KillAsync()
     {
         await ServerProcess.KillAsync(Process.GetProcessById(int.Parse(File.ReadLines(PidFile).First(), CultureInfo.InvariantCulture)));
         File.Delete(PidFile);
     }
 
-    /// <summary>Starts it after <see cref="KillAsync"/>.</summary>
+    /// <summary>Restarts the server after <see cref="KillAsync"/>.</summary>
     public Task RestartAsync() => ControlAsync("-o", Options, "-l", Path.Combine(_folder, "log"), "start");
 
     public async ValueTask DisposeAsync()
@@ -87,7 +87,7 @@ public sealed class PostgresServer : IAsyncDisposable
     private string Options => $"-p {_port.ToString(CultureInfo.InvariantCulture)} -c listen_addresses=127.0.0.1 "
         + $"-c max_connections=300 -c unix_socket_directories={_folder}";
 
-    /// <summary>Where Debian keeps it, the newest version first; elsewhere it is on the path.</summary>
+    /// <summary>Finds a PostgreSQL program in Debian's installation folders, newest version first, or else on the PATH.</summary>
     internal static string FindProgram(string name)
     {
         IEnumerable<string> versions = Directory.Exists("/usr/lib/postgresql") ? Directory.EnumerateDirectories("/usr/lib/postgresql") : [];

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>A Redis of its own, in memory and on loopback, started by the first who asks for it.</summary>
+/// <summary>A private, in-memory Redis server. It listens on loopback and starts on first use.</summary>
 public sealed class RedisServer : IAsyncDisposable
 {
     private readonly int _port = FreePorts.Take();
@@ -11,7 +11,7 @@ public sealed class RedisServer : IAsyncDisposable
 
     public RedisServer() => _started = new Lazy<Task<Process>>(StartAsync);
 
-    /// <summary>How to reach it, once it runs.</summary>
+    /// <summary>Starts the server if necessary, and returns its connection string.</summary>
     public async Task<string> GetConnectionStringAsync()
     {
         Needs.Check(Tool.Redis);

@@ -3,18 +3,18 @@ using System.Diagnostics;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>Programs that are not part of this project: where they are, how they start and end.</summary>
+/// <summary>Finds, starts and stops third-party programs.</summary>
 internal static class ServerProcess
 {
-    /// <summary>The file of a program, in one of these folders or on the path.</summary>
-    /// <exception cref="FileNotFoundException">It is not installed; the message says what to do.</exception>
+    /// <summary>Returns the path of a program, searching the specified folders and then the PATH.</summary>
+    /// <exception cref="FileNotFoundException">The program is not installed. The message explains how to install it.</exception>
     public static string Find(string program, string server, IEnumerable<string> folders) => folders
         .Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
         .Select(folder => Path.Combine(folder, program))
         .FirstOrDefault(File.Exists)
         ?? throw new FileNotFoundException($"{program} is not installed: run ./test, it installs {server}.");
 
-    /// <summary>Runs a program to its end, and returns its output.</summary>
+    /// <summary>Runs a program to completion and returns its output.</summary>
     public static async Task<string> RunAsync(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
@@ -27,7 +27,7 @@ internal static class ServerProcess
         return await output;
     }
 
-    /// <summary>Starts a program, and returns when a line of its output says that it listens.</summary>
+    /// <summary>Starts a program, and returns when its output shows that it is listening.</summary>
     public static async Task<Process> StartAsync(string program, string[] arguments, string listens)
     {
         var said = new ConcurrentQueue<string>();
@@ -56,7 +56,7 @@ internal static class ServerProcess
         }
     }
 
-    /// <summary>Ends it at once, as a crash would.</summary>
+    /// <summary>Kills a process and its children immediately, as a crash would.</summary>
     public static async Task KillAsync(Process process)
     {
         process.Kill(entireProcessTree: true);

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>A private certificate authority. It issues through an intermediate, so a client needs the chain from the server.</summary>
+/// <summary>A private certificate authority. An intermediate signs the certificates, so the server must send the whole chain.</summary>
 public sealed class TestAuthority
 {
     private static readonly DateTimeOffset Start = DateTimeOffset.UtcNow.AddYears(-2), End = Start.AddYears(10);
@@ -21,7 +21,7 @@ public sealed class TestAuthority
 
     public string RootPem => _root.ExportCertificatePem();
 
-    /// <summary>Certifies the root of a newer authority, for clients that trust only this one. Returns the rest of the chain.</summary>
+    /// <summary>Cross-signs the root of a newer authority, for clients that trust only this one. Returns the rest of the chain.</summary>
     public string CrossSign(TestAuthority newer)
     {
         CertificateRequest request = new(newer._root.SubjectName, newer._root.PublicKey, HashAlgorithmName.SHA256);
@@ -32,7 +32,7 @@ public sealed class TestAuthority
         return $"{signed.ExportCertificatePem()}\n{_intermediate.ExportCertificatePem()}\n";
     }
 
-    /// <summary>Issues a certificate for 90 days. By default its first day has just passed.</summary>
+    /// <summary>Issues a certificate that is valid for 90 days. By default, the validity period began one day ago.</summary>
     public IssuedCertificate Issue(string host = "localhost", bool isRsa = false, int daysLeft = 89, string usage = "1.3.6.1.5.5.7.3.1")
     {
         using AsymmetricAlgorithm key = isRsa ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP384);
@@ -53,8 +53,8 @@ public sealed class TestAuthority
             chain, key is RSA rsa ? rsa.ExportRSAPrivateKeyPem() : key.ExportPkcs8PrivateKeyPem(), leaf.Thumbprint);
     }
 
-    /// <summary>A client that trusts only this authority's root, and speaks only HTTP/2.</summary>
-    /// <param name="shown">Receives the thumbprint of each handshake's certificate.</param>
+    /// <summary>Creates a client that trusts only this authority's root and uses only HTTP/2.</summary>
+    /// <param name="shown">Receives the thumbprint of the server certificate in each handshake.</param>
     public HttpClient CreateClient(Action<string>? shown = null)
     {
         SocketsHttpHandler handler = new() { UseProxy = false };
@@ -90,11 +90,11 @@ public sealed class TestAuthority
         };
 }
 
-/// <summary>A certificate with its chain, and its key, in PEM.</summary>
+/// <summary>A certificate chain and its private key, in PEM format.</summary>
 public sealed record IssuedCertificate(string Chain, string Key, string Thumbprint)
 {
     /// <summary>Puts <c>tls.crt</c> and <c>tls.key</c> into a folder as Kubernetes does: by swapping a link to a new subfolder.</summary>
-    /// <returns>The server options that name the files.</returns>
+    /// <returns>The server options that specify the files.</returns>
     public string[] Install(string folder)
     {
         string version = Directory.CreateDirectory(Path.Combine(folder, $"..{Guid.NewGuid():N}")).FullName;
@@ -105,7 +105,7 @@ public sealed record IssuedCertificate(string Chain, string Key, string Thumbpri
                 File.CreateSymbolicLink(Path.Combine(folder, name), Path.Combine("..data", name));
         }
 
-        // .NET refuses to move a link to a folder over another one.
+        // .NET cannot move a directory symlink over an existing one.
         Directory.CreateSymbolicLink(Path.Combine(folder, "..new"), version);
         Posix.Rename(Path.Combine(folder, "..new"), Path.Combine(folder, "..data"));
         return ["--tls-cert", Path.Combine(folder, "tls.crt"), "--tls-key", Path.Combine(folder, "tls.key")];

@@ -3,20 +3,20 @@ using System.Net.Sockets;
 
 namespace Walrus.Support.Servers;
 
-/// <summary>What a link does with bytes.</summary>
+/// <summary>Specifies how a link handles traffic.</summary>
 public enum LinkState
 {
-    /// <summary>It passes them on.</summary>
+    /// <summary>The link forwards all traffic.</summary>
     Open,
 
-    /// <summary>It swallows them, as a firewall does that drops packets.</summary>
+    /// <summary>The link forwards nothing and reports no error, like a firewall that drops packets.</summary>
     Silent,
 
-    /// <summary>It resets every connection.</summary>
+    /// <summary>The link resets every connection.</summary>
     Resetting,
 }
 
-/// <summary>A way to a server on loopback that can be slow, fall silent, or break. Counts what the server sends.</summary>
+/// <summary>A TCP proxy on loopback that can throttle, stall or reset connections. It counts the bytes that the server sends.</summary>
 public sealed class TestLink : IAsyncDisposable
 {
     private const int PieceBytes = 16 << 10;
@@ -30,7 +30,7 @@ public sealed class TestLink : IAsyncDisposable
     private LinkState _state;
     private long _received;
 
-    /// <summary>A link to this port of the loopback address.</summary>
+    /// <summary>Creates a link to the specified loopback port.</summary>
     public TestLink(int target)
     {
         _target = target;
@@ -39,16 +39,16 @@ public sealed class TestLink : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where it begins.</summary>
+    /// <summary>The port on which the link listens.</summary>
     public int Port { get; }
 
-    /// <summary>Most bytes a second from the server on each connection; null: as fast as it goes.</summary>
+    /// <summary>The maximum rate from the server on each connection, or null for no limit.</summary>
     public int? BytesPerSecond { get; set; }
 
-    /// <summary>Bytes that came from the server.</summary>
+    /// <summary>The number of bytes received from the server.</summary>
     public long Received => Interlocked.Read(ref _received);
 
-    /// <summary>What it does, for connections that exist as well.</summary>
+    /// <summary>The state of the link. A change also applies to existing connections.</summary>
     public LinkState State
     {
         get => _state;
@@ -105,7 +105,7 @@ public sealed class TestLink : IAsyncDisposable
             return;
         }
 
-        // Nagle's algorithm would hold back the last piece of an answer for 40 ms.
+        // Nagle's algorithm would delay the last segment of a response by 40 ms.
         client.NoDelay = true;
         Socket server = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         lock (_sockets)
@@ -117,7 +117,7 @@ public sealed class TestLink : IAsyncDisposable
         }
         catch (Exception over) when (over is OperationCanceledException or SocketException)
         {
-            // The server refuses: so does the link.
+            // The server refused the connection, so the client's connection is closed too.
         }
         finally
         {
@@ -129,7 +129,7 @@ public sealed class TestLink : IAsyncDisposable
     private async Task PassAsync(Socket from, Socket to, bool isAnswer)
     {
         byte[] piece = new byte[PieceBytes];
-        // A slow link is slow for programs that no test's clock moves.
+        // Throttling uses real time, because the programs on the link do not use a fake clock.
         TimeProvider time = TimeProvider.System;
         try
         {
@@ -146,7 +146,7 @@ public sealed class TestLink : IAsyncDisposable
         }
         catch (Exception over) when (over is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // One end is gone: the other goes too.
+            // One side has disconnected, and the caller closes the other.
         }
     }
 }

@@ -3,10 +3,10 @@ using Walrus.Storage.Devices;
 namespace Walrus.Support.Stores;
 
 /// <summary>
-/// A model of a hard disk: 10 ms for a seek, and 150 MB/s. It has one head and no cache, and serves requests in the order of arrival.
-/// Nothing really waits: the time is added to <see cref="Usage"/>.
+/// Simulates a hard disk with a 10 ms seek time and 150 MB/s of throughput. It has one head and no cache, and serves requests in arrival
+/// order. Requests do not actually wait; their duration is added to <see cref="Usage"/>.
 /// </summary>
-/// <param name="advance">Moves a fake clock by the duration of each request.</param>
+/// <param name="advance">Advances a fake clock by the duration of each request.</param>
 public sealed class HardDisk(Action<TimeSpan>? advance = null)
 {
     public const long BytesPerSecond = 150_000_000;
@@ -20,7 +20,7 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
     private (object? File, long Offset) _head;
     private DiskUsage _usage;
 
-    /// <summary>The work since the last <see cref="Reset"/>.</summary>
+    /// <summary>The disk usage since the last <see cref="Reset"/>.</summary>
     public DiskUsage Usage
     {
         get
@@ -30,8 +30,8 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
         }
     }
 
-    /// <summary>Puts a folder on this disk. All its folders share the head.</summary>
-    /// <param name="files">Holds the bytes; memory by default.</param>
+    /// <summary>Mounts a device on this disk. All mounted devices share the same head.</summary>
+    /// <param name="files">The device that stores the data. The default is an in-memory device.</param>
     public IStorageDevice Mount(IStorageDevice? files = null)
     {
         files ??= new MemoryDevice();
@@ -43,7 +43,7 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
         });
     }
 
-    /// <summary>Accounts for a read of synthetic bytes. Equal objects name the same file.</summary>
+    /// <summary>Records a read without transferring data. Objects that are equal identify the same file.</summary>
     public void Read(object file, long offset, long length) => Transfer(file, offset, length, isRead: true);
 
     public void Reset()
@@ -74,5 +74,5 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
     private static TimeSpan TimeFor(long bytes) => TimeSpan.FromTicks(bytes * TimeSpan.TicksPerSecond / BytesPerSecond);
 }
 
-/// <summary>The work of a <see cref="HardDisk"/>. The time and the seeks include those of writes.</summary>
+/// <summary>The usage counters of a <see cref="HardDisk"/>. The elapsed time and the seek count include writes.</summary>
 public readonly record struct DiskUsage(TimeSpan Elapsed, long Seeks, long Reads, long BytesRead);

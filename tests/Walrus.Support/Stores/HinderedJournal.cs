@@ -3,8 +3,8 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Support.Stores;
 
-/// <summary>A journal that does what a test says before it takes the lock, appends, or is read: waits, or throws.</summary>
-/// <param name="inner">Keeps the records; by default, in memory.</param>
+/// <summary>A journal that calls a test hook before each lock acquisition, append and read. The hook can delay or throw.</summary>
+/// <param name="inner">The journal that stores the records. The default is an in-memory journal.</param>
 internal sealed class HinderedJournal(ILedgerJournal? inner = null) : ILedgerJournal
 {
     private readonly ILedgerJournal _inner = inner ?? new MemoryLedgerJournal();

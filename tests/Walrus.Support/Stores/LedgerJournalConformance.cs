@@ -2,7 +2,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Support.Stores;
 
-/// <summary>What every kind of journal does, run for each of them.</summary>
+/// <summary>The tests that every journal implementation must pass.</summary>
 public abstract class LedgerJournalConformance : IAsyncLifetime
 {
     protected CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -207,7 +207,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
             }
             catch (JournalConflictException)
             {
-                // Somebody else was faster; the head has moved.
+                // Another writer appended first, so retry at the new head.
             }
         }
         return wins;

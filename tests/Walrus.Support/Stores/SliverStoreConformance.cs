@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Support.Stores;
 
-/// <summary>What every kind of sliver store does, run for each of them.</summary>
+/// <summary>The tests that every sliver store implementation must pass.</summary>
 public abstract class SliverStoreConformance : IAsyncLifetime
 {
     protected CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -92,7 +92,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         await Store.PutSliverAsync(Bytes.Key(2), second, Cancel);
         await Store.PutSliverAsync(Bytes.Key(3), Bytes.Random(3, 599), Cancel);
 
-        // The Azure store of release 1.1 does not offer this.
+        // The Azure store of release 1.1 does not support partial reads.
         if (Store is not IPartialReads store)
             return;
         SliverKey[] keys = [Bytes.Key(2), Bytes.Key(4), Bytes.Key(3), Bytes.Key(1)];
@@ -102,7 +102,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         Assert.Equal([second[500..], first[500..600]], [parts[0], parts[3]]);
     }
 
-    /// <summary>So far apart that a store may read them alone, and so close that it reads the sliver whole.</summary>
+    /// <summary>With the larger distance, a store may read each piece separately. With the smaller, it reads the whole sliver.</summary>
     [Theory]
     [InlineData(20_000)]
     [InlineData(64)]
@@ -143,7 +143,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     [Fact]
     public async Task Payloads_above_the_limit_are_refused()
     {
-        // Never touched: only its length counts.
+        // The buffer is never accessed, because only its length is checked.
         ReadOnlyMemory<byte> large = GC.AllocateUninitializedArray<byte>(SliverStoreLimits.PayloadBytesMax + 1);
         await Assert.ThrowsAsync<ArgumentException>(async () => await Store.PutSliverAsync(Bytes.Key(1), large, Cancel));
         await Assert.ThrowsAsync<ArgumentException>(async () => await Store.PutMetadataAsync(Bytes.Blob(1), large, Cancel));
@@ -334,7 +334,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         Assert.Equal("same"u8.ToArray(), await Bytes.TakeAsync(Store.ReadSliverAsync(Bytes.Key(1), Cancel)));
     }
 
-    /// <summary>Metadata and the slivers of shards 0 and 1; each holds its own name.</summary>
+    /// <summary>Stores a blob's metadata and the slivers of shards 0 and 1. The payload of each is its own name.</summary>
     protected async Task PutBlobAsync(byte number)
     {
         await Store.PutMetadataAsync(Bytes.Blob(number), Bytes.Of($"m{number}"), Cancel);

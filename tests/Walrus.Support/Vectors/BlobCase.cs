@@ -1,9 +1,9 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>blobs-full.json and blobs.json.</summary>
+/// <summary>The contents of blobs-full.json or blobs.json.</summary>
 internal sealed record BlobFile(BlobCase[] Cases);
 
-/// <summary>One encoded blob; fields that a file does not give are null.</summary>
+/// <summary>One encoded blob. Fields that the file omits are null.</summary>
 internal sealed record BlobCase(
     int NShards,
     int Size,
@@ -39,5 +39,5 @@ internal sealed record BlobCase(
     public override string ToString() => $"n={NShards} size={Size} {Generator.Kind}";
 }
 
-/// <summary>One sliver of a blob by hash.</summary>
+/// <summary>The expected hashes of one sliver of a blob.</summary>
 internal sealed record SliverSample(string Axis, int SliverIndex, int PairIndex, int ShardIndex, string DataSha256, string SliverRoot);

@@ -1,6 +1,6 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>challenge-answers.json, as far as it is about answers.</summary>
+/// <summary>The parts of challenge-answers.json that describe answers and disputes.</summary>
 internal sealed record ChallengeFile(ChallengeCase[] Cases, DisputeFile Disputes);
 
 /// <summary>A round of challenges on real blobs.</summary>
@@ -15,21 +15,21 @@ internal sealed record ChallengeCase(
     string[] Commitments,
     WrongValuesCase[] Negative);
 
-/// <summary>An eligible blob; the block is given if it is challenged.</summary>
+/// <summary>An eligible blob. The block is specified only if the blob is challenged.</summary>
 internal sealed record ChallengedBlobCase(
     int Size, Content Generator, string BlobIdHex, int SymbolSize, bool Challenged, int Block, int BlockLength);
 
-/// <summary>One value, with the indices of the slivers that cross there.</summary>
+/// <summary>One value, with the indices of the two slivers that intersect at it.</summary>
 internal sealed record ValueCase(
     string BlobIdHex, int PrimaryShard, int SecondaryShard, int PrimaryIndex, int SecondaryIndex, string ValueHex);
 
 /// <summary>The values of two shards and their answer.</summary>
 internal sealed record PairCase(int Shard, int With, string ValuesHex, string Answer);
 
-/// <summary>The answers of a shard with all shards.</summary>
+/// <summary>A shard's answers, one for each shard that it is paired with.</summary>
 internal sealed record ShardAnswersCase(int Shard, string[] Answers);
 
-/// <summary>Values that do not give the answer of the pair.</summary>
+/// <summary>Values that do not hash to the pair's answer.</summary>
 internal sealed record WrongValuesCase(string Why, string ValuesHex);
 
 /// <summary>A value that two shards disagree about.</summary>
@@ -37,6 +37,6 @@ internal sealed record DisputeFile(
     int NShards, int Size, Content Generator, string BlobIdHex, int Shard, int With,
     int SourceIndex, int TargetIndex, int Block, DisputeCase[] Cases);
 
-/// <summary>What the prover shows, and whether it proves the claim.</summary>
+/// <summary>The prover's evidence, and whether it proves the claim.</summary>
 internal sealed record DisputeCase(
     string Why, string ClaimedHex, string OwnHex, string SymbolHex, string?[] ProofPath, string SourceSliverRoot, bool ProverIsRight);

@@ -1,6 +1,6 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>A content generator of the vectors: which bytes a blob of a given size has.</summary>
+/// <summary>Generates the content of a blob in the test vectors.</summary>
 internal sealed record Content(string Kind, int A = 0, int B = 0, int Value = 0, uint Seed = 0)
 {
     public byte[] Bytes(int size)

@@ -1,9 +1,9 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>decode.json.</summary>
+/// <summary>The contents of decode.json.</summary>
 internal sealed record DecodeFile(DecodeCase[] Cases);
 
-/// <summary>One decoding from primary slivers.</summary>
+/// <summary>A test case that decodes a blob from primary slivers.</summary>
 internal sealed record DecodeCase(
     int NShards,
     int Size,
@@ -15,5 +15,5 @@ internal sealed record DecodeCase(
     string BlobIdOfDecoded,
     bool Consistent);
 
-/// <summary>Which byte of which sliver was changed.</summary>
+/// <summary>Identifies the sliver and the byte that were modified.</summary>
 internal sealed record Tampering(int Position, int Byte, int Xor);

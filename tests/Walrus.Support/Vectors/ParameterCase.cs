@@ -1,9 +1,9 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>params.json.</summary>
+/// <summary>The contents of params.json.</summary>
 internal sealed record ParameterFile(ParameterCase[] Cases, ParameterError[] Errors);
 
-/// <summary>What follows from one shard count.</summary>
+/// <summary>The parameters derived from one shard count.</summary>
 internal sealed record ParameterCase(
     int NShards,
     int F,
@@ -15,9 +15,9 @@ internal sealed record ParameterCase(
     int MetadataLength,
     SizeCase[] Sizes);
 
-/// <summary>What follows from one blob size.</summary>
+/// <summary>The lengths derived from one blob size.</summary>
 internal sealed record SizeCase(
     long Size, int SymbolSize, int PrimarySliverLength, int SecondarySliverLength, long EncodedLength, long StorageUnits);
 
-/// <summary>A blob to refuse.</summary>
+/// <summary>A blob size that must be rejected.</summary>
 internal sealed record ParameterError(int NShards, long Size, string Error);

@@ -3,7 +3,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Support.Vectors;
 
-/// <summary>quilts.json.</summary>
+/// <summary>The contents of quilts.json.</summary>
 internal sealed record QuiltFile(QuiltCase[] Cases, QuiltError[] Errors);
 
 /// <summary>One packed quilt.</summary>
@@ -28,7 +28,7 @@ internal sealed record QuiltCase(
     string RootHash,
     long EncodedLength);
 
-/// <summary>Files that must be refused.</summary>
+/// <summary>A set of files that must be rejected.</summary>
 internal sealed record QuiltError(string Name, int NShards, QuiltFileCase[] Blobs);
 
 /// <summary>One file before it is packed.</summary>
@@ -37,7 +37,7 @@ internal sealed record QuiltFileCase(string Identifier, int Size, Content Genera
     public QuiltInput ToInput() => new(Identifier, new MemoryBlobSource(Generator.Bytes(Size)), new QuiltTags(Tags ?? []));
 }
 
-/// <summary>One file where it was packed.</summary>
+/// <summary>One file and its position in the packed quilt.</summary>
 internal sealed record QuiltPatchCase(
     string Identifier,
     Dictionary<string, string> Tags,

@@ -1,6 +1,6 @@
 namespace Walrus.Support.Vectors;
 
-/// <summary>recovery.json.</summary>
+/// <summary>The contents of recovery.json.</summary>
 internal sealed record RecoveryFile(RecoveryCase[] Cases);
 
 /// <summary>One blob with its expanded matrix and some recoveries.</summary>
@@ -29,6 +29,6 @@ internal sealed record SymbolCase(
     string RecoverySymbolBcs,
     string GeneralRecoverySymbolBcs);
 
-/// <summary>The same symbols as a proof, against honest and against altered metadata.</summary>
+/// <summary>An inconsistency proof made from the same symbols, with both the correct and the altered metadata.</summary>
 internal sealed record InconsistencyCase(
     string ProofBcs, string MetadataBcsConsistent, string MetadataBcsInconsistent, string BlobIdInconsistent);

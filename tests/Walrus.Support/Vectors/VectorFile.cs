@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Walrus.Support.Vectors;
 
-/// <summary>Test vectors by file name, from the folder in WALRUS_VECTORS or else the project's own copy. A missing file fails.</summary>
+/// <summary>
+/// Loads test vectors from the folder in WALRUS_VECTORS, or by default from the repository. A missing file fails the test.
+/// </summary>
 internal static class VectorFile
 {
     private static readonly JsonSerializerOptions Options = new()
