@@ -3,17 +3,17 @@ using System.Diagnostics;
 
 namespace Walrus.Pack;
 
-/// <summary>A folder with the sources, and the programs that run in it.</summary>
+/// <summary>Runs programs in a source checkout.</summary>
 internal sealed class Checkout(string root)
 {
-    /// <summary>The sources of this program, which runs from <c>build/bin/Release/net10.0</c>.</summary>
+    /// <summary>The checkout that contains this program, which runs from <c>build/bin/Release/net10.0</c>.</summary>
     public static Checkout Current { get; } = new(Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "..")));
 
     public bool IsClone => Path.Exists(PathOf(".git"));
 
     public bool HasUncommittedChanges => Git("status", "--porcelain").Length > 0;
 
-    /// <summary>A path as the value of an MSBuild property, in which a comma or semicolon would start the next property.</summary>
+    /// <summary>Escapes a path for use as an MSBuild property value, where a comma or semicolon would start the next property.</summary>
     public static string Escape(string path) => string.Concat(path.Select(c => c is '%' or ',' or ';' ? $"%{(int)c:X2}" : $"{c}"));
 
     public string PathOf(params string[] names) => Path.Combine([root, .. names]);
@@ -25,7 +25,7 @@ internal sealed class Checkout(string root)
 
     public string Git(params string[] arguments) => Run(new("git", arguments) { RedirectStandardOutput = true });
 
-    /// <summary>Returns the program's output if that is redirected.</summary>
+    /// <summary>Runs a program and returns its standard output, if the output is redirected.</summary>
     private string Run(ProcessStartInfo start)
     {
         start.WorkingDirectory = root;
@@ -45,5 +45,5 @@ internal sealed class Checkout(string root)
     }
 }
 
-/// <summary>A failure that its message explains in full.</summary>
+/// <summary>An expected failure that is reported with its message only, without a stack trace.</summary>
 internal sealed class PackException(string message) : Exception(message);

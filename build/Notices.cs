@@ -5,7 +5,7 @@ using System.Xml.Linq;
 
 namespace Walrus.Pack;
 
-/// <summary>Third-party notices, made from the packages that a published program contains.</summary>
+/// <summary>Generates the third-party notices from the packages that a published program contains.</summary>
 internal static partial class Notices
 {
     private const string Introduction = """
@@ -40,7 +40,7 @@ internal static partial class Notices
         return text.ToString().ReplaceLineEndings("\n");
     }
 
-    /// <summary>The packages that contribute files, each as <c>name/version</c>.</summary>
+    /// <summary>Returns the packages that contribute files to a published program, as <c>name/version</c>.</summary>
     private static IEnumerable<string> PackagesOf(string published)
     {
         JsonObject dependencies = ReadJson(Directory.GetFiles(published, "*.deps.json").Single());

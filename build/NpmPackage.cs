@@ -1,11 +1,13 @@
 namespace Walrus.Pack;
 
-/// <summary>The tarball of the TypeScript client.</summary>
+/// <summary>Builds the npm tarball of the TypeScript client.</summary>
 internal static class NpmPackage
 {
     public static string FileName(string version) => $"walrus-cloud-client-{version}.tgz";
 
-    /// <summary>Unless it is required, it is left out on a machine without npm, so that the .NET SDK is enough for the rest.</summary>
+    /// <summary>
+    /// Packs the client. If npm is missing and the package is optional, it is skipped, so that the other packages need only the .NET SDK.
+    /// </summary>
     public static void Pack(Checkout checkout, string folder, string version, bool isRequired)
     {
         const string Advice = "Install Node.js 20.19 or later, with npm: https://nodejs.org";

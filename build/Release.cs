@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Pack;
 
-/// <summary>The files that a release has beside its packages: an archive for each platform, the Helm chart and checksums.</summary>
+/// <summary>Writes the release files other than the packages: an archive for each platform, the Helm chart and the checksums.</summary>
 internal sealed class Release(Checkout checkout, string folder, string version)
 {
     private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -66,7 +66,7 @@ internal sealed class Release(Checkout checkout, string folder, string version)
         from path in Directory.GetFiles(root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
         select new Entry(Path.GetRelativePath(root, path).Replace('\\', '/'), path);
 
-    /// <summary>Sets the modes itself, because files on Windows have none.</summary>
+    /// <summary>Writes a tar archive. The Unix file modes are set explicitly, because files on Windows have none.</summary>
     private static void WriteTar(string archive, string root, IEnumerable<Entry> files)
     {
         using GZipStream gzip = new(File.Create(archive), CompressionLevel.Optimal);
@@ -86,7 +86,7 @@ internal sealed class Release(Checkout checkout, string folder, string version)
             zip.CreateEntryFromFile(path, $"{root}/{name}");
     }
 
-    /// <summary>Lists the files of this version, in the format of <c>sha256sum</c>.</summary>
+    /// <summary>Writes the checksums of this version's files, in the format of <c>sha256sum</c>.</summary>
     private void WriteChecksums()
     {
         string[] patterns = [$"*.{version}.nupkg", $"walrus-{version}-*", $"walrus-{version}.tgz", NpmPackage.FileName(version)];

@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Pack;
 
-/// <summary>The version, which Directory.Build.props sets for every project, including this one.</summary>
+/// <summary>Provides the product version, which Directory.Build.props sets for every project, including this one.</summary>
 internal static class Versions
 {
-    /// <summary>Files that are used without a build, and so repeat the version. Each pattern finds a copy.</summary>
+    /// <summary>The files that repeat the version because they are used without a build, each with a pattern that finds it.</summary>
     private static readonly (string File, string Pattern)[] Copies =
     [
         ("CHANGELOG.md", @"\A# Changelog\s+## (\S+)"),
@@ -19,7 +19,9 @@ internal static class Versions
     public static string Release { get; } =
         typeof(Versions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 
-    /// <summary>NuGet caches a version forever, so each commit gets its own, and so does each run with uncommitted changes.</summary>
+    /// <summary>
+    /// Returns a unique version for each commit, and for each run with uncommitted changes, because NuGet caches a version forever.
+    /// </summary>
     public static string Development(Checkout checkout)
     {
         string now = DateTime.UtcNow.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Gallery.Tests;
 
-/// <summary>Each test has the gallery and a storage network of its own, in memory: no port and no container.</summary>
+/// <summary>Each test runs its own gallery and storage network in memory, so it needs no port or container.</summary>
 public sealed class GalleryTests : IAsyncLifetime
 {
     private static readonly string Examples = Path.Combine(AppContext.BaseDirectory, "examples");
@@ -53,7 +53,7 @@ public sealed class GalleryTests : IAsyncLifetime
     public async Task A_film_outlives_three_nodes_and_sixty_epochs()
     {
         Uri film = await UploadAsync("A day", Film);
-        // A store returns at a quorum, and the other nodes follow.
+        // A write returns once a quorum has confirmed it, so wait for the remaining nodes.
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
         while ((await BadgeAsync()).Nodes.Contains(false))
             limit.Token.ThrowIfCancellationRequested();

@@ -6,11 +6,11 @@ using Amazon.S3.Model;
 
 namespace Gallery;
 
-/// <summary>A picture or film. Blob id and end epoch are null while a small file waits to be packed.</summary>
+/// <summary>A picture or video. The blob id and end epoch are null while a small file is waiting to be packed.</summary>
 internal sealed record Photo(string Id, string Name, string Type, long Size, string? BlobId, long? EndEpoch);
 
 /// <summary>
-/// The photos in a bucket, as <c>originals/ID</c> and <c>thumbnails/ID</c>. Apart from two response headers, this is plain S3.
+/// Stores photos in a bucket as <c>originals/ID</c> and <c>thumbnails/ID</c>. Apart from two response headers, this is plain S3.
 /// </summary>
 internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
 {
@@ -28,7 +28,7 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
             || await DetectTypeAsync(thumbnail) is not (("image/jpeg" or "image/webp") and var thumbnailType))
             throw new BadHttpRequestException("A thumbnail is a JPEG or WebP picture of at most 2 MiB.");
 
-        // S3 lists keys in ascending order, so a countdown puts the newest first.
+        // S3 lists keys in ascending order, so an id that decreases over time puts the newest photo first.
         // The original is stored last, because it makes the photo visible.
         string id = $"{long.MaxValue - added.UtcTicks:x16}{Random.Shared.Next():x8}";
         await PutAsync(Thumbnails, thumbnail, thumbnailType);
@@ -46,7 +46,7 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
     }
 
     /// <summary>
-    /// Fills an empty album from files such as <c>01-first-light.webp</c>. A film has a JPEG of the same name as its thumbnail.
+    /// Fills an empty album from files such as <c>01-first-light.webp</c>. A video's thumbnail is the JPEG file with the same name.
     /// </summary>
     public async Task AddExamplesAsync(string folder)
     {
@@ -62,7 +62,7 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         }));
     }
 
-    /// <summary>One page of photos, and the id after which the next page starts.</summary>
+    /// <summary>Returns one page of photos, and the id after which the next page starts.</summary>
     public async Task<(Photo[] Photos, string? Next)> ListAsync(string? after)
     {
         ListObjectsV2Response page = await s3.ListObjectsV2Async(
@@ -83,7 +83,7 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
 
     private async Task<Photo?> FindAsync(string id)
     {
-        // The SDK's responses leave out the headers of Walrus, so this request goes by a presigned link.
+        // The AWS SDK does not expose the Walrus response headers, so this request uses a presigned URL.
         string link = await s3.GetPreSignedURLAsync(new()
         {
             BucketName = bucket,
@@ -105,7 +105,9 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         string? Header(string name) => response.Headers.TryGetValues(name, out IEnumerable<string>? values) ? values.First() : null;
     }
 
-    /// <summary>The type comes from the first bytes, never from the uploader: HTML and SVG could run script.</summary>
+    /// <summary>
+    /// Detects the content type from the first bytes. The uploader's type is not trusted, because HTML and SVG can run scripts.
+    /// </summary>
     private static async Task<string?> DetectTypeAsync(Stream content)
     {
         byte[] head = new byte[12];

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Gallery;
 
-/// <summary>The page and its API.</summary>
+/// <summary>Serves the gallery page and its API.</summary>
 internal static class GalleryEndpoints
 {
     private const long MaxUploadBytes = 100 << 20;
@@ -28,7 +28,7 @@ internal static class GalleryEndpoints
         app.MapDelete($"/photos/{Id}", album.DeleteAsync);
     }
 
-    /// <summary>Passes the browser's range on to S3, which lets a film seek.</summary>
+    /// <summary>Forwards the browser's Range header to S3, so that videos support seeking.</summary>
     private static async Task SendAsync(Album album, string key, HttpContext http)
     {
         using GetObjectResponse stored = await album.OpenAsync(key, http.Request.Headers.Range, http.RequestAborted);
@@ -42,7 +42,7 @@ internal static class GalleryEndpoints
     }
 
     /// <summary>
-    /// Allows only the page's own script, refuses forms of other sites, and turns a refusal into a sentence for the page.
+    /// Allows only the page's own scripts, rejects cross-site form posts, and converts request errors to plain-text messages.
     /// </summary>
     private static async Task GuardAsync(HttpContext http, RequestDelegate next)
     {

@@ -5,15 +5,15 @@ using Walrus.Core.Parameters;
 
 namespace Gallery;
 
-/// <summary>A page of the gallery. <c>Nodes</c> says for each storage node whether it answers.</summary>
+/// <summary>A page of the gallery. <c>Nodes</c> indicates whether each storage node is responding.</summary>
 internal sealed record GalleryPage(long Epoch, bool[] Nodes, Uri? Dashboard, Card[] Cards, string? Next);
 
 internal sealed record Card(Photo Photo, Badge? Badge);
 
-/// <summary>The end of the paid time, and for each storage node whether it reports its piece of the photo.</summary>
+/// <summary>The time until which a photo's storage is paid for, and whether each storage node reports holding its sliver.</summary>
 internal sealed record Badge(DateTimeOffset SafeUntil, bool[] Nodes);
 
-/// <summary>Gets the badges' values from the ledger and the storage nodes. Storing and reading need none of this.</summary>
+/// <summary>Queries the ledger and the storage nodes for the badge values. This is not needed to store or read photos.</summary>
 internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashboard)
 {
     public async Task<GalleryPage> DescribeAsync(Photo[] photos, string? next)
@@ -22,7 +22,7 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
         Node[] members = [.. ledger.Committee.Members.OrderBy(node => node.Name, StringComparer.Ordinal)];
         bool[] answering = await Task.WhenAll(members.Select(async node => await AskAsync(node, "/v1/health") is not null));
 
-        // Photos that arrived together share a blob.
+        // Photos that were uploaded together share a blob.
         Dictionary<string, bool[]> holders = [];
         foreach (string blob in photos.Select(photo => photo.BlobId).OfType<string>().Distinct())
             holders[blob] = await Task.WhenAll(
@@ -35,7 +35,7 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
             : null;
     }
 
-    /// <summary>Asks for one sliver of the node's first shard.</summary>
+    /// <summary>Checks whether a node stores the primary sliver for its first shard.</summary>
     private async Task<bool> HoldsAsync(Node node, BlobId blob, int shards)
     {
         SliverPairIndex pair = new RedStuffParameters(shards).PairOf(new ShardIndex(node.Shards[0]), blob);
